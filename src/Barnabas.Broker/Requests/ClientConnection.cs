@@ -1,4 +1,6 @@
 using System.Net;
+using Barnabas.Network.Security;
+using Barnabas.Network.Serving;
 
 namespace Barnabas.Broker.Requests;
 
@@ -11,6 +13,12 @@ public sealed class ClientConnection(string listenerName, EndPoint? remote)
 
     /// <summary>The client's address in the form that Kafka uses for group members: after a slash and without a port.</summary>
     public string RemoteHost { get; } = $"/{TextOf((remote as IPEndPoint)?.Address ?? IPAddress.Loopback)}";
+
+    /// <summary>Who the client is.</summary>
+    internal KafkaPrincipal Principal { get; set; } = KafkaPrincipal.Anonymous;
+
+    /// <summary>The security protocol of the listener.</summary>
+    internal SecurityProtocol Protocol { get; init; }
 
     /// <summary>The client id of the last request. The next one nearly always has the same id and can reuse the string.</summary>
     public string? LastClientId { get; set; }

@@ -46,6 +46,7 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
         try
         {
             var client = ClientOf(request.Connection);
+            client.Principal = request.Connection.Principal;
             var context = supported
                 ? new RequestContext(key, version, correlationId, ReadHeader(ref frame, key, version, client), client, request) { Threads = Threads }
                 : new RequestContext(key, 0, correlationId, null, client, request) { IsUnsupportedVersion = true };
@@ -119,7 +120,7 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
             return known;
         }
 
-        var client = new ClientConnection(connection.Listener.Name, connection.RemoteEndPoint);
+        var client = new ClientConnection(connection.Listener.Name, connection.RemoteEndPoint) { Protocol = connection.Listener.SecurityProtocol };
         connection.State = client;
         return client;
     }

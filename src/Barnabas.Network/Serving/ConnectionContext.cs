@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Network.Security;
 
 namespace Barnabas.Network.Serving;
 
@@ -29,7 +30,10 @@ public sealed class ConnectionContext
     /// <summary>Cancelled when the connection is closed, because nobody waits for the pending responses any more.</summary>
     public CancellationToken Closed { get; }
 
-    /// <summary>State of the request processor, such as the authenticated principal and the client's software name.</summary>
+    /// <summary>Who the peer is. TLS and SASL set it before the first request that depends on it.</summary>
+    internal KafkaPrincipal Principal { get; set; } = KafkaPrincipal.Anonymous;
+
+    /// <summary>State of the request processor, such as the client's software name.</summary>
     public object? State { get; set; }
 
     public override string ToString() => Id;
