@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AllocateProducerIds (API key 67), version 0.</summary>
-public sealed class AllocateProducerIdsResponse : IThrottledResponse, IMessageType<AllocateProducerIdsResponse>
+public sealed class AllocateProducerIdsResponse : IThrottledResponse, IThrottleable, IMessageType<AllocateProducerIdsResponse>
 {
     public static ApiKey Key => ApiKey.AllocateProducerIds;
 
