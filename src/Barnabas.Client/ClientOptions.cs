@@ -1,6 +1,8 @@
 using System.Text;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Configuration;
+using Barnabas.Network.Brokers;
+using Barnabas.Network.Serving;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client;
@@ -17,6 +19,9 @@ public abstract record ClientOptions
 
     /// <summary><c>client.id</c>: appears in the broker's logs, and selects the client's quotas.</summary>
     public string ClientId { get; init; } = "";
+
+    /// <summary><c>security.protocol</c>: whether connections use TLS, SASL, both or neither. It must be that of the brokers' listener.</summary>
+    public SecurityProtocol SecurityProtocol { get; init; }
 
     /// <summary><c>client.rack</c>: lets a consumer fetch from a replica in the same rack.</summary>
     public string ClientRack { get; init; } = "";
@@ -81,6 +86,11 @@ public abstract record ClientOptions
 
     /// <summary>Whether the client talks to brokers constantly, so that dedicated threads save more CPU time than they cost.</summary>
     internal virtual bool IsBusy => true;
+
+    /// <summary>Creates what opens this client's connections.</summary>
+    internal IBrokerDialer CreateDialer() => SecurityProtocol == SecurityProtocol.Plaintext
+        ? Dialer ?? new SocketDialer(Time)
+        : throw new Errors.ClientConfigurationException("security.protocol: TLS and SASL are not supported yet.");
 
     /// <summary>Writes the properties that <c>ToString</c> shows: enough to identify the client, and nothing that could be a secret.</summary>
     protected virtual bool PrintMembers(StringBuilder builder)

@@ -87,6 +87,7 @@ public sealed class BrokerConfiguration
     public int SocketSendBufferBytes => BufferBytes("socket.send.buffer.bytes");
     public int SocketReceiveBufferBytes => BufferBytes("socket.receive.buffer.bytes");
     public int SocketRequestMaxBytes => Int("socket.request.max.bytes");
+    internal int SaslServerMaxReceiveSize => Int("sasl.server.max.receive.size");
     public int QueuedMaxRequests => Int("queued.max.requests");
     public long QueuedMaxRequestBytes => Long("queued.max.request.bytes");
     public int MaxConnections => Int(MaxConnectionsKey);
@@ -101,9 +102,15 @@ public sealed class BrokerConfiguration
 
     public long ConnectionsMaxIdleMs => Long("connections.max.idle.ms");
 
+    // Quotas
+    internal int QuotaWindowNum => Int("quota.window.num");
+    internal long QuotaWindowMs => 1000L * Int("quota.window.size.seconds");
+    internal long ControllerQuotaWindowsMs => 1000L * Int("controller.quota.window.num") * Int("controller.quota.window.size.seconds");
+
     // Logs
     public IReadOnlyList<string> LogDirs => NullableList("log.dirs") ?? List("log.dir");
     public long LogCacheBytes => Long("barnabas.log.cache.bytes");
+    internal long LogFollowerCacheBytes => Long("barnabas.log.follower.cache.bytes");
     public long LogRetentionCheckIntervalMs => Long("log.retention.check.interval.ms");
     public int LogFlushOffsetCheckpointIntervalMs => Int("log.flush.offset.checkpoint.interval.ms");
     public int LogFlushStartOffsetCheckpointIntervalMs => Int("log.flush.start.offset.checkpoint.interval.ms");
@@ -315,13 +322,19 @@ public sealed class BrokerConfiguration
 
     internal object? Value(string name) => _layers[name];
 
+    /// <summary>The text that was set for a key, declared or not; null if none was.</summary>
+    internal string? TextOf(string name) => _layers.TextOf(name);
+
+    /// <summary>The keys as they apply to one listener.</summary>
+    internal ListenerSettings OfListener(string name) => new(_layers, name, ListenerSecurityProtocolMap.GetValueOrDefault(name));
+
     internal IReadOnlyList<ConfigSynonym> Synonyms(string name) => _layers.Synonyms(name, ConfigTable.Broker[name].IsSensitive);
 
     private static bool IsReadable(string name, string text) => ConfigValue.TryParse(ConfigTable.Broker[name], text, out _, out _);
 
     private static bool IsWithoutEffect(string name, string text) =>
         ConfigTable.Broker.TryFindWithListenerPrefix(name, out ConfigDefinition? definition)
-        && (definition.Status != ConfigStatus.ActedOn || (definition.Name != name && definition.Name != MaxConnectionsKey))
+        && (definition.Status != ConfigStatus.ActedOn || (definition.Name != name && !ListenerSettings.Covers(definition.Name)))
         && (definition.DefaultText is null || definition.DefaultText != text.Trim());
 
     private ConfigEntry Describe(string name, Func<ConfigSynonym, bool> shown)

@@ -3,6 +3,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Requests;
 using Barnabas.Client.Clusters;
+using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Storage.Disk;
 using Barnabas.Threading;
@@ -26,6 +27,9 @@ public sealed record BrokerOptions
 
     /// <summary>Connects the broker to other nodes; through sockets if null.</summary>
     internal IBrokerDialer? Dialer { get; init; }
+
+    /// <summary>The <c>-D</c> options that Apache Kafka would have got.</summary>
+    internal IReadOnlyDictionary<string, string> SystemProperties { get; init; } = JavaOptions.OfProcess();
 
     /// <summary>Binds the listeners.</summary>
     internal Func<ListenerEndpoint, SocketServerOptions, IAcceptor> Bind { get; init; } = Acceptor.Bind;

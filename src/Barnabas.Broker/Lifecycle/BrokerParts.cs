@@ -98,6 +98,11 @@ internal sealed class BrokerParts
             throw new BrokerStartException($"authorizer.class.name is {authorizer}: there are no ACLs yet, and every client would be let in. Remove the key to start without them.");
         }
 
+        if (configuration.Listeners.Any(static listener => listener.SecurityProtocol.HasSasl))
+        {
+            throw new BrokerStartException("Listeners with SASL are not supported yet.");
+        }
+
         ConfigurationLog.WarnOfKeysWithoutEffect(logger, configuration);
         if (OpenFileLimit.OfProcess < FewOpenFiles)
         {
@@ -106,6 +111,7 @@ internal sealed class BrokerParts
 
         var current = new CurrentConfiguration(configuration);
         current.Changed += ConfigurationLog.WarnOfDynamicKeysWithoutEffect(logger);
+        var links = new NodeLinks(options);
         var random = new Random(options.Seed);
         var storage = new StorageContext(options.Time, new Random(random.Next()))
         {
@@ -134,16 +140,16 @@ internal sealed class BrokerParts
             cancellation.ThrowIfCancellationRequested();
 
             var partitions = new PartitionTable();
-            var metadata = new MetadataParts(options, identity, directoryId, preparation.IsAlone, bootstrap, storage, new Random(random.Next()));
+            var metadata = new MetadataParts(options, links, identity, directoryId, preparation.IsAlone, bootstrap, storage, new Random(random.Next()));
             ControllerLoop controller = metadata.Loop;
             controller.Subscribe(current);
-            var replication = new ReplicationParts(options, identity.NodeId, partitions, logs, metadata, current, new Random(random.Next()));
+            var replication = new ReplicationParts(options, links, identity.NodeId, partitions, logs, metadata, current, new Random(random.Next()));
             undo.Push(replication.DisposeAsync);
             undo.Push(metadata.DisposeAsync);
             var publisher = replication.Publisher;
             controller.Subscribe(replication.Throttles);
             var groups = new GroupCoordinator(identity.NodeId, partitions, current, options.Threads, options.Time, new Random(random.Next()), options.Logging);
-            var transactions = new TransactionParts(options, identity, partitions, groups, metadata, current, new Random(random.Next()));
+            var transactions = new TransactionParts(options, links, identity, partitions, groups, metadata, current, new Random(random.Next()));
             var incarnation = KafkaUuid.Create(random);
             controller.Subscribe(new RegistrationGate(
                 identity.NodeId,
@@ -398,6 +404,7 @@ internal sealed class BrokerParts
     private static SocketServerOptions NetworkOptions(BrokerConfiguration configuration) => new()
     {
         SocketRequestMaxBytes = configuration.SocketRequestMaxBytes,
+        SaslServerMaxReceiveSize = configuration.SaslServerMaxReceiveSize,
         // Keeps file descriptors free for the logs: clients can wait for a connection, but a log that cannot open its files looks like a failed disk.
         MaxConnections = Math.Min(configuration.MaxConnections, OpenFileLimit.Share),
         MaxConnectionsOfListeners = configuration.MaxConnectionsOfListeners,

@@ -5,7 +5,6 @@ using Barnabas.Broker.Quorum;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Records;
-using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Messages;
 using Barnabas.Raft;
 using Barnabas.Raft.Log;
@@ -29,6 +28,7 @@ internal sealed class MetadataParts : IAsyncDisposable
     private readonly TimeSpan _joinLimit;
 
     /// <param name="options">Configuration, clock and logging.</param>
+    /// <param name="links">Lead to the other nodes.</param>
     /// <param name="identity">This node.</param>
     /// <param name="directoryId">The directory of the metadata log.</param>
     /// <param name="isAlone">Whether the node is a quorum of its own, which nobody can join.</param>
@@ -37,6 +37,7 @@ internal sealed class MetadataParts : IAsyncDisposable
     /// <param name="random">For ids and elections.</param>
     public MetadataParts(
         BrokerOptions options,
+        NodeLinks links,
         BrokerIdentity identity,
         Guid directoryId,
         bool isAlone,
@@ -58,7 +59,7 @@ internal sealed class MetadataParts : IAsyncDisposable
         };
         _member = isAlone
             ? null
-            : new QuorumMember(options, identity, directoryId, log, action => Loop!.Post(action), new Random(random.Next()));
+            : new QuorumMember(options, links, identity, directoryId, log, action => Loop!.Post(action), new Random(random.Next()));
         int[] voters = isAlone ? [identity.NodeId] : [.. configuration.QuorumVoters.Select(static voter => voter.Id)];
         var controller = new Controller(
             new()
@@ -98,7 +99,7 @@ internal sealed class MetadataParts : IAsyncDisposable
             _watch = new DeadBrokerWatch(
                 identity.NodeId,
                 configuration.InterBrokerListenerName,
-                options.Dialer ?? new SocketDialer(options.Time),
+                links.Dialer,
                 TryFenceAsync,
                 options.Threads,
                 options.Time,

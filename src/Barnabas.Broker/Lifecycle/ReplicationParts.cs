@@ -4,7 +4,6 @@ using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
-using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
 using Barnabas.Storage;
 using Microsoft.Extensions.Logging;
@@ -24,7 +23,8 @@ internal sealed class ReplicationParts : IAsyncDisposable
     private readonly PartitionTable _partitions;
     private readonly ITimer _check;
 
-    public ReplicationParts(BrokerOptions options, int brokerId, PartitionTable partitions, LogManager logs, MetadataParts metadata, CurrentConfiguration current, Random random)
+    public ReplicationParts(
+        BrokerOptions options, NodeLinks links, int brokerId, PartitionTable partitions, LogManager logs, MetadataParts metadata, CurrentConfiguration current, Random random)
     {
         var configuration = options.Configuration;
         var time = options.Time;
@@ -41,12 +41,8 @@ internal sealed class ReplicationParts : IAsyncDisposable
                 ListenerName = configuration.InterBrokerListenerName,
                 FetchersPerLeader = configuration.NumReplicaFetchers,
                 Throttle = Throttles.Follower,
-                Link = new()
+                Link = links.To(configuration.InterBrokerListenerName, $"broker-{brokerId}-fetcher", logger) with
                 {
-                    ClientId = $"broker-{brokerId}-fetcher",
-                    Time = time,
-                    Dialer = options.Dialer ?? new SocketDialer(time),
-                    Logger = logger,
                     // The fetchers say themselves whom they cannot follow.
                     FailureLevel = LogLevel.Debug,
                     Connection = new KafkaConnectionOptions

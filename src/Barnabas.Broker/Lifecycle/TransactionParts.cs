@@ -7,7 +7,6 @@ using Barnabas.Broker.Producing;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Transactions;
 using Barnabas.Metadata.Images;
-using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
 using Microsoft.Extensions.Logging;
 
@@ -20,7 +19,7 @@ internal sealed class TransactionParts : IAsyncDisposable
     private readonly TransactionMarkers _markers;
 
     public TransactionParts(
-        BrokerOptions options, BrokerIdentity identity, PartitionTable partitions, GroupCoordinator groups, MetadataParts metadata, CurrentConfiguration current, Random random)
+        BrokerOptions options, NodeLinks links, BrokerIdentity identity, PartitionTable partitions, GroupCoordinator groups, MetadataParts metadata, CurrentConfiguration current, Random random)
     {
         var configuration = options.Configuration;
         var logger = options.Logging.CreateLogger<TransactionParts>();
@@ -28,12 +27,8 @@ internal sealed class TransactionParts : IAsyncDisposable
         ProducerIds = new(metadata.ActiveController, identity, Image) { Threads = options.Threads };
         _peers = new(
             configuration.InterBrokerListenerName,
-            new()
+            links.To(configuration.InterBrokerListenerName, $"broker-{identity.NodeId}-transactions", logger) with
             {
-                ClientId = $"broker-{identity.NodeId}-transactions",
-                Time = options.Time,
-                Dialer = options.Dialer ?? new SocketDialer(options.Time),
-                Logger = logger,
                 Connection = new KafkaConnectionOptions { Threads = options.Threads, RequestTimeout = TimeSpan.FromMilliseconds(configuration.RequestTimeoutMs) },
             },
             random);

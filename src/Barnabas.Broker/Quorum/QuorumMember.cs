@@ -1,7 +1,6 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Requests;
-using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
@@ -29,13 +28,14 @@ internal sealed class QuorumMember : IAsyncDisposable
     private readonly PeerNews _news;
     private readonly VacancyWatch _vacancy;
 
-    /// <param name="options">Names the voters and their time limits, and leads to them.</param>
+    /// <param name="options">Names the voters and their time limits.</param>
+    /// <param name="nodes">Lead to them.</param>
     /// <param name="identity">This node.</param>
     /// <param name="directoryId">The directory of the metadata log.</param>
     /// <param name="log">The options of that log.</param>
     /// <param name="post">Runs something on the metadata loop.</param>
     /// <param name="random">Spreads elections and retries.</param>
-    public QuorumMember(BrokerOptions options, BrokerIdentity identity, Guid directoryId, MetadataLogOptions log, Action<Action> post, Random random)
+    public QuorumMember(BrokerOptions options, NodeLinks nodes, BrokerIdentity identity, Guid directoryId, MetadataLogOptions log, Action<Action> post, Random random)
     {
         var configuration = options.Configuration;
         _threads = options.Threads;
@@ -47,12 +47,8 @@ internal sealed class QuorumMember : IAsyncDisposable
         var self = new LocalReplica(identity.ClusterId, identity.NodeId) { DirectoryId = directoryId, Listeners = endpoints };
         var logger = options.Logging.CreateLogger<QuorumMember>();
         _news = new PeerNews(_time, logger);
-        var links = new BrokerLinkOptions
+        var links = nodes.To(configuration.ControllerListenerNames[0], $"node-{identity.NodeId}", logger) with
         {
-            ClientId = $"node-{identity.NodeId}",
-            Time = _time,
-            Dialer = options.Dialer ?? new SocketDialer(_time),
-            Logger = logger,
             // PeerNews says whom this node cannot reach, and whoever asks the active controller says what came of it.
             FailureLevel = LogLevel.Debug,
             Connection = new KafkaConnectionOptions { RequestTimeout = TimeSpan.FromMilliseconds(configuration.QuorumTimes.RequestTimeout), Threads = options.Threads },
@@ -80,7 +76,7 @@ internal sealed class QuorumMember : IAsyncDisposable
             log,
             post);
         IQuorumPeer peer = _news.Before(Quorum);
-        _vacancy = new VacancyWatch(Quorum.AddressesOfOthers, links.Dialer, _threads, _time);
+        _vacancy = new VacancyWatch(Quorum.AddressesOfOthers, nodes.Dialer, _threads, _time);
         Handlers =
         [
             new VoteHandler(self, peer),

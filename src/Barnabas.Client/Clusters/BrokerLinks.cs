@@ -16,7 +16,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     {
         ClientId = options.ClientId,
         Time = options.Time,
-        Dialer = options.Dialer ?? new SocketDialer(options.Time),
+        Dialer = options.CreateDialer(),
         Logger = logger,
         Connection = new()
         {

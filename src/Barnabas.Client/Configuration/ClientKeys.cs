@@ -8,7 +8,7 @@ namespace Barnabas.Client.Configuration;
 /// </summary>
 public static class ClientKeys
 {
-    private static readonly ClientKey[] Declared = [.. ConnectionKeys.All, .. ProducerKeys.All, .. ConsumerKeys.All, .. SecurityKeys.All];
+    private static readonly ClientKey[] Declared = [.. ConnectionKeys.All, .. ProducerKeys.All, .. ConsumerKeys.All, .. TlsKeys.All, .. SaslKeys.All];
 
     private static readonly Dictionary<string, ClientKey> OfProducer = ByName(ClientKind.Producer);
     private static readonly Dictionary<string, ClientKey> OfConsumer = ByName(ClientKind.Consumer);

@@ -1,3 +1,5 @@
+using Barnabas.Network.Serving;
+
 namespace Barnabas.Client.Configuration;
 
 /// <summary>Binds the keys that correspond to properties of <see cref="ClientOptions"/>. Stateless.</summary>
@@ -5,11 +7,15 @@ internal static class CommonBindings
 {
     private static readonly (string, MetadataRecoveryStrategy)[] Strategies = [("rebootstrap", MetadataRecoveryStrategy.Rebootstrap), ("none", MetadataRecoveryStrategy.None)];
 
+    private static readonly (string, SecurityProtocol)[] Protocols =
+        [("PLAINTEXT", SecurityProtocol.Plaintext), ("SSL", SecurityProtocol.Ssl), ("SASL_PLAINTEXT", SecurityProtocol.SaslPlaintext), ("SASL_SSL", SecurityProtocol.SaslSsl)];
+
     public static IEnumerable<OptionBinding<TOptions>> Of<TOptions>()
         where TOptions : ClientOptions =>
     [
         Bind<TOptions>.Text("bootstrap.servers", static options => options.BootstrapServers, static (options, value) => As<TOptions>(options with { BootstrapServers = value })),
         Bind<TOptions>.Text("client.id", static options => options.ClientId, static (options, value) => As<TOptions>(options with { ClientId = value })),
+        Bind<TOptions>.Name(SecuritySettings.ProtocolKey, Protocols, static options => options.SecurityProtocol, static (options, value) => As<TOptions>(options with { SecurityProtocol = value })),
         Bind<TOptions>.Int("request.timeout.ms", static options => options.RequestTimeoutMs, static (options, value) => As<TOptions>(options with { RequestTimeoutMs = value })),
         Bind<TOptions>.Int("retry.backoff.ms", static options => options.RetryBackoffMs, static (options, value) => As<TOptions>(options with { RetryBackoffMs = value })),
         Bind<TOptions>.Int("retry.backoff.max.ms", static options => options.RetryBackoffMaxMs, static (options, value) => As<TOptions>(options with { RetryBackoffMaxMs = value })),

@@ -10,7 +10,6 @@ internal sealed class OptionTable<TOptions>
     where TOptions : ClientOptions
 {
     private const string Hidden = "[hidden]";
-    private const string SecurityProtocol = "security.protocol";
 
     private readonly ClientKind _client;
     private readonly TOptions _standard;
@@ -36,17 +35,18 @@ internal sealed class OptionTable<TOptions>
     /// <exception cref="ClientConfigurationException">A value is not accepted, or a key is not supported and ignoring it would be dangerous.</exception>
     public TOptions FromProperties(IEnumerable<KeyValuePair<string, string>> properties, ILoggerFactory? logging)
     {
-        LibrdkafkaSettings librdkafka = new(_client, [.. properties.Select(pair => new Setting(pair.Key, KeyNames.Find(_client, pair.Key) ?? pair.Key, pair.Value.Trim()))]);
+        List<Setting> given = [.. properties.Select(pair => new Setting(pair.Key, KeyNames.Find(_client, pair.Key) ?? pair.Key, pair.Value.Trim()))];
+        List<string> idle = SecuritySettings.RemoveUncalled(_client, given);
+        LibrdkafkaSettings librdkafka = new(_client, given);
         List<Setting> settings = librdkafka.Read();
-        bool isPlaintext = settings.FindLast(static setting => setting.Name == SecurityProtocol) is { } protocol && Spelling.AreSame(protocol.Value, "plaintext");
+        idle.AddRange(librdkafka.Idle);
         TOptions options = _standard;
         List<string> unknown = [];
-        List<string> idle = librdkafka.Idle;
         foreach (Setting setting in settings)
         {
             if (ClientKeys.Find(_client, setting.Name) is not { } key)
             {
-                Sort(setting, isPlaintext, unknown, idle);
+                Sort(setting, unknown, idle);
                 continue;
             }
 
@@ -58,7 +58,7 @@ internal sealed class OptionTable<TOptions>
             }
             else if (!value.Equals(key.DefaultOf(_client) ?? "", StringComparison.OrdinalIgnoreCase))
             {
-                RefuseOrIgnore(key, value, isPlaintext, idle);
+                RefuseOrIgnore(key, value, idle);
             }
         }
 
@@ -110,12 +110,11 @@ internal sealed class OptionTable<TOptions>
             binding.Get(options) is not { } value ? "null" : ClientKeys.Find(_client, binding.Key)!.IsSecret ? Hidden : value));
 
     /// <summary>Sorts a setting that this client has no key for into one of the lists, or rejects it if it asks for TLS or SASL.</summary>
-    private static void Sort(Setting setting, bool isPlaintext, List<string> unknown, List<string> idle)
+    private void Sort(Setting setting, List<string> unknown, List<string> idle)
     {
         if (LibrdkafkaKeys.IsOfSecurity(Spelling.Plain(setting.Given)))
         {
-            // Switches such as certificate verification are on by default in librdkafka, so "true" asks for nothing.
-            if (setting.Value.Length > 0 && !isPlaintext && !Spelling.AreSame(setting.Value, "true"))
+            if (SecuritySettings.AsksForSomething(_client, setting))
             {
                 throw NotProtected(setting.Given, "");
             }
@@ -132,12 +131,11 @@ internal sealed class OptionTable<TOptions>
         }
     }
 
-    private static void RefuseOrIgnore(ClientKey key, string value, bool isPlaintext, List<string> idle)
+    private static void RefuseOrIgnore(ClientKey key, string value, List<string> idle)
     {
         switch (key.Support)
         {
-            // Kafka's clients ignore the TLS and SASL keys too unless security.protocol calls for them.
-            case KeySupport.Refused when !isPlaintext:
+            case KeySupport.Refused:
                 throw NotProtected(key.Name, key.IsSecret ? "" : $" to '{value}'");
             case KeySupport.SetInCode:
                 throw new ClientConfigurationException($"{key.Name} is '{value}', the name of a Java class: set the object in code instead.");
@@ -148,7 +146,7 @@ internal sealed class OptionTable<TOptions>
     }
 
     private static ClientConfigurationException NotProtected(string name, string value) =>
-        new($"{name} is set{value}: TLS and SASL are not supported yet, and this client does not fall back to an unprotected connection.");
+        new($"{name} is set{value}: this client does not support that key, and ignoring it could weaken the protection. Remove it.");
 
     private static void Warn(ILogger logger, List<string> unknown, List<string> idle, List<(string Name, string Instead)> withoutCounterpart)
     {

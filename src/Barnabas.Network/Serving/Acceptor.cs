@@ -29,7 +29,7 @@ internal sealed class Acceptor : IAcceptor
     /// <exception cref="NotSupportedException">The security protocol is not implemented yet.</exception>
     public static Acceptor Bind(ListenerEndpoint endpoint, SocketServerOptions options)
     {
-        if (endpoint.SecurityProtocol != SecurityProtocol.Plaintext)
+        if (endpoint.SecurityProtocol.HasTls)
         {
             throw new NotSupportedException($"Listener {endpoint.Name}: security protocol {endpoint.SecurityProtocol} is not supported yet, only {SecurityProtocol.Plaintext}.");
         }

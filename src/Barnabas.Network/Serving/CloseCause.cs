@@ -15,6 +15,9 @@ internal enum CloseCause : byte
     /// <summary>The connection was idle for connections.max.idle.ms.</summary>
     Idle,
 
+    /// <summary>The peer took too long for its TLS handshake or its login.</summary>
+    LoginTimeout,
+
     /// <summary>The request processor asked to close the connection.</summary>
     Processor,
 

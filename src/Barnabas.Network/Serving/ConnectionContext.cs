@@ -16,6 +16,7 @@ public sealed class ConnectionContext
         LocalEndPoint = local;
         RemoteEndPoint = remote;
         Closed = closed;
+        AwaitsLogin = listener.SecurityProtocol.HasSasl;
     }
 
     /// <summary>Both endpoints and a running number; unique as long as the server lives.</summary>
@@ -32,6 +33,15 @@ public sealed class ConnectionContext
 
     /// <summary>Who the peer is. TLS and SASL set it before the first request that depends on it.</summary>
     internal KafkaPrincipal Principal { get; set; } = KafkaPrincipal.Anonymous;
+
+    /// <summary>Whether the peer has yet to log in by SASL. Until then its frames must be small, and its time is limited.</summary>
+    internal bool AwaitsLogin { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>State of the SASL exchange.</summary>
+    internal object? Login { get; set; }
+
+    /// <summary>No further request is read until this task has ended: the client is over a quota. Set from any thread.</summary>
+    internal Task? Pause { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>State of the request processor, such as the client's software name.</summary>
     public object? State { get; set; }

@@ -97,6 +97,13 @@ public sealed class InboundRequest
         _owner.Responses.Completed(this, RequestOutcome.Close);
     }
 
+    /// <summary>Answers the request like <see cref="Complete"/>, then closes the connection and logs <paramref name="reason"/>.</summary>
+    internal void CompleteAndClose(MessageWriter response, string reason)
+    {
+        CloseReason = reason;
+        Complete(response);
+    }
+
     /// <summary>Disposes the response, whether or not it was sent.</summary>
     internal void DisposeResponse()
     {

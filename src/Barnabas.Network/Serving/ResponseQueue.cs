@@ -189,6 +189,10 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
                 }
 
                 DisposeBatch();
+                if (_batch[^1].CloseReason is { } reason)
+                {
+                    close(CloseCause.Processor, reason, null);
+                }
             }
         }
         catch (Exception e)
@@ -217,6 +221,11 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
                 if (request.Response is { } response)
                 {
                     _frames.Add(response);
+                }
+
+                if (request.CloseReason is not null)
+                {
+                    break;
                 }
             }
 

@@ -58,6 +58,9 @@ internal sealed class ServerConnection
     /// <summary>Runs until the connection is closed. Never throws.</summary>
     public async Task RunAsync()
     {
+        using ITimer? loginLimit = Context.Listener.SecurityProtocol == SecurityProtocol.Plaintext
+            ? null
+            : _server.Time.CreateTimer(static connection => ((ServerConnection)connection!).CloseIfUnknown(), this, _server.Options.LoginTimeout, Timeout.InfiniteTimeSpan);
         try
         {
             await ReceiveAsync().ConfigureAwait(false);
@@ -146,9 +149,11 @@ internal sealed class ServerConnection
                 return;
             }
 
-            if (length > _server.Options.SocketRequestMaxBytes)
+            CheckLength(length);
+            while (Context.Pause is { IsCompleted: false } pause)
             {
-                throw new InvalidFrameException($"frame of {length} bytes exceeds socket.request.max.bytes ({_server.Options.SocketRequestMaxBytes})");
+                BeforeWait();
+                await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             if (length > LargestRequestToHoldFor)
@@ -206,6 +211,27 @@ internal sealed class ServerConnection
         }
     }
 
+    private void CheckLength(int length)
+    {
+        if (length > _server.Options.SocketRequestMaxBytes)
+        {
+            throw new InvalidFrameException($"frame of {length} bytes exceeds socket.request.max.bytes ({_server.Options.SocketRequestMaxBytes})");
+        }
+
+        if (length > _server.Options.SaslServerMaxReceiveSize && Context.AwaitsLogin)
+        {
+            throw new InvalidFrameException($"frame of {length} bytes before the login exceeds sasl.server.max.receive.size ({_server.Options.SaslServerMaxReceiveSize})");
+        }
+    }
+
+    private void CloseIfUnknown()
+    {
+        if (Context.AwaitsLogin)
+        {
+            Close(CloseCause.LoginTimeout, $"not authenticated after {_server.Options.LoginTimeout.TotalSeconds} s", null);
+        }
+    }
+
     private void Process(InboundRequest request)
     {
         Volatile.Write(ref _framesReceived, _framesReceived + 1);
@@ -246,7 +272,7 @@ internal sealed class ServerConnection
                 _logger.ConnectionRefused(Context.Id, Context.Listener.Name, reason);
                 break;
             case CloseCause.SendFailed when IsOfThePeer(exception):
-            case CloseCause.Peer or CloseCause.Idle or CloseCause.Stopped:
+            case CloseCause.Peer or CloseCause.Idle or CloseCause.LoginTimeout or CloseCause.Stopped:
             case CloseCause.ConnectionLost when exception is null:
                 _logger.ConnectionClosed(Context.Id, Context.Listener.Name, cause, reason);
                 break;

@@ -48,6 +48,8 @@ public sealed class SocketServer : IAsyncDisposable
 
     internal IRequestProcessor Processor { get; }
 
+    internal TimeProvider Time => _time;
+
     internal FramePool Pool { get; } = new();
 
     internal NetworkMetrics Metrics { get; } = new();

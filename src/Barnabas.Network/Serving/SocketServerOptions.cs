@@ -61,6 +61,12 @@ public sealed record SocketServerOptions
     /// <summary>File ranges up to this size are copied into the send buffer; longer ones are sent straight from the file.</summary>
     public int CopiedRegionBytes { get; init; } = 16 * 1024;
 
+    /// <summary>sasl.server.max.receive.size: the largest frame of a peer that has not logged in yet.</summary>
+    internal int SaslServerMaxReceiveSize { get; init; } = 512 * 1024;
+
+    /// <summary>How long a new connection may take for its TLS handshake and its SASL login together.</summary>
+    internal TimeSpan LoginTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <summary>Binds a listener.</summary>
     internal Func<ListenerEndpoint, SocketServerOptions, IAcceptor> Bind { get; init; } = Acceptor.Bind;
 

@@ -132,13 +132,12 @@ public sealed class OptionTableTests
     }
 
     [Theory]
-    [InlineData("security.protocol", "SASL_SSL")]
     [InlineData("sasl.mechanism", "PLAIN")]
     [InlineData("ssl.truststore.location", "/etc/trust.pem")]
-    public void Security_that_is_not_built_is_refused(string key, string value)
+    public void Security_without_a_protocol_is_refused(string key, string value)
     {
         var error = Assert.Throws<ClientConfigurationException>(() => AdminOptions.FromProperties(new Dictionary<string, string> { [key] = value }));
-        Assert.StartsWith($"{key} is set to '{value}': TLS and SASL are not supported yet", error.Message);
+        Assert.StartsWith($"{key} is set, but security.protocol is not", error.Message);
     }
 
     [Fact]

@@ -27,6 +27,7 @@ internal static class ConnectionKeys
         Long("metadata.max.age.ms", 300_000, "Metadata is refreshed after this time even if nothing seems to have changed.").From(0).ActedOn(),
         Text("metadata.recovery.strategy", "rebootstrap", "Whether to start again from bootstrap.servers if no known broker responds.").Allowing(AllowedValues.OneOfIgnoringCase("rebootstrap", "none")).ActedOn(),
         Long("metadata.recovery.rebootstrap.trigger.ms", 300_000, "Without metadata for this long, the client starts again from bootstrap.servers.").From(0).ActedOn(),
+        Text("security.protocol", "PLAINTEXT", "How connections are protected.").Allowing(AllowedValues.OneOfIgnoringCase("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")).ActedOn(),
         List("config.providers", "", "Sources of values that are kept outside the configuration."),
         Flag("enable.metrics.push", true, "Whether the client sends its metrics to the cluster if asked to.").For(ClientKind.Admin, "false"),
         List("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter", "Classes that report metrics. This client publishes them through System.Diagnostics.Metrics."),
