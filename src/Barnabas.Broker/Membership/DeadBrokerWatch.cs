@@ -25,6 +25,9 @@ internal sealed partial class DeadBrokerWatch(
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The dead broker may have been the active controller too, and this node may be about to succeed it.</summary>
+    private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromMilliseconds(100);
+
     private readonly Dictionary<int, (long Epoch, CancellationTokenSource Ending)> _watched = [];
 
     public void OnMetadataChange(MetadataChange change)
@@ -80,6 +83,7 @@ internal sealed partial class DeadBrokerWatch(
         bool hasWorked = false;
         while (!ending.IsCancellationRequested)
         {
+            TimeSpan pause = Pause;
             try
             {
                 var connection = await dialer.ConnectAsync(endpoint.Host, endpoint.Port, new() { Threads = threads }, ending).ConfigureAwait(false);
@@ -97,6 +101,8 @@ internal sealed partial class DeadBrokerWatch(
                     LogFenced(brokerId, endpoint.Host, endpoint.Port);
                     return;
                 }
+
+                pause = PauseAfterRefusal;
             }
             catch (IOException)
             {
@@ -107,7 +113,7 @@ internal sealed partial class DeadBrokerWatch(
                 return;
             }
 
-            await threads.Delay(Pause, time, ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await threads.Delay(pause, time, ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -27,6 +27,13 @@ internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random rando
         }
 
         bool isComplete = vote.LogEnd.CompareTo(log.End) >= 0;
+        if (vote.IsPreVote && state.Role == QuorumRole.Prospective && IsAheadOf(vote))
+        {
+            // Followers miss their leader at the same moment. If each supported the other, both would become candidates and split the votes.
+            state.Votes!.ForgetRefusal(vote.Candidate.Id);
+            return (ErrorCode.None, false);
+        }
+
         if (vote.IsPreVote)
         {
             // Whoever hears from the leader helps nobody to replace it.
@@ -64,4 +71,7 @@ internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random rando
 
         state.CountVotes(now);
     }
+
+    /// <summary>Of two nodes that want to lead, the one with the longer log goes first, and then the one with the lower id.</summary>
+    private bool IsAheadOf(VoteRequest rival) => log.End.CompareTo(rival.LogEnd) is var order && (order > 0 || (order == 0 && self.Id < rival.Candidate.Id));
 }

@@ -12,6 +12,9 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>The snapshot that is being fetched, and how much of it is there.</summary>
     private (OffsetAndEpoch Id, long Position)? _snapshot;
 
+    /// <summary>When the first request failed since the leader last answered.</summary>
+    private long? _failingSince;
+
     /// <summary>Whether the leader has answered.</summary>
     public bool HasFetched { get; private set; }
 
@@ -23,13 +26,20 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>The leader resigned, so this node is free to help a successor.</summary>
     public void Release() => HasFetched = false;
 
+    /// <summary>A request did not reach the leader, so this node is free to help a successor. Returns for how long requests have been failing.</summary>
+    public long OnFailure(long now)
+    {
+        Release();
+        return now - (_failingSince ??= now);
+    }
+
     /// <summary>The leader refused the request. If it was for a snapshot, a fetch finds out which one is there now.</summary>
     public void OnRefused() => _snapshot = null;
 
     /// <exception cref="InvalidOperationException">The leader lacks committed records.</exception>
     public void OnFetched(FetchResponse fetched)
     {
-        HasFetched = true;
+        (HasFetched, _failingSince) = (true, null);
         if (fetched.DivergingEnd is { } end)
         {
             Truncate(log.CommonEnd(end));
@@ -61,7 +71,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
 
     public void OnFetched(FetchSnapshotResponse part)
     {
-        HasFetched = true;
+        (HasFetched, _failingSince) = (true, null);
         if (_snapshot is not { } snapshot || part.Position != snapshot.Position)
         {
             return;

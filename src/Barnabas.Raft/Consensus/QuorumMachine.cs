@@ -208,6 +208,10 @@ internal sealed class QuorumMachine
         {
             _requests.BackOff(now, node);
             _state.Leadership?.Changes.OnVersions(now, node, new VersionsResponse(ErrorCode.NetworkException, 0, 0));
+            if (node == Leader.LeaderId && _state.Following?.OnFailure(now) >= _times.FailingLeaderTimeout * PlaceInLine())
+            {
+                _state.Until = now;
+            }
         }
 
         Tick(now);
@@ -247,6 +251,9 @@ internal sealed class QuorumMachine
                 break;
         }
     }
+
+    /// <summary>1 for the voter that tries first to succeed the leader. Observers come last, when the voters can tell them of the successor.</summary>
+    private int PlaceInLine() => 1 + Voters.Current.Voters.Ids.Count(id => !_state.MayLead || (id < _node.Id && id != Leader.LeaderId));
 
     /// <summary>Asks anybody who may know the leader: whoever does not lead refuses to be fetched from, and says who does.</summary>
     private void AskForLeader(long now)

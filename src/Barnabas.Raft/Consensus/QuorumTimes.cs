@@ -21,6 +21,12 @@ internal sealed record QuorumTimes
     /// <summary>How long the leader may keep a fetch that has nothing to bring.</summary>
     public int FetchMaxWait { get; init; } = 500;
 
+    /// <summary>
+    /// A follower gives its leader up before <see cref="FetchTimeout"/> if every request has failed for this long, as when the leader's process has ended. Each
+    /// voter waits this much longer than the one before it, so that they do not split the votes.
+    /// </summary>
+    public int FailingLeaderTimeout => FetchTimeout / 12;
+
     /// <summary>A leader resigns if it has not heard from a majority for this long.</summary>
     public int CheckQuorumTimeout => FetchTimeout * 3 / 2;
 }

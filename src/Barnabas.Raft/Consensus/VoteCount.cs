@@ -28,6 +28,9 @@ internal sealed class VoteCount
     /// <summary>The missing votes are too few to win.</summary>
     public bool IsLost => _voters.Ids.Count - _rejected.Count <= _voters.Ids.Count / 2;
 
+    /// <summary>Lets a voter that has refused be asked again.</summary>
+    public void ForgetRefusal(int voter) => _rejected.Remove(voter);
+
     public void Record(int voter, bool isGranted)
     {
         if (!_granted.Contains(voter) && !_rejected.Contains(voter))

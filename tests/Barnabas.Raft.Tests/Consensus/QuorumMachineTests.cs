@@ -194,6 +194,53 @@ public sealed class QuorumMachineTests
         Assert.All(Requests(machine), request => Assert.False(Assert.IsType<VoteRequest>(request.Request).IsPreVote));
     }
 
+    [Fact]
+    public void A_follower_whose_requests_keep_failing_does_not_wait_for_the_fetch_timeout()
+    {
+        QuorumMachine machine = Following();
+        long now = 1;
+        while (machine.Role == QuorumRole.Follower)
+        {
+            machine.OnFailure(now, 2, Requests(machine).Single().RequestId);
+            machine.Tick(now += Times.RetryBackoff);
+        }
+
+        Assert.Equal(QuorumRole.Prospective, machine.Role);
+        Assert.InRange(now, 100, 250);
+    }
+
+    [Fact]
+    public void A_follower_stays_with_a_leader_that_answers_between_failures()
+    {
+        QuorumMachine machine = Following();
+        for (long now = 1; now < 3000; now += 1000)
+        {
+            machine.OnFailure(now, 2, Requests(machine).Single().RequestId);
+            machine.Tick(now + Times.RetryBackoff);
+            machine.OnResponse(now + 500, 2, Requests(machine).Single().RequestId, new FetchResponse(ErrorCode.None, machine.Leader, 0));
+            Assert.Equal(QuorumRole.Follower, machine.Role);
+        }
+    }
+
+    [Theory]
+    [InlineData(9, true)]
+    [InlineData(10, true)]
+    [InlineData(11, false)]
+    public void Of_two_nodes_that_want_to_lead_only_one_goes_on(long endOfRival, bool goesFirst)
+    {
+        QuorumMachine machine = Following();
+        machine.TakeEffects();
+        long now = 1 + Times.FetchTimeout;
+        machine.Tick(now);
+        machine.OnResponse(now, 3, Requests(machine).Single(sent => sent.NodeId == 3).RequestId, new VoteResponse(ErrorCode.None, machine.Leader, false));
+
+        machine.OnRequest(now, 0, new VoteRequest(4, Key(3), Key(1), new OffsetAndEpoch(endOfRival, 3), IsPreVote: true));
+
+        IReadOnlyList<QuorumEffect> effects = machine.TakeEffects();
+        Assert.Equal(!goesFirst, Assert.IsType<VoteResponse>(effects.OfType<Answer>().Single().Response).IsGranted);
+        Assert.Equal(goesFirst, effects.OfType<SendRequest>().Any(sent => sent is { NodeId: 3, Request: VoteRequest }));
+    }
+
     private static QuorumMachine Create(LogOutline log, params int[] voters) => new(
         new QuorumNode(new Voter(Key(1))), Times, new Random(1), log, new VoterHistory(VoterSet.Of(voters.Length == 0 ? [1, 2, 3] : voters)));
 
