@@ -17,6 +17,7 @@ internal sealed class ControllerChannel(
     QuorumLinks links, Func<(int Id, NodeAddress? Address)> activeController, TimeSpan patience, Threads threads, TimeProvider time) : IControllerChannel
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(200);
 
     public async Task<TResponse> AskAsync<TResponse>(ApiKey key, Func<short, IRequest<TResponse>> request, CancellationToken cancellation = default)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
@@ -28,9 +29,12 @@ internal sealed class ControllerChannel(
             (int controller, NodeAddress? address) = activeController();
             if (controller >= 0)
             {
+                // A controller that is frozen or cut off closes no connection, and the request would wait for it long after another has taken over.
+                CancellationTokenSource replaced = new();
+                using ITimer watch = time.CreateTimer(_ => CancelIfReplaced(controller, replaced), null, WatchInterval, WatchInterval);
                 try
                 {
-                    return await links.AskAsync(controller, address, key, request, static response => response).ConfigureAwait(false);
+                    return await links.AskAsync(controller, address, key, request, static response => response, replaced.Token).ConfigureAwait(false);
                 }
                 catch (BrokerLinkException failure)
                 {
@@ -44,5 +48,13 @@ internal sealed class ControllerChannel(
         throw new ControllerUnavailableException(links.IsDisposed
             ? "This node is stopping."
             : $"No active controller has answered {key} within {patience.TotalSeconds} s: {reason}");
+    }
+
+    private void CancelIfReplaced(int asked, CancellationTokenSource request)
+    {
+        if (activeController().Id is >= 0 and var active && active != asked)
+        {
+            request.Cancel();
+        }
     }
 }

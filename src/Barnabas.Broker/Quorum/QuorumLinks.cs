@@ -59,17 +59,19 @@ internal sealed class QuorumLinks : IAsyncDisposable
     /// <param name="key">The API of the request.</param>
     /// <param name="request">Creates the request for the highest version that both sides know.</param>
     /// <param name="read">Reads the response. Its bytes belong to a buffer that is used again afterwards.</param>
+    /// <param name="giveUp">Ends the wait before the time is over.</param>
     /// <exception cref="BrokerLinkException">
     /// There is no answer. <see cref="ErrorCode.NetworkException"/>: the node cannot be reached, or failed a moment ago.
     /// <see cref="ErrorCode.RequestTimedOut"/>: the time is over. <see cref="ErrorCode.UnsupportedVersion"/>: the node is too old for this request.
     /// <see cref="ErrorCode.BrokerNotAvailable"/>: there is no address.
     /// </exception>
     public async Task<TResult> AskAsync<TResponse, TResult>(
-        int nodeId, NodeAddress? address, ApiKey key, Func<short, IRequest<TResponse>> request, Func<TResponse, TResult> read)
+        int nodeId, NodeAddress? address, ApiKey key, Func<short, IRequest<TResponse>> request, Func<TResponse, TResult> read, CancellationToken giveUp = default)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
         BrokerLink link = LinkTo(nodeId, address ?? throw new BrokerLinkException(ErrorCode.BrokerNotAvailable, $"Nothing says where node {nodeId} is reached."));
         using CancellationTokenSource over = _time.Limit(_limit);
+        using CancellationTokenRegistration early = giveUp.Register(over.Cancel);
         try
         {
             using BrokerAnswer<TResponse> answer = await link.AskAsync(key, request, over.Token).ConfigureAwait(false);
@@ -77,7 +79,8 @@ internal sealed class QuorumLinks : IAsyncDisposable
         }
         catch (OperationCanceledException e)
         {
-            throw new BrokerLinkException(ErrorCode.RequestTimedOut, $"{link.Node} has not answered {key} within {_limit.TotalMilliseconds} ms.", e);
+            string within = giveUp.IsCancellationRequested ? "" : $" within {_limit.TotalMilliseconds} ms";
+            throw new BrokerLinkException(ErrorCode.RequestTimedOut, $"{link.Node} has not answered {key}{within}.", e);
         }
     }
 
