@@ -6,8 +6,11 @@ namespace Barnabas.Client.Producing.Sending;
 /// </summary>
 internal sealed class SilentLeaders
 {
-    /// <summary>How long a broker may be silent before others are asked about it, and the time until they are asked again.</summary>
+    /// <summary>How long a broker may be silent before others are asked about it.</summary>
     public const long DoubtMs = 2_100;
+
+    /// <summary>The time until they are asked again.</summary>
+    private const long AskAgainMs = 500;
 
     public void Check(long nowMs, IEnumerable<BrokerSender> brokers, SenderActions actions)
     {
@@ -29,14 +32,14 @@ internal sealed class SilentLeaders
             }
             else
             {
-                if (broker.DoubtedAtMs + DoubtMs <= nowMs)
+                if (broker.DoubtedAtMs + AskAgainMs <= nowMs)
                 {
                     broker.DoubtedAtMs = nowMs;
                     actions.Doubted.Add(broker.Id);
                     actions.RefreshMetadata = true;
                 }
 
-                actions.WakeBy(broker.DoubtedAtMs + DoubtMs);
+                actions.WakeBy(broker.DoubtedAtMs + AskAgainMs);
             }
         }
     }
