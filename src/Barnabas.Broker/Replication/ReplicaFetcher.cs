@@ -19,6 +19,9 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     /// <summary>The first version with topic ids, which every broker with a metadata quorum of its own supports.</summary>
     private const short LowestFetchVersion = 13;
 
+    /// <summary>The pauses after this many errors add up to several seconds. Fewer are normal while the leader has not heard of a new topic or epoch yet.</summary>
+    private const int UsualFailures = 10;
+
     private readonly BrokerLink _link;
     private readonly FetchPlan _plan;
     private readonly ReplicationThrottle? _throttle;
@@ -328,7 +331,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             _plan.Pause(followed, _time.MonotonicMs);
         }
 
-        if (followed.Failures > 3)
+        if (followed.Failures > UsualFailures)
         {
             LogRefused(partition.Id, Leader, error);
         }

@@ -12,12 +12,12 @@ public static class CheckpointFile
 {
     private const int Version = 0;
 
-    /// <summary>Reads <c>topic partition offset</c> entries. Returns none if there is no file.</summary>
+    /// <summary>Reads <c>topic partition offset</c> entries. Returns none if there is no file, or an empty one as Apache Kafka creates at its start.</summary>
     /// <exception cref="InvalidDataException">The file does not have this format.</exception>
     public static Dictionary<TopicPartition, long> ReadOffsets(IDisk disk, string path)
     {
         var offsets = new Dictionary<TopicPartition, long>();
-        if (disk.FileExists(path))
+        if (disk.FileExists(path) && disk.FileLength(path) > 0)
         {
             foreach (string[] fields in Read(disk, path, 3))
             {
