@@ -22,6 +22,7 @@ public sealed record StorageContext
     private readonly Lock _randomLock = new();
     private readonly Random _random;
     private readonly Lazy<WriteBehindQueue?> _writeBehind;
+    private readonly Lazy<WriteBehindQueue?> _followerWriteBehind;
     private readonly Lazy<OpenFiles> _openFiles;
 
     public StorageContext(TimeProvider time, Random random)
@@ -30,7 +31,8 @@ public sealed record StorageContext
         Pace = new WritePace(time);
         _random = random;
         // Created on first use, when the properties have been set. Copies of this record share them, as they share the disk.
-        _writeBehind = new(() => CachedBytes < 0 ? null : new WriteBehindQueue(CachedBytes, Background, failure => StorageLog.WriteBehindFailed(Logger, failure)));
+        _writeBehind = new(() => WriteBehindWith(CachedBytes));
+        _followerWriteBehind = new(() => FollowerCachedBytes >= 0 && CachedBytes == WriteBehindQueue.Unlimited ? WriteBehindWith(FollowerCachedBytes) : _writeBehind.Value);
         _openFiles = new(() => new OpenFiles(Disk, MaxOpenFiles, failure => StorageLog.FewerOpenFiles(Logger, failure.Message)));
     }
 
@@ -55,6 +57,12 @@ public sealed record StorageContext
     /// </summary>
     public long CachedBytes { get; init; } = -1;
 
+    /// <summary>
+    /// How many of the newest bytes that were copied from leaders stay in the page cache, unless <see cref="CachedBytes"/> limits all logs. With -1, they are
+    /// cached like all others.
+    /// </summary>
+    internal long FollowerCachedBytes { get; init; } = -1;
+
     /// <summary>How many partition files are kept open at a time, for all logs together. A broker can have more partitions than that.</summary>
     public int MaxOpenFiles { get; init; } = OpenFileLimit.Share;
 
@@ -71,13 +79,16 @@ public sealed record StorageContext
     public long Now => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Hands appended bytes to the write-behind queue, one chunk at a time. Called under the append lock of the segment's log.</summary>
-    internal void OnAppended(LogSegment segment)
+    internal void OnAppended(LogSegment segment, bool isFollower)
     {
         if (segment.TryTakeAppended(WriteBehindChunk, out int position, out int length))
         {
-            _writeBehind.Value?.Add(segment.Log, position, length);
+            (isFollower ? _followerWriteBehind : _writeBehind).Value?.Add(segment.Log, position, length);
         }
     }
+
+    private WriteBehindQueue? WriteBehindWith(long cachedBytes) =>
+        cachedBytes < 0 ? null : new(cachedBytes, Background, failure => StorageLog.WriteBehindFailed(Logger, failure));
 
     internal long Jitter(long maxMs)
     {

@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.WriteBehind;
@@ -91,20 +92,7 @@ public sealed class WriteBehindTests : IDisposable
     [Fact]
     public void A_log_hands_over_whole_chunks_of_8_MiB()
     {
-        var context = new StorageContext(new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time)), new Random(1))
-        {
-            Disk = _disk,
-            Background = static work => work(),
-            CachedBytes = 16 << 20,
-        };
-        PartitionLog log = PartitionLog.Open(new PartitionLogOptions
-        {
-            TopicPartition = LogFixture.Partition,
-            Directory = Path.Combine(_directory.Path, LogFixture.Partition.ToString()),
-            Context = context,
-            Config = LogConfig.Default,
-            HadCleanShutdown = true,
-        });
+        PartitionLog log = Open(cachedBytes: 16 << 20);
         byte[] batch = Batch.Of(1, valueSize: 1_000_000);
 
         for (int i = 0; i < 26; i++)
@@ -118,6 +106,44 @@ public sealed class WriteBehindTests : IDisposable
             _disk.Hints);
         log.CloseHandles();
     }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void Only_what_a_follower_copies_leaves_the_cache(bool isLeader, int dropped)
+    {
+        PartitionLog log = Open(WriteBehindQueue.Unlimited, followerCachedBytes: 16 << 20);
+        if (!isLeader)
+        {
+            log.Follow(0);
+        }
+
+        for (int offset = 0; offset < 26; offset++)
+        {
+            byte[] batch = Batch.Of(1, valueSize: 1_000_000);
+            RecordBatchStamp.SetBaseOffset(batch, offset);
+            RecordBatchStamp.SetPartitionLeaderEpoch(batch, 0);
+            Assert.Equal(offset, (isLeader ? log.AppendAsLeader(batch, leaderEpoch: 0) : log.AppendAsFollower(batch)).LastOffset);
+        }
+
+        Assert.Equal(dropped, _disk.Hints.Count(static hint => hint.Contains(" drop ", StringComparison.Ordinal)));
+        log.CloseHandles();
+    }
+
+    private PartitionLog Open(long cachedBytes, long followerCachedBytes = -1) => PartitionLog.Open(new PartitionLogOptions
+    {
+        TopicPartition = LogFixture.Partition,
+        Directory = Path.Combine(_directory.Path, LogFixture.Partition.ToString()),
+        Context = new StorageContext(new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time)), new Random(1))
+        {
+            Disk = _disk,
+            Background = static work => work(),
+            CachedBytes = cachedBytes,
+            FollowerCachedBytes = followerCachedBytes,
+        },
+        Config = LogConfig.Default,
+        HadCleanShutdown = true,
+    });
 
     private WriteBehindQueue Queue(long cachedBytes) => new(cachedBytes, static work => work(), _failures.Add);
 

@@ -201,7 +201,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             state.LogEndOffset = lastOffset + 1;
             active.PublishSize(size);
             _warm = active;
-            state.Context.OnAppended(active);
+            state.Context.OnAppended(active, state.Role is { IsLeader: false });
             UpdateProducers(batches, active);
         }
         catch (IOException exception)
