@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Barnabas.Broker.Quotas;
 using Barnabas.Network.Brokers;
 using Barnabas.Storage;
 
@@ -7,7 +8,7 @@ namespace Barnabas.Broker.Replication;
 /// <summary>
 /// Limits how fast the replicas of some partitions are copied (KIP-73). Whoever copies asks before, and leaves out what has to rest. Thread-safe.
 /// </summary>
-internal sealed class ReplicationThrottle(CopyRate rate, TimeProvider time)
+internal sealed class ReplicationThrottle(SampledRate rate, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private volatile FrozenDictionary<string, FrozenSet<int>?> _topics = FrozenDictionary<string, FrozenSet<int>?>.Empty;

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Quotas;
 using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Replication;
@@ -44,7 +45,7 @@ internal sealed class ReplicationThrottles(CurrentConfiguration configuration, T
         }
     }
 
-    private static CopyRate RateOfReplication(BrokerConfiguration configuration) => new(configuration.ReplicationQuotaWindowNum, configuration.ReplicationQuotaWindowMs);
+    private static SampledRate RateOfReplication(BrokerConfiguration configuration) => new(configuration.ReplicationQuotaWindowNum, configuration.ReplicationQuotaWindowMs);
 
     private void Update(ReplicationThrottle throttle, string key, string[] changed, ConfigurationsImage image)
     {

@@ -9,9 +9,9 @@ internal static class QuotasConfigs
 {
     public static IReadOnlyList<ConfigDefinition> All { get; } =
     [
-        Int("quota.window.num", Low).Default(11).AtLeast(1)
+        Int("quota.window.num", Low).Default(11).AtLeast(1).ActedOn()
             .Doc("Samples kept for client quotas."),
-        Int("quota.window.size.seconds", Low).Default(1).AtLeast(1)
+        Int("quota.window.size.seconds", Low).Default(1).AtLeast(1).ActedOn()
             .Doc("Length of a sample for client quotas."),
         Int("replication.quota.window.num", Low).Default(11).AtLeast(1).ActedOn()
             .Doc("Samples kept for replication quotas."),
@@ -27,9 +27,9 @@ internal static class QuotasConfigs
             .Doc("Bytes per second that a broker fetches for the topics' follower.replication.throttled.replicas."),
         Long("replica.alter.log.dirs.io.max.bytes.per.second", Medium, ClusterWide).Default(long.MaxValue).AtLeast(0).Internal().ActedOn()
             .Doc("Bytes per second that a broker moves between its log directories."),
-        Int("controller.quota.window.num", Low).Default(11).AtLeast(1)
+        Int("controller.quota.window.num", Low).Default(11).AtLeast(1).ActedOn()
             .Doc("Samples kept for controller mutation quotas."),
-        Int("controller.quota.window.size.seconds", Low).Default(1).AtLeast(1)
+        Int("controller.quota.window.size.seconds", Low).Default(1).AtLeast(1).ActedOn()
             .Doc("Length of a sample for controller mutation quotas."),
         Class("client.quota.callback.class", Low)
             .Doc("Class that computes client quotas."),

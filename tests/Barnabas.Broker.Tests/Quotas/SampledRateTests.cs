@@ -1,10 +1,10 @@
-using Barnabas.Broker.Replication;
+using Barnabas.Broker.Quotas;
 
-namespace Barnabas.Broker.Tests.Replication;
+namespace Barnabas.Broker.Tests.Quotas;
 
-public sealed class CopyRateTests
+public sealed class SampledRateTests
 {
-    private readonly CopyRate _rate = new(samples: 11, sampleMs: 1000);
+    private readonly SampledRate _rate = new(samples: 11, sampleMs: 1000);
 
     [Fact]
     public void Nothing_has_been_copied_yet() => Assert.Equal(0, _rate.RestMs(0, 5_000_000));

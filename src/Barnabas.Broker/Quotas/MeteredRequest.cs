@@ -1,0 +1,88 @@
+using Barnabas.Network.Serving;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.Quotas;
+
+/// <summary>Counts one request towards its client's quotas, from its arrival to its response. Owned by the request.</summary>
+internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext connection, TimeProvider time)
+{
+    private long _arrivedAt;
+    private long _busyTicks;
+    private int _delayAtArrivalMs;
+    private bool _isExempt;
+
+    public Quota? ProduceQuota { get; init; }
+
+    public Quota? FetchQuota { get; init; }
+
+    public Quota? TimeQuota { get; init; }
+
+    /// <summary>The most bytes of records in the response to a fetch.</summary>
+    public int MaxFetchBytes => FetchQuota is { } quota && !_isExempt ? quotas.BurstOf(quota) : int.MaxValue;
+
+    /// <summary>How long a consumer stays above its quota; until then it gets no records, on whichever connection it asks.</summary>
+    public int FetchDelayMs => FetchQuota is { } quota && !_isExempt ? quotas.RecordFetched(quota, 0) : 0;
+
+    /// <summary>For fetches of followers, which have throttles of their own.</summary>
+    public void Exempt() => _isExempt = true;
+
+    /// <summary>A producer is paused now and not with the response, because its next requests would be read while this one waits for replicas.</summary>
+    public void OnArrived(int bytes)
+    {
+        _arrivedAt = time.GetTimestamp();
+        if (ProduceQuota is { } quota && (_delayAtArrivalMs = quotas.RecordProduced(quota, bytes)) > 0)
+        {
+            quotas.Pause(connection, _delayAtArrivalMs);
+        }
+    }
+
+    /// <summary>The handler has answered or begun to wait. Waiting costs no thread, so it does not count.</summary>
+    public void OnHandled() => CountSince(_arrivedAt);
+
+    /// <summary>Returns work that counts its time, for another thread to run.</summary>
+    public Func<T> Timed<T>(Func<T> work) => () =>
+    {
+        long began = time.GetTimestamp();
+        try
+        {
+            return work();
+        }
+        finally
+        {
+            CountSince(began);
+        }
+    };
+
+    /// <summary>Puts the longest delay of all quotas into the response, and pauses the connection for it.</summary>
+    public void OnAnswered(IResponse response)
+    {
+        if (_isExempt || response is not IThrottleable throttled)
+        {
+            return;
+        }
+
+        int delayMs = throttled.ThrottleTimeMs;
+        if (FetchQuota is { } ofBytes && response is FetchResponse fetched)
+        {
+            delayMs = Math.Max(delayMs, quotas.RecordFetched(ofBytes, BytesOf(fetched)));
+        }
+
+        if (TimeQuota is { } ofTime)
+        {
+            delayMs = Math.Max(delayMs, quotas.RecordTime(ofTime, TimeSpan.FromTicks(Volatile.Read(ref _busyTicks))));
+        }
+
+        if (delayMs > 0)
+        {
+            quotas.Pause(connection, delayMs);
+        }
+
+        throttled.ThrottleTimeMs = Math.Max(delayMs, _delayAtArrivalMs);
+    }
+
+    private static long BytesOf(FetchResponse response) =>
+        response.Responses.Sum(static topic => topic.Partitions.Sum(static partition => (long)Math.Max(partition.Records.Length, 0)));
+
+    private void CountSince(long began) => Interlocked.Add(ref _busyTicks, time.GetElapsedTime(began).Ticks);
+}
