@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Text;
+using Barnabas.Broker.Quotas;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
@@ -22,6 +23,9 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
 
     /// <summary>The threads for handlers that may wait for a disk.</summary>
     internal DiskThreads? Threads { get; init; }
+
+    /// <summary>The limits of clients; null on listeners that have none.</summary>
+    internal ClientQuotas? Quotas { get; init; }
 
     public void Process(InboundRequest request)
     {
