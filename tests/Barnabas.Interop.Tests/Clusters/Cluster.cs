@@ -27,36 +27,39 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>The same as the controllers if all nodes are both.</summary>
     public BrokerProcess[] Brokers { get; }
 
+    /// <summary>Where clients on this machine find the brokers, even those that are cut off from each other.</summary>
+    public string Bootstrap => string.Join(',', Brokers.Select(static broker => broker.Bootstrap));
+
     public IEnumerable<BrokerProcess> Nodes => Controllers.Union(Brokers);
 
     /// <summary>Starts nodes that are all broker and controller.</summary>
     public static Task<Cluster> StartAsync(params BrokerKind[] kinds)
     {
         BrokerProcess[] nodes = [.. kinds.Select(static kind => new BrokerProcess(kind, null, BrokerProcess.ShortSessions))];
-        return new Cluster(nodes, nodes).RunAsync(isRemote: false);
+        return new Cluster(nodes, nodes).RunAsync(network: null);
     }
 
     /// <summary>Starts three controllers of ours, and brokers that are processes of their own.</summary>
     public static Task<Cluster> StartSeparateAsync(params BrokerKind[] brokers) => new Cluster(
         [.. Enumerable.Range(0, 3).Select(static _ => new BrokerProcess(BrokerKind.Barnabas, null, BrokerProcess.ShortSessions))],
-        [.. brokers.Select(static kind => new BrokerProcess(kind, null, BrokerProcess.ShortSessions))]).RunAsync(isRemote: false);
+        [.. brokers.Select(static kind => new BrokerProcess(kind, null, BrokerProcess.ShortSessions))]).RunAsync(network: null);
 
     /// <summary>Starts three controllers, with two other processes as brokers or with themselves, in a network of their own.</summary>
-    public static Task<Cluster> StartAsync(ClusterNetwork network, bool areSeparate)
+    public static Task<Cluster> StartAsync(ClusterNetwork network, bool areSeparate, params (string Key, string Value)[] settings)
     {
         int ids = 0;
         BrokerProcess[] controllers = [.. Enumerable.Range(0, 3).Select(_ => New())];
-        return new Cluster(controllers, areSeparate ? [New(), New()] : controllers).RunAsync(isRemote: true);
+        return new Cluster(controllers, areSeparate ? [New(), New()] : controllers).RunAsync(network);
 
-        BrokerProcess New() => new(BrokerKind.Barnabas, null, BrokerProcess.ShortSessions) { Network = network[++ids] };
+        BrokerProcess New() => new(BrokerKind.Barnabas, null, [.. BrokerProcess.ShortSessions, .. settings]) { Network = network[++ids] };
     }
 
-    private async Task<Cluster> RunAsync(bool isRemote)
+    private async Task<Cluster> RunAsync(ClusterNetwork? network)
     {
         int id = 0;
         foreach (BrokerProcess node in Nodes)
         {
-            Configure(node, ++id, isRemote);
+            Configure(node, ++id, network);
         }
 
         try
@@ -184,20 +187,25 @@ internal sealed class Cluster : IAsyncDisposable
         }
     }
 
-    private void Configure(BrokerProcess node, int id, bool isRemote)
+    private void Configure(BrokerProcess node, int id, ClusterNetwork? network)
     {
-        string host = isRemote ? ClusterNetwork.Address(id) : "127.0.0.1";
         bool isController = Controllers.Contains(node), isBroker = Brokers.Contains(node);
-        string[] listeners =
-        [
-            .. isBroker ? (string[])[$"PLAINTEXT://{{0}}:{node.Port}"] : [],
-            .. isController ? (string[])[$"CONTROLLER://{{0}}:{node.ControllerPort}"] : [],
-        ];
         node.Set("node.id", $"{id}");
-        node.Set("process.roles", string.Join(',', (string[])[.. isBroker ? (string[])["broker"] : [], .. isController ? (string[])["controller"] : []]));
-        node.Set("controller.quorum.voters", string.Join(',', Controllers.Select((controller, index) => $"{index + 1}@{(isRemote ? ClusterNetwork.Address(index + 1) : host)}:{controller.ControllerPort}")));
-        // The test talks to a node from within its namespace.
-        node.Set("listeners", string.Format(string.Join(',', listeners), isRemote ? "0.0.0.0" : host));
-        node.Set("advertised.listeners", string.Format(string.Join(',', listeners), host));
+        node.Set("process.roles", ByRole("broker", "controller"));
+        node.Set("controller.quorum.voters", string.Join(',', Controllers.Select((controller, index) => $"{index + 1}@{HostOf(index + 1)}:{controller.ControllerPort}")));
+        if (network is null)
+        {
+            string listeners = ByRole($"PLAINTEXT://{node.Bootstrap}", $"CONTROLLER://{HostOf(id)}:{node.ControllerPort}");
+            node.Set("listeners", listeners);
+            node.Set("advertised.listeners", listeners);
+        }
+        else
+        {
+            network.Attach(node, id, isBroker, isController);
+        }
+
+        string HostOf(int other) => network is null ? "127.0.0.1" : ClusterNetwork.Address(other);
+
+        string ByRole(string broker, string controller) => !isController ? broker : !isBroker ? controller : $"{broker},{controller}";
     }
 }

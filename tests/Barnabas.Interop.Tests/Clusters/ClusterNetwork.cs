@@ -1,3 +1,4 @@
+using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Clusters;
@@ -5,8 +6,11 @@ namespace Barnabas.Interop.Tests.Clusters;
 /// <summary>A network for the nodes of a cluster, each of which is a machine of its own there. The router between them drops what the test tells it to.</summary>
 internal sealed class ClusterNetwork : IDisposable
 {
+    private const int BrokersPort = 9094;
+
     private readonly NetworkNamespace _router;
     private readonly List<NetworkNamespace> _nodes = [];
+    private readonly List<PortRelay> _relays = [];
     private readonly List<string> _cuts = [];
 
     private ClusterNetwork(NetworkNamespace router) => _router = router;
@@ -30,6 +34,31 @@ internal sealed class ClusterNetwork : IDisposable
 
     public NetworkNamespace this[int node] => _nodes[node - 1];
 
+    /// <summary>
+    /// Gives a node one listener for the other brokers, which cuts affect, and one that clients on this machine always reach at <see cref="BrokerProcess.Bootstrap"/>.
+    /// </summary>
+    public void Attach(BrokerProcess node, int id, bool isBroker = true, bool isController = true)
+    {
+        List<string> listeners = isController ? [$"CONTROLLER://{Address(id)}:{node.ControllerPort}"] : [];
+        if (isBroker)
+        {
+            listeners.InsertRange(0, [$"PLAINTEXT://{node.Bootstrap}", $"BROKERS://{Address(id)}:{BrokersPort}"]);
+            node.Set("inter.broker.listener.name", "BROKERS");
+            _relays.Add(new(this[id], node.Port));
+        }
+
+        node.Set("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT");
+        node.Set("listeners", string.Join(',', listeners));
+        node.Set("advertised.listeners", string.Join(',', listeners));
+    }
+
+    /// <summary>Two nodes no longer hear each other, but both hear all the others.</summary>
+    public async Task SeparateAsync(int one, int other)
+    {
+        await CutAsync($"from {Address(one)} to {Address(other)}");
+        await CutAsync($"from {Address(other)} to {Address(one)}");
+    }
+
     /// <summary>Nobody hears the node any more.</summary>
     public Task SilenceAsync(int node) => CutAsync($"from {Address(node)}");
 
@@ -45,6 +74,7 @@ internal sealed class ClusterNetwork : IDisposable
 
     public void Dispose()
     {
+        _relays.ForEach(static relay => relay.Dispose());
         _nodes.ForEach(static node => node.Dispose());
         _router.Dispose();
     }
