@@ -6,6 +6,7 @@ using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Administration.Transactions;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming;
@@ -34,6 +35,8 @@ public sealed class AdminClient : IAdminClient
     private readonly AclCalls _acls;
     private readonly QuotaCalls _quotas;
     private readonly ScramCalls _scram;
+    private readonly DelegationTokenCalls _tokens;
+    private readonly TransactionCalls _transactions;
 
     /// <exception cref="ClientConfigurationException">An option is invalid.</exception>
     public AdminClient(AdminOptions options)
@@ -62,6 +65,8 @@ public sealed class AdminClient : IAdminClient
         _acls = new(runner);
         _quotas = new(runner);
         _scram = new(runner);
+        _tokens = new(runner);
+        _transactions = new(runner);
     }
 
     public Task<ClusterDescription> DescribeClusterAsync(DescribeClusterOptions? options = null, CancellationToken cancellation = default) =>
@@ -201,6 +206,33 @@ public sealed class AdminClient : IAdminClient
 
     public Task<Outcomes<string, Done>> AlterUserScramCredentialsAsync(IReadOnlyCollection<ScramAlteration> alterations, CallOptions? options = null, CancellationToken cancellation = default) =>
         _scram.AlterAsync(alterations, options, cancellation);
+
+    public Task<DelegationToken> CreateDelegationTokenAsync(CreateDelegationTokenOptions? options = null, CancellationToken cancellation = default) =>
+        _tokens.CreateAsync(options ?? new(), cancellation);
+
+    public Task<long> RenewDelegationTokenAsync(ReadOnlyMemory<byte> hmac, TimeSpan? period = null, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _tokens.RenewAsync(hmac, period, options, cancellation);
+
+    public Task<long> ExpireDelegationTokenAsync(ReadOnlyMemory<byte> hmac, TimeSpan? after = null, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _tokens.ExpireAsync(hmac, after, options, cancellation);
+
+    public Task<ImmutableArray<DelegationToken>> DescribeDelegationTokensAsync(IReadOnlyCollection<string>? owners = null, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _tokens.DescribeAsync(owners, options, cancellation);
+
+    public Task<ImmutableArray<TransactionListing>> ListTransactionsAsync(ListTransactionsOptions? options = null, CancellationToken cancellation = default) =>
+        _transactions.ListAsync(options ?? new(), cancellation);
+
+    public Task<Outcomes<string, TransactionDescription>> DescribeTransactionsAsync(IEnumerable<string> transactionalIds, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _transactions.DescribeAsync(transactionalIds, options, cancellation);
+
+    public Task AbortTransactionAsync(AbortTransactionSpec transaction, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _transactions.AbortAsync(transaction, options, cancellation);
+
+    public Task<Outcomes<string, ProducerFence>> FenceProducersAsync(IEnumerable<string> transactionalIds, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _transactions.FenceAsync(transactionalIds, options, cancellation);
+
+    public async Task ForceTerminateTransactionAsync(string transactionalId, CallOptions? options = null, CancellationToken cancellation = default) =>
+        (await FenceProducersAsync([transactionalId], options, cancellation).ConfigureAwait(false)).EnsureSuccess();
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Administration.Transactions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 
@@ -179,4 +181,46 @@ public interface IAdminClient : IAsyncDisposable, IDisposable
 
     /// <summary>Creates, replaces and deletes SCRAM credentials. For each user, either all changes are made or none.</summary>
     Task<Outcomes<string, Done>> AlterUserScramCredentialsAsync(IReadOnlyCollection<ScramAlteration> alterations, CallOptions? options = null, CancellationToken cancellation = default);
+
+    /// <summary>Creates a delegation token. The client must have logged in by SASL or with a certificate, and not with a token.</summary>
+    Task<DelegationToken> CreateDelegationTokenAsync(CreateDelegationTokenOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>Keeps a token valid for a period from now, by default <c>delegation.token.expiry.time.ms</c>. Returns its expiry in milliseconds since the epoch.</summary>
+    Task<long> RenewDelegationTokenAsync(ReadOnlyMemory<byte> hmac, TimeSpan? period = null, CallOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>Lets a token expire after a period, by default at once. Returns its expiry in milliseconds since the epoch.</summary>
+    Task<long> ExpireDelegationTokenAsync(ReadOnlyMemory<byte> hmac, TimeSpan? after = null, CallOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>Returns the tokens that these principals own or renew, or all that the caller may see if none are named.</summary>
+    Task<ImmutableArray<DelegationToken>> DescribeDelegationTokensAsync(IReadOnlyCollection<string>? owners = null, CallOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>Lists the transactional ids of all coordinators, ordered by id.</summary>
+    Task<ImmutableArray<TransactionListing>> ListTransactionsAsync(ListTransactionsOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>Returns the producer, the state and the partitions of the transactions with these ids.</summary>
+    Task<Outcomes<string, TransactionDescription>> DescribeTransactionsAsync(IEnumerable<string> transactionalIds, CallOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>
+    /// Aborts a hanging transaction in one partition, bypassing its coordinator. A transaction that its coordinator still knows could commit in its other
+    /// partitions; end that with <see cref="ForceTerminateTransactionAsync"/>.
+    /// </summary>
+    Task AbortTransactionAsync(AbortTransactionSpec transaction, CallOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>Fences the producers with these ids: their open transactions are aborted, and they cannot write any more.</summary>
+    Task<Outcomes<string, ProducerFence>> FenceProducersAsync(IEnumerable<string> transactionalIds, CallOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>Aborts the open transaction with this id in all its partitions, and fences its producer.</summary>
+    Task ForceTerminateTransactionAsync(string transactionalId, CallOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>For implementations that were written before the interface had a call.</summary>
+    private NotSupportedException Lacks([CallerMemberName] string call = "") => new($"{GetType().Name} does not implement {call}.");
 }

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Client.Administration.Calls;
+using Barnabas.Client.Administration.Clusters;
 using Barnabas.Protocol.Apis;
-using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Client.Administration.Groups;
@@ -18,34 +18,10 @@ internal sealed class GroupListCalls(CallRunner runner)
 
     public async Task<ImmutableArray<GroupListing>> ListAsync(ListGroupsOptions options, CancellationToken cancellation)
     {
-        long known = runner.Cluster.View.Version;
-        var brokers = await runner.RunAsync(
-            new KeyedCall<int, int[]>("listGroups", new AnyPlacement<int>(runner.Cluster), async ask =>
-            {
-                // If this is the client's first call, its view is new. Asking for another one would only cost the pause between two metadata
-                // requests.
-                var view = runner.Cluster.View;
-                if (view.Version == known || view.Brokers.IsEmpty)
-                {
-                    view = await runner.Cluster.RefreshAsync(ask.Cancellation).ConfigureAwait(false);
-                }
-
-                ask.Set(0, [.. view.Brokers.Keys]);
-            }),
-            options,
-            cancellation).ConfigureAwait(false);
-        var call = new KeyedCall<int, List<ListGroupsResponse.ListedGroup>>("listGroups", new BrokerPlacement<int>(runner.Cluster, static broker => broker), async ask =>
-        {
-            using var answer = await ask.SendAsync(ApiKey.ListGroups, version => RequestOf(options, version)).ConfigureAwait(false);
-            ask.ThrowIf(answer.Response.ErrorCode);
-            ask.Set(ask.Broker, answer.Response.Groups);
-        })
-        { AlsoRetries = static code => code is ErrorCode.CoordinatorLoadInProgress or ErrorCode.CoordinatorNotAvailable };
-        var groups = await runner.RunAsync(call, brokers, options, cancellation).ConfigureAwait(false);
+        var groups = await EveryBroker.ListAsync<ListGroupsResponse.ListedGroup>(runner, "listGroups", AskAsync, options, cancellation).ConfigureAwait(false);
         return
         [
-            .. groups.EnsureSuccess().Values
-                .SelectMany(static listed => listed)
+            .. groups
                 .Where(group => options.ProtocolTypes.IsEmpty || options.ProtocolTypes.Contains(group.ProtocolType))
                 .Select(static group => new GroupListing(
                     group.GroupId,
@@ -55,6 +31,13 @@ internal sealed class GroupListCalls(CallRunner runner)
                 .DistinctBy(static group => group.GroupId)
                 .OrderBy(static group => group.GroupId, StringComparer.Ordinal),
         ];
+
+        async Task AskAsync(Ask<int, List<ListGroupsResponse.ListedGroup>> ask)
+        {
+            using var answer = await ask.SendAsync(ApiKey.ListGroups, version => RequestOf(options, version)).ConfigureAwait(false);
+            ask.ThrowIf(answer.Response.ErrorCode);
+            ask.Set(ask.Broker, answer.Response.Groups);
+        }
     }
 
     /// <summary>Leaves out the type filter for older brokers, which have classic groups only.</summary>
