@@ -1,10 +1,12 @@
 using System.CommandLine;
+using Barnabas.Broker.Configuration;
 using Barnabas.Cli.Completion;
 using Barnabas.Cli.LocalClusters;
 using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
 using Barnabas.Tools;
 using Barnabas.Tools.Clusters;
+using Barnabas.Tools.Dumping;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli;
@@ -20,6 +22,8 @@ internal static class CommandCatalog
         // Kafka's tool, and clusters on this machine.
         "cluster" => new ClusterTool(LocalClusterTool.All),
         "completion" => new CompletionTool(),
+        // As in DescribeConfigs, an unknown key may be a secret.
+        "dump-log" => new DumpLogTool(static key => ConfigTable.Broker.TryFindWithListenerPrefix(key, out var definition) && !definition.IsSensitive),
         _ => ToolCatalog.Find(name),
     };
 

@@ -1,3 +1,4 @@
+using Barnabas.Tools.Acls;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.Configs;
 using Barnabas.Tools.Consuming;
@@ -11,7 +12,9 @@ using Barnabas.Tools.Producing;
 using Barnabas.Tools.Quorum;
 using Barnabas.Tools.Replicas;
 using Barnabas.Tools.Running;
+using Barnabas.Tools.Tokens;
 using Barnabas.Tools.Topics;
+using Barnabas.Tools.Transactions;
 using Barnabas.Tools.Verifying;
 using Barnabas.Tools.Watching;
 
@@ -29,6 +32,9 @@ public static class ToolCatalog
         "consumer-groups",
         "groups",
         "configs",
+        "acls",
+        "delegation-tokens",
+        "transactions",
         "get-offsets",
         "delete-records",
         "log-dirs",
@@ -57,6 +63,9 @@ public static class ToolCatalog
         "consumer-groups" => new ConsumerGroupsTool(),
         "groups" => new GroupsTool(),
         "configs" => new ConfigsTool(),
+        "acls" => new AclsTool(),
+        "delegation-tokens" => new DelegationTokensTool(),
+        "transactions" => new TransactionsTool(),
         "get-offsets" => new GetOffsetsTool(),
         "delete-records" => new DeleteRecordsTool(),
         "log-dirs" => new LogDirsTool(),
@@ -67,7 +76,7 @@ public static class ToolCatalog
         "cluster" => new ClusterTool(),
         "metadata-quorum" => new MetadataQuorumTool(),
         "features" => new FeaturesTool(),
-        "dump-log" => new DumpLogTool(),
+        "dump-log" => new DumpLogTool(isPublicKey: static _ => false),
         "producer-perf-test" => new ProducerPerfTool(),
         "consumer-perf-test" => new ConsumerPerfTool(),
         "e2e-latency" => new EndToEndLatencyTool(),

@@ -46,12 +46,16 @@ internal sealed class Connection
     /// <param name="cancellation">Ends the wait.</param>
     /// <param name="isNodeFile">Whether the properties file is that of a node, in which keys that clients do not know are no mistake.</param>
     /// <exception cref="ToolException">Nobody answers.</exception>
-    public async Task<AdminClient> OpenAdminAsync(ParseResult parsed, ToolContext context, CancellationToken cancellation, bool isNodeFile = false)
+    public async Task<AdminClient> OpenAdminAsync(ParseResult parsed, ToolContext context, CancellationToken cancellation, bool isNodeFile = false) =>
+        new(await AdminOptionsAsync(parsed, context, cancellation, isNodeFile).ConfigureAwait(false));
+
+    /// <summary>The options with which <see cref="OpenAdminAsync"/> opens its client.</summary>
+    public Task<AdminOptions> AdminOptionsAsync(ParseResult parsed, ToolContext context, CancellationToken cancellation, bool isNodeFile = false)
     {
         var properties = PropertiesOf(parsed);
         Name(properties, parsed);
         var options = AdminOptions.FromProperties(properties, isNodeFile ? NullLoggerFactory.Instance : context.Logging) with { Logging = context.Logging };
-        return new(await CheckedAsync(options, options.BootstrapControllers, context, cancellation).ConfigureAwait(false));
+        return CheckedAsync(options, options.BootstrapControllers, context, cancellation);
     }
 
     public Task<ProducerOptions> ProducerOptionsAsync(Dictionary<string, string> properties, ParseResult parsed, ToolContext context, CancellationToken cancellation) =>

@@ -5,7 +5,8 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Dumping;
 
 /// <summary><c>kafka-dump-log</c>: shows the contents of the files in a partition's directory. Needs no broker.</summary>
-internal sealed class DumpLogTool : Tool
+/// <param name="isPublicKey">Whether the value of a broker's configuration key may be shown. The executable has the table of keys.</param>
+internal sealed class DumpLogTool(Predicate<string> isPublicKey) : Tool
 {
     private const int StandardMessageSize = 5 * 1024 * 1024;
 
@@ -77,7 +78,8 @@ internal sealed class DumpLogTool : Tool
         foreach (string file in files)
         {
             run.Cancellation.ThrowIfCancellationRequested();
-            DumpFile(run, dump, options, file);
+            bool mayShowSecrets = options.Texts is PlainRecordTexts && MetadataRecordTexts.AreIn(file);
+            DumpFile(run, dump, mayShowSecrets ? options with { Texts = new MetadataRecordTexts(isPublicKey, options.Texts) } : options, file);
         }
 
         return Task.FromResult(dump.Finish());
@@ -120,7 +122,7 @@ internal sealed class DumpLogTool : Tool
         run.Has(OffsetsDecoder) ? new CoordinatorRecordTexts("group")
         : run.Has(TransactionLogDecoder) ? new CoordinatorRecordTexts("transaction")
         : run.Has(ShareGroupStateDecoder) ? new CoordinatorRecordTexts("share")
-        : run.Has(ClusterMetadataDecoder) ? new MetadataRecordTexts()
+        : run.Has(ClusterMetadataDecoder) ? new MetadataRecordTexts(isPublicKey)
         : run.Has(RemoteLogMetadataDecoder) ? new RemoteLogMetadataTexts()
         : new PlainRecordTexts(PlainDecoder.Find(KeyDecoder.Name, run.Get(KeyDecoder)), PlainDecoder.Find(ValueDecoder.Name, run.Get(ValueDecoder)));
 }

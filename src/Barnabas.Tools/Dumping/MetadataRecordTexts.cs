@@ -1,20 +1,39 @@
-using System.Text;
 using System.Text.Json.Nodes;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
+using Barnabas.Tools.Presenting;
 
 namespace Barnabas.Tools.Dumping;
 
-/// <summary>Records of the metadata log (KIP-631). Immutable.</summary>
-internal sealed class MetadataRecordTexts : IRecordTexts
+/// <summary>Records of the metadata log (KIP-631), without the secrets that it holds in plain text. Immutable.</summary>
+/// <param name="isPublicKey">Whether the value of a broker's configuration key may be shown.</param>
+/// <param name="undecoded">Shows the records that have no secret, if the user has not asked to decode them.</param>
+internal sealed class MetadataRecordTexts(Predicate<string> isPublicKey, IRecordTexts? undecoded = null) : IRecordTexts
 {
+    private const string Hidden = "[hidden]";
+
     private readonly RecordSchemas _schemas = RecordSchemas.Load("metadata");
+
+    /// <summary>Whether a file belongs to the metadata log, as far as its path tells.</summary>
+    public static bool AreIn(string file) => Path.GetExtension(file) == ".checkpoint" || new FileInfo(file).Directory?.Name == "__cluster_metadata-0";
 
     public (string? Key, string? Value) Of(in Record record)
     {
         try
         {
-            return (null, MessageFrame.Read(record.Value ?? default, _schemas, "metadata", Text));
+            bool hasSecret = false;
+            string text = MessageFrame.Read(record.Value ?? default, _schemas, "metadata", (name, version, data) =>
+            {
+                foreach (string field in SecretsOf(name, data))
+                {
+                    data[field] = Hidden;
+                    hasSecret = true;
+                }
+
+                return MessageJson.Text(new JsonObject { ["type"] = JavaConstant.Of(name), ["version"] = version, ["data"] = data });
+            });
+            return hasSecret || undecoded is null ? (null, text) : undecoded.Of(record);
         }
         catch (ProtocolException e)
         {
@@ -22,17 +41,10 @@ internal sealed class MetadataRecordTexts : IRecordTexts
         }
     }
 
-    private static string Text(string name, short version, JsonObject data) => MessageJson.Text(new JsonObject { ["type"] = ConstantName(name), ["version"] = version, ["data"] = data });
-
-    /// <summary>Turns <c>FeatureLevelRecord</c> into <c>FEATURE_LEVEL_RECORD</c>.</summary>
-    private static string ConstantName(string name)
+    private string[] SecretsOf(string name, JsonObject data) => name switch
     {
-        StringBuilder text = new();
-        foreach (char letter in name)
-        {
-            text.Append(char.IsAsciiLetterUpper(letter) && text.Length > 0 ? "_" : "").Append(char.ToUpperInvariant(letter));
-        }
-
-        return text.ToString();
-    }
+        "UserScramCredentialRecord" => ["salt", "storedKey", "serverKey"],
+        "ConfigRecord" when (sbyte)data["resourceType"]! == (sbyte)ConfigResourceType.Broker && data["value"] is not null && !isPublicKey((string)data["name"]!) => ["value"],
+        _ => [],
+    };
 }

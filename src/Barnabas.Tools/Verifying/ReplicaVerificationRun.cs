@@ -1,16 +1,16 @@
 using System.Globalization;
 using Barnabas.Client;
-using Barnabas.Network.Brokers;
+using Barnabas.Client.Clusters;
+using Barnabas.Client.Errors;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Tools.Running;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Tools.Verifying;
 
 /// <summary>Fetches the same records from all replicas again and again, and compares them. Owned by one run.</summary>
-internal sealed class ReplicaVerificationRun(Invocation run, IReadOnlyList<VerifiedPartition> partitions, int fetchBytes, int maxWaitMs)
+internal sealed class ReplicaVerificationRun(Invocation run, ClusterClient cluster, IReadOnlyList<VerifiedPartition> partitions, int fetchBytes, int maxWaitMs)
 {
     /// <summary>Gets records from followers, too.</summary>
     private const int DebuggingConsumer = -2;
@@ -28,73 +28,62 @@ internal sealed class ReplicaVerificationRun(Invocation run, IReadOnlyList<Verif
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync(TimeSpan reportInterval)
     {
-        var options = new BrokerLinkOptions
+        BrokerNode[] brokers = [.. partitions.SelectMany(static partition => partition.Replicas).DistinctBy(static node => node.Id)];
+        await cluster.RequireBrokersAsync(run.Cancellation).ConfigureAwait(false);
+        Say("verification process is started");
+        long reported = run.Context.Time.GetTimestamp();
+        while (true)
         {
-            ClientId = "replica-verification",
-            Time = run.Context.Time,
-            Dialer = new SocketDialer(run.Context.Time),
-            Logger = run.Context.Logging.CreateLogger<ReplicaVerificationRun>(),
-        };
-        BrokerLink[] links = [.. partitions.SelectMany(static partition => partition.Replicas).DistinctBy(static node => node.Id).Select(node => new BrokerLink(node, options, new Random(node.Id)))];
-        try
-        {
-            Say("verification process is started");
-            long reported = run.Context.Time.GetTimestamp();
-            while (true)
+            bool[] answered = await Task.WhenAll(brokers.Select(FetchAsync)).ConfigureAwait(false);
+            if (!Compare())
             {
-                bool[] answered = await Task.WhenAll(links.Select(FetchAsync)).ConfigureAwait(false);
-                if (!Compare())
-                {
-                    return ToolRunner.Failure;
-                }
-
-                if (run.Context.Time.GetElapsedTime(reported) >= reportInterval)
-                {
-                    Report();
-                    reported = run.Context.Time.GetTimestamp();
-                }
-
-                if (!answered.All(static isAnswered => isAnswered))
-                {
-                    await Task.Delay(RetryPause, run.Context.Time, run.Cancellation).ConfigureAwait(false);
-                }
+                return ToolRunner.Failure;
             }
-        }
-        finally
-        {
-            foreach (var link in links)
+
+            if (run.Context.Time.GetElapsedTime(reported) >= reportInterval)
             {
-                await link.DisposeAsync().ConfigureAwait(false);
+                Report();
+                reported = run.Context.Time.GetTimestamp();
+            }
+
+            if (!answered.All(static isAnswered => isAnswered))
+            {
+                await Task.Delay(RetryPause, run.Context.Time, run.Cancellation).ConfigureAwait(false);
             }
         }
     }
 
     /// <summary>Fetches from one broker what it has of all partitions. Returns whether it has answered.</summary>
-    private async Task<bool> FetchAsync(BrokerLink link)
+    private async Task<bool> FetchAsync(BrokerNode broker)
     {
-        VerifiedPartition[] there = [.. partitions.Where(partition => partition.Replicas.Contains(link.Node))];
+        VerifiedPartition[] there = [.. partitions.Where(partition => partition.Replicas.Contains(broker))];
         try
         {
-            using var answer = await link.AskAsync(ApiKey.Fetch, version => RequestOf(there, version), run.Cancellation, HighestVersion).ConfigureAwait(false);
+            using var answer = await cluster.AskAsync(broker.Id, ApiKey.Fetch, version => RequestOf(there, version), run.Cancellation, HighestVersion).ConfigureAwait(false);
             bool isComplete = answer.Response.ErrorCode == ErrorCode.None;
             foreach (var topic in answer.Response.Responses)
             {
                 foreach (var data in topic.Partitions)
                 {
                     var partition = there.First(known => known.Id.Partition == data.PartitionIndex && (known.TopicId == topic.TopicId || known.Id.Topic == topic.Topic));
+                    if (data.ErrorCode == ErrorCode.TopicAuthorizationFailed)
+                    {
+                        throw new ToolException($"This needs the right to Read the topic {partition.Id.Topic}: give --command-config the credentials of a user who has it.");
+                    }
+
                     isComplete &= data.ErrorCode == ErrorCode.None;
-                    _comparisons[partition.Id].Add(link.Node.Id, data.HighWatermark, data.ErrorCode == ErrorCode.None ? data.Records.Memory.Span : []);
+                    _comparisons[partition.Id].Add(broker.Id, data.HighWatermark, data.ErrorCode == ErrorCode.None ? data.Records.Memory.Span : []);
                 }
             }
 
             return isComplete;
         }
-        catch (BrokerLinkException failure)
+        catch (KafkaException failure) when (failure.IsRetriable)
         {
-            run.Context.Error.WriteLine($"{link.Node} does not answer, and is asked again: {failure.Message}");
+            run.Context.Error.WriteLine($"{broker} does not answer, and is asked again: {failure.Message}");
             foreach (var partition in there)
             {
-                _comparisons[partition.Id].Add(link.Node.Id, -1, []);
+                _comparisons[partition.Id].Add(broker.Id, -1, []);
             }
 
             return false;

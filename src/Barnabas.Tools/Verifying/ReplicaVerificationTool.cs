@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Barnabas.Client;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
+using Barnabas.Client.Clusters;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Topics;
@@ -10,13 +12,16 @@ namespace Barnabas.Tools.Verifying;
 /// <summary><c>kafka-replica-verification</c>: checks that all replicas of partitions have the same records.</summary>
 internal sealed class ReplicaVerificationTool : Tool
 {
+    // kafka-run-class.sh passes --broker-list on under its newer name.
+    public ReplicaVerificationTool() => Connection.BootstrapServer.Aliases.Add("--bootstrap-server");
+
     internal override string Name => "replica-verification";
 
     internal override string Summary => "Checks that all replicas of partitions have the same records, until it is stopped.";
 
     internal override string[] Examples => ["--broker-list localhost:9092 --topics-include orders --time -2 --report-interval-ms 5000"];
 
-    internal override IEnumerable<Option> Options => [Connection.BootstrapServer, TopicsInclude, Time, FetchSize, MaxWait, ReportInterval];
+    internal override IEnumerable<Option> Options => [.. Connection.All, TopicsInclude, Time, FetchSize, MaxWait, ReportInterval];
 
     private Connection Connection { get; } = new() { BootstrapServer = Flags.Text("--broker-list", "host:port", "A broker to begin with, or several, separated by commas.") };
 
@@ -43,7 +48,8 @@ internal sealed class ReplicaVerificationTool : Tool
             _ => throw new UsageException($"{Time.Name} is {time}; it is -1, -2, or a time in ms since 1970."),
         };
         VerifiedPartition[] partitions;
-        await using (var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false))
+        var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
+        await using (var admin = new AdminClient(options))
         {
             var names = (await admin.ListTopicsAsync(null, run.Cancellation).ConfigureAwait(false)).Select(static topic => topic.Name).Where(name => topics.IsMatch(name)).ToArray();
             if (names.Length == 0)
@@ -57,7 +63,8 @@ internal sealed class ReplicaVerificationTool : Tool
             partitions = [.. found.Select(partition => new VerifiedPartition(partition.Id, partition.Topic.Id, partition.Partition.Replicas, Math.Max(offsets[partition.Id].Offset, 0)))];
         }
 
-        return await new ReplicaVerificationRun(run, partitions, run.Get(FetchSize) ?? 1_048_576, run.Get(MaxWait) ?? 1000)
+        await using var cluster = new ClusterClient(options, run.Context.Random);
+        return await new ReplicaVerificationRun(run, cluster, partitions, run.Get(FetchSize) ?? 1_048_576, run.Get(MaxWait) ?? 1000)
             .RunAsync(TimeSpan.FromMilliseconds(run.Get(ReportInterval) ?? 30_000)).ConfigureAwait(false);
     }
 }

@@ -1,0 +1,2 @@
+@rem Shows and changes who may do what.
+@"%~dp0barnabas.bat" acls %*

@@ -1,0 +1,2 @@
+@rem Creates, renews, expires and shows delegation tokens.
+@"%~dp0barnabas.bat" delegation-tokens %*

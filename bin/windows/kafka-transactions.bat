@@ -1,0 +1,2 @@
+@rem Shows transactions, and aborts those that hang.
+@"%~dp0barnabas.bat" transactions %*
