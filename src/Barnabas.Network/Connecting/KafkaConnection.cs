@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using Barnabas.Network.Frames;
+using Barnabas.Network.Tls;
 using Barnabas.Network.Transports;
 using Barnabas.Protocol.Wire;
 using Barnabas.Threading;
@@ -44,20 +46,20 @@ public sealed class KafkaConnection : IAsyncDisposable
     /// <summary>Takes ownership of a connected transport and starts to receive.</summary>
     public KafkaConnection(Transport transport, KafkaConnectionOptions options, TimeProvider time)
     {
-        _transport = transport;
+        _transport = transport = options.Handshake is null ? transport : new TlsTransport(transport);
         _options = options;
         _ended = new(options.Threads);
         _time = time;
         _sender = new FrameSender(transport, _pool, copiedRegionBytes: 0);
         _reader = new FrameReader(transport, _pool, StageBytes);
         _timer = time.CreateTimer(static connection => ((KafkaConnection)connection!).FailIfLate(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        if (transport.BlocksWhileReceiving)
+        if (options.Handshake is { } handshake)
         {
-            _ = options.Threads.Run("Kafka connection", () => _ = ReceiveAsync());
+            Secured = ShakeHandsAsync(() => handshake((TlsTransport)transport));
         }
         else
         {
-            _ = ReceiveAsync();
+            StartReceiving();
         }
     }
 
@@ -72,6 +74,9 @@ public sealed class KafkaConnection : IAsyncDisposable
 
     /// <summary>Completes without an error when the connection has ended, for whatever reason.</summary>
     public Task Ended => _ended.Task;
+
+    /// <summary>The TLS handshake, before whose end nothing may be sent; null without TLS.</summary>
+    internal Task? Secured { get; }
 
     /// <exception cref="SocketException">Nothing listens at that address, or the host name is unknown.</exception>
     /// <exception cref="TimeoutException">The peer did not answer in time.</exception>
@@ -291,6 +296,22 @@ public sealed class KafkaConnection : IAsyncDisposable
         _frames.Clear();
     }
 
+    private async Task ShakeHandsAsync(Func<Task> handshake)
+    {
+        try
+        {
+            await (_transport.BlocksWhileReceiving ? _options.Threads.Run("tls handshake", () => handshake().GetAwaiter().GetResult()) : handshake()).ConfigureAwait(false);
+            StartReceiving();
+        }
+        catch
+        {
+            _ended.Complete();
+            throw;
+        }
+    }
+
+    private void StartReceiving() => _ = _transport.BlocksWhileReceiving ? _options.Threads.Run("Kafka connection", () => _ = ReceiveAsync()) : ReceiveAsync();
+
     private async Task ReceiveAsync()
     {
         try
@@ -307,7 +328,9 @@ public sealed class KafkaConnection : IAsyncDisposable
 
                 if (length < sizeof(int) || length > _options.MaxResponseBytes)
                 {
-                    throw new InvalidFrameException($"response of {length} bytes");
+                    throw TlsRecords.IsMistakenFor(length)
+                        ? new AuthenticationException("The broker's listener speaks TLS: set security.protocol to SSL or SASL_SSL, or connect to another listener.")
+                        : new InvalidFrameException($"response of {length} bytes");
                 }
 
                 byte[] buffer = await _reader.ReadBodyAsync(length).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using Barnabas.Network.Tls;
 using Barnabas.Threading;
 
 namespace Barnabas.Network.Connecting;
@@ -28,6 +29,9 @@ public sealed record KafkaConnectionOptions
     /// most of the client's CPU time.
     /// </summary>
     public bool HasOwnThread { get; init; }
+
+    /// <summary>Shakes hands before anything else is received; null for a connection without TLS.</summary>
+    internal Func<TlsTransport, Task>? Handshake { get; init; }
 
     /// <summary>Runs the connection, and the code that awaits its answers.</summary>
     internal Threads Threads { get; init; } = Threads.System;

@@ -26,14 +26,8 @@ internal sealed class Acceptor : IAcceptor
     public ListenerEndpoint Endpoint { get; }
 
     /// <exception cref="SocketException">The address is in use or does not belong to this machine, or the host name is unknown.</exception>
-    /// <exception cref="NotSupportedException">The security protocol is not implemented yet.</exception>
     public static Acceptor Bind(ListenerEndpoint endpoint, SocketServerOptions options)
     {
-        if (endpoint.SecurityProtocol.HasTls)
-        {
-            throw new NotSupportedException($"Listener {endpoint.Name}: security protocol {endpoint.SecurityProtocol} is not supported yet, only {SecurityProtocol.Plaintext}.");
-        }
-
         Socket? socket = null;
         try
         {
@@ -89,6 +83,11 @@ internal sealed class Acceptor : IAcceptor
                 if (Configure(socket) is { } transport)
                 {
                     accepted(Endpoint, transport);
+                }
+
+                if (quotas.Rates.Accepted(Endpoint.Name) is { Ticks: > 0 } pause)
+                {
+                    await _options.Threads.Delay(pause, time, _stopped.Token).ConfigureAwait(false);
                 }
             }
             catch (Exception) when (_stopped.IsCancellationRequested)

@@ -18,6 +18,12 @@ internal enum CloseCause : byte
     /// <summary>The peer took too long for its TLS handshake or its login.</summary>
     LoginTimeout,
 
+    /// <summary>The TLS handshake failed, or only one end speaks TLS.</summary>
+    TlsRefused,
+
+    /// <summary>The peer's address opened connections faster than its quota allows.</summary>
+    ConnectionRate,
+
     /// <summary>The request processor asked to close the connection.</summary>
     Processor,
 

@@ -21,12 +21,15 @@ internal sealed class ConnectionQuotas
     private Completion? _closed;
     private int _total;
 
-    public ConnectionQuotas(SocketServerOptions options, ILogger logger)
+    public ConnectionQuotas(SocketServerOptions options, TimeProvider time, ILogger logger)
     {
         _logger = logger;
         _options = options;
         _overrides = OverridesOf(options);
+        Rates = new(() => Volatile.Read(ref _options).Rates, time);
     }
+
+    public ConnectionRates Rates { get; }
 
     public int Total => Volatile.Read(ref _total);
 

@@ -1,5 +1,7 @@
+using System.Net;
 using System.Net.Sockets;
 using Barnabas.Network.Frames;
+using Barnabas.Network.Tls;
 using Barnabas.Network.Transports;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
@@ -17,6 +19,9 @@ internal sealed class ServerConnection
 
     /// <summary>Responses are not held back for a request larger than this, because it takes too long to arrive.</summary>
     private const int LargestRequestToHoldFor = 32 * 1024;
+
+    /// <summary>The longest that a refused connection stays open.</summary>
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
     private readonly SocketServer _server;
     private readonly Threads _threads;
@@ -39,7 +44,7 @@ internal sealed class ServerConnection
         _server = server;
         _threads = server.Options.Threads;
         _ended = new(_threads);
-        _transport = transport;
+        _transport = transport = listener.SecurityProtocol.HasTls ? new TlsTransport(transport) : transport;
         _logger = logger;
         _reader = new FrameReader(transport, server.Pool, server.Options.StageBytes, BeforeWait);
         Index = index;
@@ -63,11 +68,26 @@ internal sealed class ServerConnection
             : _server.Time.CreateTimer(static connection => ((ServerConnection)connection!).CloseIfUnknown(), this, _server.Options.LoginTimeout, Timeout.InfiniteTimeSpan);
         try
         {
-            await ReceiveAsync().ConfigureAwait(false);
+            if (await AdmitAsync().ConfigureAwait(false))
+            {
+                await ReceiveAsync().ConfigureAwait(false);
+            }
+
             // The peer may have closed only its sending side and still wait for responses.
             Responses.Release();
             await Responses.DrainAsync().ConfigureAwait(false);
             Close(_stopping ? CloseCause.Stopped : CloseCause.Peer, "closed", null);
+        }
+        catch (TlsRefusalException e)
+        {
+            // Logged first, so that the reason is there when the client tells its user to look for it.
+            _logger.ConnectionRefused(Context.Id, Context.Listener.Name, e.Message);
+            if (!e.LastWords.IsEmpty)
+            {
+                await _transport.TurnAwayAsync(e.LastWords).WaitAsync(Linger, _server.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            Close(CloseCause.TlsRefused, e.Message, null);
         }
         catch (InvalidFrameException e)
         {
@@ -137,6 +157,25 @@ internal sealed class ServerConnection
         _server.Pool.Return(buffer);
         _server.RequestBytes.Return(length);
         _server.Requests.Return(1);
+    }
+
+    /// <summary>Checks the quota of the peer's address, and shakes hands. Returns whether requests may follow.</summary>
+    private async ValueTask<bool> AdmitAsync()
+    {
+        if (Context.RemoteEndPoint is IPEndPoint peer && !_server.Rates.TryAdmit(peer.Address))
+        {
+            // A peer that is sent away at once comes back at once.
+            await _threads.Delay(Linger, _server.Time, _closed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Close(CloseCause.ConnectionRate, $"{peer.Address} connects more often than its quota connection_creation_rate allows", null);
+            return false;
+        }
+
+        if (_transport is TlsTransport tls)
+        {
+            Context.Principal = await _server.Options.Tls!(Context.Listener.Name).AcceptAsync(tls, _server.HandshakeThreads).ConfigureAwait(false);
+        }
+
+        return true;
     }
 
     private async Task ReceiveAsync()
@@ -213,6 +252,11 @@ internal sealed class ServerConnection
 
     private void CheckLength(int length)
     {
+        if (_framesReceived == 0 && TlsRecords.IsMistakenFor(length) && _transport is not TlsTransport)
+        {
+            throw new TlsRefusalException("The client speaks TLS, and this listener does not: correct the client's security.protocol or its port.", TlsRecords.NoTlsHere);
+        }
+
         if (length > _server.Options.SocketRequestMaxBytes)
         {
             throw new InvalidFrameException($"frame of {length} bytes exceeds socket.request.max.bytes ({_server.Options.SocketRequestMaxBytes})");
@@ -226,7 +270,7 @@ internal sealed class ServerConnection
 
     private void CloseIfUnknown()
     {
-        if (Context.AwaitsLogin)
+        if (Context.AwaitsLogin || _transport is TlsTransport { IsShakingHands: true })
         {
             Close(CloseCause.LoginTimeout, $"not authenticated after {_server.Options.LoginTimeout.TotalSeconds} s", null);
         }
@@ -268,11 +312,11 @@ internal sealed class ServerConnection
             case CloseCause.InvalidFrame:
                 _logger.FrameRefused(Context.Id, Context.Listener.Name, reason);
                 break;
-            case CloseCause.Processor:
+            case CloseCause.Processor or CloseCause.ConnectionRate:
                 _logger.ConnectionRefused(Context.Id, Context.Listener.Name, reason);
                 break;
             case CloseCause.SendFailed when IsOfThePeer(exception):
-            case CloseCause.Peer or CloseCause.Idle or CloseCause.LoginTimeout or CloseCause.Stopped:
+            case CloseCause.Peer or CloseCause.Idle or CloseCause.LoginTimeout or CloseCause.TlsRefused or CloseCause.Stopped:
             case CloseCause.ConnectionLost when exception is null:
                 _logger.ConnectionClosed(Context.Id, Context.Listener.Name, cause, reason);
                 break;

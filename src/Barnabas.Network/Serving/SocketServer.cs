@@ -20,6 +20,7 @@ public sealed class SocketServer : IAsyncDisposable
     private readonly ConnectionQuotas _quotas;
     private readonly ConcurrentDictionary<long, ServerConnection> _connections = new();
     private readonly List<IAcceptor> _acceptors = [];
+    private readonly Lazy<Action<Action>> _handshakeThreads;
     private ITimer? _sweep;
     private Task _accepting = Task.CompletedTask;
     private long _lastIndex;
@@ -33,7 +34,8 @@ public sealed class SocketServer : IAsyncDisposable
         Processor = processor;
         _time = time;
         _logger = logger;
-        _quotas = new ConnectionQuotas(options, logger);
+        _quotas = new ConnectionQuotas(options, time, logger);
+        _handshakeThreads = new(() => options.Threads.Pool("tls handshake", static () => Environment.ProcessorCount));
         Requests = new RequestBudget(options.QueuedMaxRequests, options.Threads);
         RequestBytes = new RequestBudget(options.QueuedMaxRequestBytes < 0 ? long.MaxValue : options.QueuedMaxRequestBytes, options.Threads);
     }
@@ -50,6 +52,10 @@ public sealed class SocketServer : IAsyncDisposable
 
     internal TimeProvider Time => _time;
 
+    internal Action<Action> HandshakeThreads => _handshakeThreads.Value;
+
+    internal ConnectionRates Rates => _quotas.Rates;
+
     internal FramePool Pool { get; } = new();
 
     internal NetworkMetrics Metrics { get; } = new();
@@ -60,13 +66,18 @@ public sealed class SocketServer : IAsyncDisposable
 
     /// <summary>Binds the ports of all endpoints, or none of them. Clients cannot connect yet.</summary>
     /// <exception cref="System.Net.Sockets.SocketException">A port is taken, or a host does not belong to this machine.</exception>
-    /// <exception cref="NotSupportedException">A security protocol is not implemented yet.</exception>
+    /// <exception cref="NotSupportedException">A listener has TLS, and the options have no certificate for it.</exception>
     public void Bind(IEnumerable<ListenerEndpoint> endpoints)
     {
         try
         {
             foreach (ListenerEndpoint endpoint in endpoints)
             {
+                if (endpoint.SecurityProtocol.HasTls && Options.Tls?.Invoke(endpoint.Name) is null)
+                {
+                    throw new NotSupportedException($"Listener {endpoint.Name}: security protocol {endpoint.SecurityProtocol} needs a certificate.");
+                }
+
                 _acceptors.Add(Options.Bind(endpoint, Options));
             }
         }
@@ -196,6 +207,7 @@ public sealed class SocketServer : IAsyncDisposable
         }
 
         Pool.Trim();
+        Rates.Trim();
         long waits = Interlocked.Read(ref _budgetWaits);
         if (waits != _budgetWaitsReported)
         {

@@ -1,3 +1,4 @@
+using Barnabas.Network.Tls;
 using Barnabas.Threading;
 
 namespace Barnabas.Network.Serving;
@@ -66,6 +67,12 @@ public sealed record SocketServerOptions
 
     /// <summary>How long a new connection may take for its TLS handshake and its SASL login together.</summary>
     internal TimeSpan LoginTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Returns the present TLS of a listener, by its name. Needed if a listener has TLS.</summary>
+    internal Func<string, TlsServer>? Tls { get; init; }
+
+    /// <summary>How fast new connections may come.</summary>
+    internal ConnectionRateLimits Rates { get; init; } = new();
 
     /// <summary>Binds a listener.</summary>
     internal Func<ListenerEndpoint, SocketServerOptions, IAcceptor> Bind { get; init; } = Acceptor.Bind;

@@ -47,6 +47,26 @@ public abstract class Transport : IDisposable
 
     public abstract void Dispose();
 
+    /// <summary>
+    /// Sends some last bytes as they are, and waits until the peer has closed the connection or sent a good deal more. Closing at once, with bytes unread, would
+    /// reset the connection, and the peer might never see these. The caller limits the time.
+    /// </summary>
+    internal virtual async Task TurnAwayAsync(ReadOnlyMemory<byte> lastWords)
+    {
+        try
+        {
+            await SendAsync(lastWords, more: false).ConfigureAwait(false);
+            byte[] ignored = new byte[1024];
+            for (int reads = 0; reads < 16 && await ReceiveAsync(ignored).ConfigureAwait(false) > 0; reads++)
+            {
+            }
+        }
+        catch (Exception e) when (e is IOException or System.Net.Sockets.SocketException or ObjectDisposedException)
+        {
+            // The connection is gone, which is what this waits for.
+        }
+    }
+
     protected void CountSent(long bytes) => Volatile.Write(ref _bytesSent, _bytesSent + bytes);
 
     /// <summary>

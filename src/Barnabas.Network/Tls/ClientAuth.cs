@@ -1,0 +1,14 @@
+namespace Barnabas.Network.Tls;
+
+/// <summary>The values of <c>ssl.client.auth</c>.</summary>
+internal enum ClientAuth
+{
+    /// <summary>Clients are not asked for a certificate.</summary>
+    None,
+
+    /// <summary>A client without a certificate is anonymous; one with a bad certificate is refused.</summary>
+    Requested,
+
+    /// <summary>Every client needs a good certificate.</summary>
+    Required,
+}

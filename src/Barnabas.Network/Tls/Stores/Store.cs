@@ -1,0 +1,176 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Barnabas.Network.Security;
+
+namespace Barnabas.Network.Tls.Stores;
+
+/// <summary>
+/// A key store or trust store: JKS, PKCS12, PEM, or one certificate in DER. The content tells the format, because <c>ssl.keystore.type</c> is often left at
+/// JKS for other files. Every method reports mistakes as a <see cref="SettingException"/>. Immutable.
+/// </summary>
+internal sealed class Store
+{
+    private const int LargestFile = 16 << 20;
+
+    private readonly TlsSettings _settings;
+    private readonly byte[] _bytes;
+    private readonly string? _pem;
+
+    private Store(TlsSettings settings, string key, byte[] bytes, string text)
+    {
+        _settings = settings;
+        _bytes = bytes;
+        _pem = text.Contains(PemText.Begin, StringComparison.Ordinal) ? text : null;
+        Source = settings.Describe(key);
+    }
+
+    /// <summary>The key and the file, for messages.</summary>
+    public string Source { get; }
+
+    private bool IsJks => _bytes.AsSpan().StartsWith(JavaKeyStore.Magic);
+
+    /// <summary>Opens what a key holds or names.</summary>
+    public static Store Of(TlsSettings settings, string key) =>
+        key is TlsSettings.KeyPem or TlsSettings.ChainPem or TlsSettings.TrustedPem ? new(settings, key, [], settings[key]!) : OfFile(settings, key, settings[key]!);
+
+    public static Store OfFile(TlsSettings settings, string key, string path)
+    {
+        if (path.Contains(PemText.Begin, StringComparison.Ordinal))
+        {
+            // The message below would print the private key.
+            throw new SettingException($"{settings.NameOf(key)} holds PEM text: set it to the path of a file.");
+        }
+
+        try
+        {
+            using FileStream file = File.OpenRead(path);
+            byte[] bytes = file.Length <= LargestFile ? new byte[file.Length] : throw new IOException("it is too large for a store");
+            file.ReadExactly(bytes);
+            return new(settings, key, bytes, TextOf(bytes));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
+        {
+            string reason = e is FileNotFoundException or DirectoryNotFoundException ? "there is no such file" : Directory.Exists(path) ? "it is a directory" : e.Message.TrimEnd('.');
+            throw new SettingException($"{settings.Describe(key)} cannot be read ({reason}): correct the path or the file's permissions.");
+        }
+    }
+
+    /// <summary>Returns all certificates. Those of a PKCS12 store come with their private keys.</summary>
+    /// <param name="passwordKey">The key that has the store's password.</param>
+    public List<X509Certificate2> Certificates(string passwordKey) => Parse<List<X509Certificate2>>(() =>
+    {
+        if (IsJks)
+        {
+            return [.. JksEntries(passwordKey).SelectMany(static entry => entry.Chain).Select(X509CertificateLoader.LoadCertificate)];
+        }
+
+        if (_pem is not null)
+        {
+            return [.. PemText.Blocks(_pem, "CERTIFICATE").Select(static block => X509CertificateLoader.LoadCertificate(block.Bytes))];
+        }
+
+        if (_bytes is not [0x30, ..])
+        {
+            throw new SettingException($"{Source} is neither PEM, PKCS12 nor JKS: name another file, or convert it with keytool -importkeystore -deststoretype PKCS12.");
+        }
+
+        // PKCS12 begins with its version, a certificate with a further sequence.
+        return new AsnReader(_bytes, AsnEncodingRules.BER).ReadSequence().PeekTag() == Asn1Tag.Integer ? Pkcs12(passwordKey) : [X509CertificateLoader.LoadCertificate(_bytes)];
+    });
+
+    /// <summary>Returns the private keys of a JKS or PEM store. The caller disposes them.</summary>
+    public List<AsymmetricAlgorithm> Keys() => Parse<List<AsymmetricAlgorithm>>(() =>
+    {
+        string? password = _settings[TlsSettings.KeyPassword] ?? _settings[TlsSettings.KeyStorePassword];
+        if (IsJks)
+        {
+            return
+            [
+                .. JavaKeyStore.Entries(_bytes).Select(static entry => entry.Key).OfType<byte[]>()
+                    .Select(key => Import("PRIVATE KEY", JavaKeyStore.Unprotect(key, password ?? "") ?? throw WrongPassword(TlsSettings.KeyPassword), null)),
+            ];
+        }
+
+        return _pem?.Contains("Proc-Type:", StringComparison.Ordinal) == true
+            ? throw new SettingException($"The key in {Source} is encrypted in OpenSSL's old way: convert it with openssl pkcs8 -topk8.")
+            : [.. PemText.Blocks(_pem ?? "", "PRIVATE KEY").Select(block => Import(block.Label, block.Bytes, password))];
+    });
+
+    private static string TextOf(byte[] bytes)
+    {
+        using var reader = new StreamReader(new MemoryStream(bytes), detectEncodingFromByteOrderMarks: true);
+        return reader.ReadToEnd();
+    }
+
+    private List<(byte[]? Key, List<byte[]> Chain)> JksEntries(string passwordKey)
+    {
+        var entries = JavaKeyStore.Entries(_bytes);
+        // Like Java, reads a store without a password, and then does not check its integrity.
+        return _settings[passwordKey] is not { } password || JavaKeyStore.IsSealedWith(_bytes, password) ? entries : throw WrongPassword(passwordKey);
+    }
+
+    private List<X509Certificate2> Pkcs12(string passwordKey)
+    {
+        try
+        {
+            // The default limits are for files of strangers, and too low for a company's list of authorities.
+            return [.. X509CertificateLoader.LoadPkcs12Collection(_bytes, _settings[passwordKey], loaderLimits: Pkcs12LoaderLimits.DangerousNoLimits)];
+        }
+        catch (CryptographicException e) when (e.HResult == unchecked((int)0x80070056))
+        {
+            // ERROR_INVALID_PASSWORD, on every platform.
+            throw WrongPassword(passwordKey);
+        }
+    }
+
+    private AsymmetricAlgorithm Import(string label, byte[] bytes, string? password)
+    {
+        bool isEncrypted = label.StartsWith("ENCRYPTED", StringComparison.Ordinal);
+        string pem = PemEncoding.WriteString(label, bytes);
+        return Into(RSA.Create()) ?? Into(ECDsa.Create())
+            ?? throw (isEncrypted ? WrongPassword(TlsSettings.KeyPassword) : new SettingException($"The private key in {Source} is neither RSA nor ECDSA: use a key of these kinds."));
+
+        AsymmetricAlgorithm? Into(AsymmetricAlgorithm key)
+        {
+            try
+            {
+                if (isEncrypted)
+                {
+                    key.ImportFromEncryptedPem(pem, password);
+                }
+                else
+                {
+                    key.ImportFromPem(pem);
+                }
+
+                return key;
+            }
+            catch (Exception e) when (e is CryptographicException or ArgumentException)
+            {
+                key.Dispose();
+                return null;
+            }
+        }
+    }
+
+    private T Parse<T>(Func<T> parse)
+    {
+        try
+        {
+            return parse();
+        }
+        catch (Exception e) when (e is InvalidDataException or AsnContentException or CryptographicException)
+        {
+            throw new SettingException($"{Source} is damaged or of a kind that .NET cannot read ({e.Message.TrimEnd('.')}): copy or export it again.");
+        }
+    }
+
+    private SettingException WrongPassword(string key)
+    {
+        string locked = key == TlsSettings.KeyPassword ? $"the private key in {Source}" : Source;
+        return new(_settings[key] is null
+            ? $"A password protects {locked}: set {_settings.NameOf(key)}."
+            : $"{_settings.NameOf(key)} is not the password of {locked}: correct it.");
+    }
+}

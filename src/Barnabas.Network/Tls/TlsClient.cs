@@ -1,0 +1,86 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Barnabas.Network.Tls;
+
+/// <summary>The connecting end of TLS, for a client or for a node's links to other nodes. Thread-safe.</summary>
+/// <param name="settings">Versions, cipher suites and the check of host names.</param>
+/// <param name="identity">Shown to brokers that ask for a certificate.</param>
+/// <param name="trust">Judges the certificates of brokers.</param>
+internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, TlsTrust trust)
+{
+    private readonly SslStreamCertificateContext? _context = identity?.CreateContext(trust.ForContext(announces: false));
+    private readonly CipherSuitesPolicy? _cipherSuites = settings.CipherSuites();
+    private readonly SslProtocols _protocols =
+        settings[TlsSettings.HighestProtocol] == "TLSv1.2" && settings.Protocols().HasFlag(SslProtocols.Tls12) ? SslProtocols.Tls12 : settings.Protocols();
+
+    /// <summary>Has the last word on a broker's certificate.</summary>
+    public RemoteCertificateValidationCallback? Validation { get; init; }
+
+    /// <summary>Shakes hands. Disposing the transport ends the wait.</summary>
+    /// <exception cref="AuthenticationException">One end has refused the other, and would do so again.</exception>
+    /// <exception cref="IOException">The connection was lost.</exception>
+    public async Task ConnectAsync(TlsTransport transport, string host, int port)
+    {
+        string? fault = null;
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            ClientCertificateContext = _context,
+            EnabledSslProtocols = _protocols,
+            CipherSuitesPolicy = _cipherSuites,
+            AllowRenegotiation = false,
+            // .NET keeps sessions for the whole process, where clients with different rights may live side by side.
+            AllowTlsResume = false,
+            CertificateChainPolicy = trust.PolicyFor(TlsRole.Server, []),
+            RemoteCertificateValidationCallback = (sender, certificate, chain, errors) => (fault = Judge(sender, (X509Certificate2?)certificate, chain, errors, host)) is null,
+        };
+        try
+        {
+            await transport.ConnectAsync(options, cause => Refused($"{host}:{port}", cause)).ConfigureAwait(false);
+        }
+        catch (AuthenticationException e)
+        {
+            string reason = e.GetBaseException().Message.TrimEnd('.');
+            throw fault is not null ? new AuthenticationException($"The certificate of {host}:{port} {fault}.")
+                : reason.Contains("certificate", StringComparison.OrdinalIgnoreCase) ? Refused($"{host}:{port}", e)
+                : new AuthenticationException($"The TLS handshake with {host}:{port} failed ({reason}): compare {TlsSettings.EnabledProtocols} and {TlsSettings.Ciphers} of both ends.", e);
+        }
+        catch (IOException) when (transport.PeerSpeaksTls == false)
+        {
+            throw new AuthenticationException($"{host}:{port} does not speak TLS: connect to a listener that does, or set security.protocol to PLAINTEXT or SASL_PLAINTEXT.");
+        }
+        catch (Exception e) when (e is IOException or System.Net.Sockets.SocketException && transport.PeerSpeaksTls is null)
+        {
+            // Apache Kafka's plaintext listeners do this, but so does any broker that stops, so it is worth another attempt.
+            throw new IOException($"{host}:{port} closed the connection instead of a TLS handshake: check that security.protocol is that of the listener.", e);
+        }
+    }
+
+    private string? Judge(object sender, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, string host)
+    {
+        if (certificate is null || chain is null)
+        {
+            return "is missing: give the listener a key store";
+        }
+
+        string? fault = trust.FaultOf(chain, TlsRole.Server);
+        SslPolicyErrors found = fault is null ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors;
+        if (settings.ChecksHostName && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+        {
+            found |= SslPolicyErrors.RemoteCertificateNameMismatch;
+            fault ??= $"is for {(certificate.Hosts is { Count: > 0 } hosts ? string.Join(", ", hosts) : "no alternative names")}, not for {host}: use one of its names in " +
+                $"bootstrap.servers and advertised.listeners, have it issued for {host} too, or turn the check off with an empty {settings.NameOf(TlsSettings.HostCheck)}";
+        }
+
+        bool isAccepted = Validation?.Invoke(sender, certificate, chain, found) ?? fault is null;
+        return isAccepted ? null : $"({certificate.Label}) {fault ?? "was refused by the application's CertificateValidation"}";
+    }
+
+    private AuthenticationException Refused(string address, Exception cause) => new(
+        identity is null ? $"{address} refused this client, which has no certificate: set {settings.NameOf(TlsSettings.KeyStore)} to a store with one that the broker trusts."
+        : identity.Certificate.FaultOfDates() is { } fault ? $"{address} refused the certificate {identity}, which {fault}."
+        : $"{address} refused the certificate {identity}: use one that the broker's {TlsSettings.TrustStore} vouches for; the broker's log has the reason.",
+        cause);
+}

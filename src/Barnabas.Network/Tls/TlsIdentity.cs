@@ -1,0 +1,75 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Barnabas.Network.Security;
+using Barnabas.Network.Tls.Stores;
+
+namespace Barnabas.Network.Tls;
+
+/// <summary>The certificate that one end shows. Immutable.</summary>
+/// <param name="Certificate">With its private key.</param>
+/// <param name="Issuers">Other certificates, from which its chain is built.</param>
+/// <param name="Source">The key and the file, for messages.</param>
+internal sealed record TlsIdentity(X509Certificate2 Certificate, IReadOnlyList<X509Certificate2> Issuers, string Source)
+{
+    /// <summary>Returns null if the settings name no certificate.</summary>
+    /// <exception cref="SettingException">They name one that cannot be used.</exception>
+    public static TlsIdentity? Load(TlsSettings settings)
+    {
+        string? ofChain = settings.OneOf(TlsSettings.KeyStore, TlsSettings.ChainPem, TlsSettings.ChainFile);
+        string? ofKey = settings.OneOf(TlsSettings.KeyStore, TlsSettings.KeyPem, TlsSettings.KeyFile);
+        if ((ofChain ?? ofKey) is not { } first)
+        {
+            return null;
+        }
+
+        Store chainStore = Store.Of(settings, first);
+        Store keyStore = ofKey is null || ofKey == first ? chainStore : Store.Of(settings, ofKey);
+        List<X509Certificate2> certificates = chainStore.Certificates(TlsSettings.KeyStorePassword);
+        if (certificates.Count == 0)
+        {
+            throw new SettingException($"{chainStore.Source} has no certificate: give both the private key and its certificate.");
+        }
+
+        List<AsymmetricAlgorithm> keys = keyStore.Keys();
+        X509Certificate2? own = certificates
+            .Select(certificate => certificate.HasPrivateKey ? certificate : keys.Select(key => Join(certificate, key)).FirstOrDefault(static joined => joined is not null))
+            .OfType<X509Certificate2>()
+            .MinBy(static certificate => certificate.FaultOfDates() is not null);
+        keys.ForEach(static key => key.Dispose());
+        return own is not null ? new(own, certificates, chainStore.Source) : throw new SettingException(keys.Count == 0
+            ? $"{keyStore.Source} has no private key, so it may be a trust store: give both the private key and its certificate."
+            : $"The private key in {keyStore.Source} does not belong to the certificate {certificates[0].Label}: use the key that the certificate was issued for.");
+    }
+
+    /// <summary>Builds the chain, once for all handshakes, and without downloads.</summary>
+    /// <exception cref="SettingException">The kind of key is not supported.</exception>
+    public SslStreamCertificateContext CreateContext(SslCertificateTrust? trust)
+    {
+        try
+        {
+            return SslStreamCertificateContext.Create(Certificate, [.. Issuers], offline: true, trust);
+        }
+        catch (Exception e) when (e is NotSupportedException or CryptographicException)
+        {
+            throw new SettingException($"The certificate {this} cannot be used ({e.Message.TrimEnd('.')}): give one with its RSA or ECDSA private key.");
+        }
+    }
+
+    public override string ToString() => $"{Certificate.Label} in {Source}";
+
+    /// <summary>Returns the certificate with the key; null if the key is that of another one.</summary>
+    private static X509Certificate2? Join(X509Certificate2 certificate, AsymmetricAlgorithm key)
+    {
+        try
+        {
+            X509Certificate2 joined = key is RSA rsa ? certificate.CopyWithPrivateKey(rsa) : certificate.CopyWithPrivateKey((ECDsa)key);
+            // Windows shakes hands in another process, which cannot use a key that is only in this one's memory.
+            return OperatingSystem.IsWindows() ? X509CertificateLoader.LoadPkcs12(joined.Export(X509ContentType.Pkcs12), null) : joined;
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
+}

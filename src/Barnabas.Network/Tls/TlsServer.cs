@@ -1,0 +1,101 @@
+using System.Collections.Concurrent;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Barnabas.Network.Security;
+
+namespace Barnabas.Network.Tls;
+
+/// <summary>The accepting end of TLS for one listener. A reload replaces it by a new one. Thread-safe.</summary>
+internal sealed class TlsServer
+{
+    private const int MostIssuers = 100;
+
+    private readonly TlsSettings _settings;
+    private readonly TlsTrust _trust;
+    private readonly ClientAuth _clientAuth;
+    private readonly PrincipalRules? _rules;
+    private readonly SslStreamCertificateContext _context;
+    private readonly SslProtocols _protocols;
+    private readonly CipherSuitesPolicy? _cipherSuites;
+
+    /// <summary>
+    /// The intermediate authorities of accepted clients, by thumbprint. A client that resumes a session is judged again, but does not send them again. They
+    /// only help to build chains, and are not trusted.
+    /// </summary>
+    private readonly ConcurrentDictionary<string, X509Certificate2> _issuers;
+
+    /// <param name="settings">Versions and cipher suites.</param>
+    /// <param name="identity">Shown to clients.</param>
+    /// <param name="trust">Judges the certificates of clients.</param>
+    /// <param name="clientAuth">Whether they need one.</param>
+    /// <param name="rules">Name the user of a certificate; null if SASL names the user.</param>
+    /// <param name="previous">The server that this one replaces, whose sessions may be resumed.</param>
+    /// <exception cref="SettingException">A setting cannot be used.</exception>
+    public TlsServer(TlsSettings settings, TlsIdentity identity, TlsTrust trust, ClientAuth clientAuth, PrincipalRules? rules, TlsServer? previous = null)
+    {
+        (_settings, _trust, _clientAuth, _rules) = (settings, trust, clientAuth, rules);
+        _context = identity.CreateContext(trust.ForContext(announces: clientAuth != ClientAuth.None));
+        _protocols = settings.Protocols();
+        _cipherSuites = settings.CipherSuites();
+        _issuers = previous?._issuers ?? [];
+    }
+
+    /// <summary>Shakes hands, and returns who the client is. Disposing the transport ends the wait.</summary>
+    /// <exception cref="TlsRefusalException">One end has refused the other.</exception>
+    /// <exception cref="IOException">The connection was lost.</exception>
+    public async Task<KafkaPrincipal> AcceptAsync(TlsTransport transport, Action<Action> threads)
+    {
+        (KafkaPrincipal? Principal, string? Fault) verdict = _clientAuth == ClientAuth.None ? (KafkaPrincipal.Anonymous, null) : default;
+        var options = new SslServerAuthenticationOptions { ServerCertificateContext = _context, EnabledSslProtocols = _protocols, CipherSuitesPolicy = _cipherSuites, AllowRenegotiation = false };
+        options.CertificateChainPolicy = _trust.PolicyFor(TlsRole.Client, _issuers.Values);
+        options.ClientCertificateRequired = _clientAuth != ClientAuth.None;
+        options.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
+            _clientAuth == ClientAuth.None || (verdict = Judge((X509Certificate2?)certificate, chain)).Principal is not null;
+        try
+        {
+            await transport.AcceptAsync(options, threads).ConfigureAwait(false);
+            return verdict.Principal ?? throw new AuthenticationException("The client's certificate was not checked.");
+        }
+        catch (IOException) when (transport.PeerSpeaksTls == false)
+        {
+            throw new TlsRefusalException("The client does not speak TLS: set its security.protocol to that of this listener, SSL or SASL_SSL.", TlsRecords.UnexpectedMessage);
+        }
+        catch (AuthenticationException) when (verdict.Fault is not null)
+        {
+            // .NET on Linux sends no alert for a refused certificate, and clients would retry in silence. Any record but the expected one stops them.
+            throw new TlsRefusalException(verdict.Fault, TlsRecords.BadCertificate);
+        }
+        catch (AuthenticationException e)
+        {
+            throw new TlsRefusalException(
+                $"The TLS handshake failed ({e.GetBaseException().Message.TrimEnd('.')}): check that the client trusts this listener's certificate, connects by a name in it, " +
+                $"and shares one of {_settings.NameOf(TlsSettings.EnabledProtocols)} and of {_settings.NameOf(TlsSettings.Ciphers)}.",
+                default);
+        }
+    }
+
+    private (KafkaPrincipal? Principal, string? Fault) Judge(X509Certificate2? certificate, X509Chain? chain)
+    {
+        if (certificate is null || chain is null)
+        {
+            return _clientAuth == ClientAuth.Requested
+                ? (KafkaPrincipal.Anonymous, null)
+                : (null, $"The client showed no certificate, but {_settings.NameOf("ssl.client.auth")} is required: give it an {TlsSettings.KeyStore} with one from an authority that this listener trusts.");
+        }
+
+        if (_trust.FaultOf(chain, TlsRole.Client) is { } fault)
+        {
+            return (null, $"The client's certificate {certificate.Label} {fault}.");
+        }
+
+        foreach (X509ChainElement issuer in chain.ChainElements.Skip(1).SkipLast(1).TakeWhile(_ => _issuers.Count < MostIssuers))
+        {
+            _issuers.GetOrAdd(issuer.Certificate.Thumbprint, _ => X509CertificateLoader.LoadCertificate(issuer.Certificate.RawData));
+        }
+
+        return _rules is null ? (KafkaPrincipal.Anonymous, null)
+            : _rules.Apply(DistinguishedName.Format(certificate.SubjectName)) is { } name ? (KafkaPrincipal.User(name), null)
+            : (null, $"No rule of {_rules.Key} matches the client's certificate {certificate.Label}: add one, or DEFAULT at the end.");
+    }
+}

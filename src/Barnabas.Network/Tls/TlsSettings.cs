@@ -1,0 +1,100 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using Barnabas.Network.Security;
+
+namespace Barnabas.Network.Tls;
+
+/// <summary>The <c>ssl.*</c> keys of a listener or a client. Immutable.</summary>
+/// <param name="textOf">Returns the value of a key; null if it has none.</param>
+/// <param name="nameOf">Returns the name under which a key was set, for messages.</param>
+internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, string> nameOf)
+{
+    public const string KeyStore = "ssl.keystore.location";
+    public const string KeyStorePassword = "ssl.keystore.password";
+    public const string KeyPassword = "ssl.key.password";
+    public const string KeyPem = "ssl.keystore.key";
+    public const string ChainPem = "ssl.keystore.certificate.chain";
+    public const string TrustStore = "ssl.truststore.location";
+    public const string TrustStorePassword = "ssl.truststore.password";
+    public const string TrustedPem = "ssl.truststore.certificates";
+    public const string HostCheck = "ssl.endpoint.identification.algorithm";
+    public const string EnabledProtocols = "ssl.enabled.protocols";
+    public const string HighestProtocol = "ssl.protocol";
+    public const string Ciphers = "ssl.cipher.suites";
+
+    // Keys of librdkafka, which only clients have.
+    public const string KeyFile = "ssl.key.location";
+    public const string ChainFile = "ssl.certificate.location";
+    public const string TrustedFile = "ssl.ca.location";
+
+    private static readonly string[] Files = [KeyStore, TrustStore, KeyFile, ChainFile, TrustedFile];
+
+    public bool ChecksHostName => this[HostCheck] is { } algorithm && !algorithm.Equals("none", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The value of a key; null if it is missing or empty.</summary>
+    public string? this[string key] => textOf(key) is { Length: > 0 } text ? text : null;
+
+    public string NameOf(string key) => nameOf(key);
+
+    /// <summary>The key for a message, with its value if that is a path.</summary>
+    public string Describe(string key) => Files.Contains(key) ? $"{nameOf(key)}={this[key]}" : nameOf(key);
+
+    /// <summary>The one of several alternative keys that is set; null if none is.</summary>
+    /// <exception cref="SettingException">Several are.</exception>
+    public string? OneOf(params string[] keys) => Array.FindAll(keys, key => this[key] is not null) switch
+    {
+        [] => null,
+        [var key] => key,
+        var set => throw new SettingException($"Both {nameOf(set[0])} and {nameOf(set[1])} are set: remove one of them."),
+    };
+
+    /// <summary>The versions to offer. Old files still list those before 1.2, which are skipped as Java skips them.</summary>
+    /// <exception cref="SettingException">No version is left.</exception>
+    public SslProtocols Protocols()
+    {
+        string[] names = ListOf(EnabledProtocols);
+        SslProtocols protocols = IfListed("TLSv1.2", SslProtocols.Tls12) | IfListed("TLSv1.3", SslProtocols.Tls13);
+        return protocols != SslProtocols.None ? protocols : throw new SettingException($"{nameOf(EnabledProtocols)} is {this[EnabledProtocols]}: list TLSv1.2, TLSv1.3 or both.");
+
+        SslProtocols IfListed(string name, SslProtocols protocol) => names.Length == 0 || names.Contains(name, StringComparer.OrdinalIgnoreCase) ? protocol : SslProtocols.None;
+    }
+
+    /// <summary>The cipher suites to offer; null leaves them to the system.</summary>
+    /// <exception cref="SettingException">A name is unknown, or the system lets no program choose.</exception>
+    public CipherSuitesPolicy? CipherSuites()
+    {
+        string[] names = ListOf(Ciphers);
+        if (names.Length == 0)
+        {
+            return null;
+        }
+
+        if (OperatingSystem.IsWindows())
+        {
+            throw new SettingException($"{nameOf(Ciphers)} is set, but Windows chooses cipher suites for the whole machine: remove the key.");
+        }
+
+        return new(Array.ConvertAll(names, name => Enum.TryParse(name, ignoreCase: true, out TlsCipherSuite suite)
+            ? suite
+            : throw new SettingException($"{nameOf(Ciphers)} has the unknown suite {name}: use standard names, such as TLS_AES_256_GCM_SHA384.")));
+    }
+
+    /// <summary>A text that changes when one of the files is replaced. It follows links, because that is how Kubernetes replaces a mounted secret.</summary>
+    public string FileVersions() => string.Join(';', Files.Select(key => this[key] is { } path ? VersionOf(path) : ""));
+
+    private static string VersionOf(string path)
+    {
+        try
+        {
+            using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
+            return $"{File.GetLastWriteTimeUtc(file).Ticks},{RandomAccess.GetLength(file)}";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
+        {
+            // Whoever reads the file reports what is wrong with it.
+            return "unreadable";
+        }
+    }
+
+    private string[] ListOf(string key) => (this[key] ?? "").Split([',', ':'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+}

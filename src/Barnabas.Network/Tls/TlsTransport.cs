@@ -1,0 +1,114 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using System.Security.Authentication;
+using Barnabas.Network.Transports;
+
+namespace Barnabas.Network.Tls;
+
+/// <summary>
+/// TLS over another transport, which it owns. A <see cref="TlsServer"/> or <see cref="TlsClient"/> shakes hands first; after that the thread rules of
+/// <see cref="Transport"/> apply.
+/// </summary>
+internal sealed class TlsTransport : Transport
+{
+    /// <summary>Bytes that are encrypted in one call.</summary>
+    private const int Slice = 64 * 1024;
+
+    /// <summary>Collected bytes are sent before a further slice, with its record headers, would outgrow their buffer.</summary>
+    private const int MostCollected = CipherStream.LargeBuffer - Slice - 1024;
+
+    private readonly Transport _inner;
+    private readonly CipherStream _cipher;
+    private readonly SslStream _ssl;
+    private Func<Exception, Exception>? _explainRefusal;
+
+    public TlsTransport(Transport inner)
+    {
+        _inner = inner;
+        _cipher = new(inner);
+        _ssl = new(_cipher);
+    }
+
+    public override EndPoint? LocalEndPoint => _inner.LocalEndPoint;
+
+    public override EndPoint? RemoteEndPoint => _inner.RemoteEndPoint;
+
+    public bool IsShakingHands => _cipher.IsShakingHands;
+
+    /// <inheritdoc cref="CipherStream.PeerSpeaksTls"/>
+    public bool? PeerSpeaksTls => _cipher.PeerSpeaksTls;
+
+    internal override bool BlocksWhileReceiving => _inner.BlocksWhileReceiving;
+
+    /// <summary>Shakes hands as the server.</summary>
+    /// <param name="options">Of this connection alone.</param>
+    /// <param name="threads">Do the arithmetic, which would hold up the other connections of the thread that polls the socket.</param>
+    public async Task AcceptAsync(SslServerAuthenticationOptions options, Action<Action> threads)
+    {
+        _cipher.HandshakeThreads = threads;
+        await _ssl.AuthenticateAsServerAsync(options).ConfigureAwait(false);
+        _cipher.IsShakingHands = false;
+    }
+
+    /// <summary>Shakes hands as the client.</summary>
+    /// <param name="options">Of this connection alone.</param>
+    /// <param name="explainRefusal">Creates the exception for an alert in place of the first answer: in TLS 1.3 a client is done before the server has judged it.</param>
+    public async Task ConnectAsync(SslClientAuthenticationOptions options, Func<Exception, Exception> explainRefusal)
+    {
+        _explainRefusal = explainRefusal;
+        await _ssl.AuthenticateAsClientAsync(options).ConfigureAwait(false);
+        _cipher.IsShakingHands = false;
+    }
+
+    public override ValueTask<int> ReceiveAsync(Memory<byte> destination)
+    {
+        _cipher.Expected = destination.Length;
+        return _explainRefusal is { } explain ? ReceiveFirstAsync(destination, explain) : _ssl.ReadAsync(destination);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public override async ValueTask SendAsync(ReadOnlyMemory<byte> bytes, bool more)
+    {
+        while (!bytes.IsEmpty)
+        {
+            if (_cipher.CollectedBytes > MostCollected)
+            {
+                await _cipher.SendCollectedAsync(more: true).ConfigureAwait(false);
+            }
+
+            int count = Math.Min(bytes.Length, Slice);
+            await _ssl.WriteAsync(bytes[..count]).ConfigureAwait(false);
+            CountSent(count);
+            bytes = bytes[count..];
+        }
+
+        if (!more && _cipher.CollectedBytes > 0)
+        {
+            await _cipher.SendCollectedAsync(more: false).ConfigureAwait(false);
+        }
+    }
+
+    internal override Task TurnAwayAsync(ReadOnlyMemory<byte> lastWords) => _inner.TurnAwayAsync(lastWords);
+
+    /// <summary>Sends no close_notify, which cannot be made while another thread decrypts. Frames have lengths, so the peer notices a cut anyway.</summary>
+    public override void Dispose()
+    {
+        _inner.Dispose();
+        _ssl.Dispose();
+    }
+
+    private async ValueTask<int> ReceiveFirstAsync(Memory<byte> destination, Func<Exception, Exception> explain)
+    {
+        _explainRefusal = null;
+        try
+        {
+            return await _ssl.ReadAsync(destination).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!_cipher.HasEnded && e is AuthenticationException or IOException { InnerException: not (null or SocketException or ObjectDisposedException) })
+        {
+            throw explain(e);
+        }
+    }
+}
