@@ -1,6 +1,7 @@
 using System.Text;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Configuration;
+using Barnabas.Client.Security;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Serving;
 using Microsoft.Extensions.Logging;
@@ -22,6 +23,9 @@ public abstract record ClientOptions
 
     /// <summary><c>security.protocol</c>: whether connections use TLS, SASL, both or neither. It must be that of the brokers' listener.</summary>
     public SecurityProtocol SecurityProtocol { get; init; }
+
+    /// <summary>The <c>ssl.*</c> keys. The defaults suit brokers whose certificates the system trusts.</summary>
+    public TlsOptions Tls { get; init; } = new();
 
     /// <summary><c>client.rack</c>: lets a consumer fetch from a replica in the same rack.</summary>
     public string ClientRack { get; init; } = "";
@@ -88,8 +92,8 @@ public abstract record ClientOptions
     internal virtual bool IsBusy => true;
 
     /// <summary>Creates what opens this client's connections.</summary>
-    internal IBrokerDialer CreateDialer() => SecurityProtocol == SecurityProtocol.Plaintext
-        ? Dialer ?? new SocketDialer(Time)
+    internal IBrokerDialer CreateDialer() => !SecurityProtocol.HasSasl
+        ? ClientTls.Protect(Dialer ?? new SocketDialer(Time), this)
         : throw new Errors.ClientConfigurationException("security.protocol: TLS and SASL are not supported yet.");
 
     /// <summary>Writes the properties that <c>ToString</c> shows: enough to identify the client, and nothing that could be a secret.</summary>

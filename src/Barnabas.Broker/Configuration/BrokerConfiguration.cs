@@ -1,3 +1,4 @@
+using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Raft.Consensus;
 
@@ -9,7 +10,7 @@ namespace Barnabas.Broker.Configuration;
 /// </summary>
 public sealed class BrokerConfiguration
 {
-    internal const string MaxConnectionsKey = "max.connections";
+    internal const string MaxConnectionsKey = "max.connections", ConnectionRateKey = "max.connection.creation.rate";
 
     private const string TransactionCopiesKey = "transaction.state.log.replication.factor";
     private static readonly Dictionary<string, string> Nothing = [];
@@ -25,6 +26,7 @@ public sealed class BrokerConfiguration
         InterBrokerListenerName = listeners.InterBrokerListenerName;
         ListenerSecurityProtocolMap = listeners.SecurityProtocols;
         MaxConnectionsOfListeners = listeners.MaxConnections;
+        ConnectionRatesOfListeners = listeners.ConnectionRates;
         QuorumVoters = [.. List("controller.quorum.voters").Select(QuorumVoter.TryParse).OfType<QuorumVoter>()];
         TopicDefaults = new TopicConfiguration(this, layers, Nothing);
         Errors = [.. layers.Errors, .. BrokerConfigurationRules.WithoutFollowing(layers, listeners.Errors.Concat(BrokerConfigurationRules.Check(this, layers)))];
@@ -40,7 +42,7 @@ public sealed class BrokerConfiguration
 
     /// <summary>Keys in the file that no table declares. They are kept and shown, but have no effect.</summary>
     public IReadOnlyList<string> UnknownKeys =>
-        [.. _layers.File.Keys.Where(name => !ConfigTable.Broker.TryFindWithListenerPrefix(name, out _)).Order(StringComparer.Ordinal)];
+        [.. _layers.File.Keys.Where(name => !ConfigProviders.Owns(name) && !ConfigTable.Broker.TryFindWithListenerPrefix(name, out _)).Order(StringComparer.Ordinal)];
 
     /// <summary>Keys in the file that have a value other than the default, but no effect yet.</summary>
     public IReadOnlyList<string> KeysNotActedOn =>
@@ -50,7 +52,7 @@ public sealed class BrokerConfiguration
     /// Like <see cref="KeysNotActedOn"/>, but for keys that were set dynamically. This includes <c>listeners</c>, because only the file's listeners are opened.
     /// </summary>
     public IReadOnlyList<string> DynamicKeysNotActedOn =>
-        [.. _layers.PerBroker.Concat(_layers.ClusterWide).Where(pair => pair.Key == "listeners" || IsWithoutEffect(pair.Key, pair.Value)).Select(pair => pair.Key).Distinct().Order(StringComparer.Ordinal)];
+        [.. _layers.PerBroker.Concat(_layers.ClusterWide).Where(pair => pair.Key is "listeners" or ConfigProviders.Key || IsWithoutEffect(pair.Key, pair.Value)).Select(pair => pair.Key).Distinct().Order(StringComparer.Ordinal)];
 
     // Server
     public IReadOnlyList<string> ProcessRoles => List("process.roles");
@@ -95,6 +97,8 @@ public sealed class BrokerConfiguration
     /// <summary>Limits of single listeners, by listener name: <c>listener.name.{listener}.max.connections</c>.</summary>
     public IReadOnlyDictionary<string, int> MaxConnectionsOfListeners { get; }
 
+    internal int MaxConnectionCreationRate => Int(ConnectionRateKey);
+    internal IReadOnlyDictionary<string, int> ConnectionRatesOfListeners { get; }
     public int MaxConnectionsPerIp => Int("max.connections.per.ip");
 
     /// <summary>Limits for single host names or addresses, which replace <see cref="MaxConnectionsPerIp"/>.</summary>
@@ -273,7 +277,7 @@ public sealed class BrokerConfiguration
     public static BrokerConfiguration Parse(IReadOnlyDictionary<string, string> properties)
     {
         BrokerConfigurationRules.RefuseZooKeeper(properties);
-        Dictionary<string, string> file = new(properties, StringComparer.Ordinal);
+        Dictionary<string, string> file = ProvidedValues.OfFile(properties);
         // Each of the two keys stands in for the other, unless its value is invalid: that error is reported once, under the key that was set.
         if (file.TryGetValue("broker.id", out string? brokerId) && IsReadable("broker.id", brokerId))
         {

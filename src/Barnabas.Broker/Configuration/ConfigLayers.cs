@@ -21,9 +21,9 @@ internal sealed class ConfigLayers
     public ConfigLayers(IReadOnlyDictionary<string, string> file, IReadOnlyDictionary<string, string> clusterWide, IReadOnlyDictionary<string, string> perBroker)
     {
         File = file;
-        ClusterWide = clusterWide;
-        PerBroker = perBroker;
         List<string> errors = [];
+        ClusterWide = ProvidedValues.OfDynamic(clusterWide, file, errors);
+        PerBroker = ProvidedValues.OfDynamic(perBroker, file, errors);
         foreach (ConfigDefinition definition in ConfigTable.Broker.Definitions)
         {
             _values.Add(definition.Name, Parse(definition, errors));

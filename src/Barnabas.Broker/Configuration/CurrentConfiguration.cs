@@ -15,6 +15,9 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
 
     public BrokerConfiguration Value => _value;
 
+    /// <summary>Says why the running broker could not follow a dynamic change; null if it could.</summary>
+    internal Func<BrokerConfiguration, string?> FaultOf { get; set; } = static _ => null;
+
     public void OnMetadataChange(MetadataChange change)
     {
         if (change.Delta.Configurations?.ChangedResources.Any(static resource => resource.Type == ConfigResourceType.Broker) == true)

@@ -13,7 +13,8 @@ internal sealed class ListenerConfiguration
         ControllerListenerNames = [.. ListOf(layers, "controller.listener.names").Select(name => name.ToUpperInvariant())];
         SecurityProtocols = ParseProtocols(layers);
         Listeners = Parse(layers, "listeners", ListOf(layers, "listeners"));
-        MaxConnections = FindMaxConnections(layers);
+        MaxConnections = FindLimits(layers, BrokerConfiguration.MaxConnectionsKey);
+        ConnectionRates = FindLimits(layers, BrokerConfiguration.ConnectionRateKey);
         CheckPorts();
         InterBrokerListenerName = FindInterBrokerListener(layers);
         AdvertisedListeners = FindAdvertised(layers);
@@ -25,6 +26,9 @@ internal sealed class ListenerConfiguration
 
     /// <summary>Limits of the listeners that have one of their own, by listener name.</summary>
     public IReadOnlyDictionary<string, int> MaxConnections { get; }
+
+    /// <inheritdoc cref="MaxConnections"/>
+    public IReadOnlyDictionary<string, int> ConnectionRates { get; }
 
     public IReadOnlyList<string> ControllerListenerNames { get; }
     public string InterBrokerListenerName { get; }
@@ -98,18 +102,18 @@ internal sealed class ListenerConfiguration
         return endpoints;
     }
 
-    private Dictionary<string, int> FindMaxConnections(ConfigLayers layers)
+    private Dictionary<string, int> FindLimits(ConfigLayers layers, string limitKey)
     {
         Dictionary<string, int> limits = new(StringComparer.Ordinal);
         foreach (ListenerEndpoint listener in Listeners)
         {
-            string key = ConfigTable.OfListener(listener.Name, BrokerConfiguration.MaxConnectionsKey);
+            string key = ConfigTable.OfListener(listener.Name, limitKey);
             if (layers.TextOf(key) is not { } text)
             {
                 continue;
             }
 
-            if (ConfigValue.TryParse(ConfigTable.Broker[BrokerConfiguration.MaxConnectionsKey], text, out object? limit, out string? error))
+            if (ConfigValue.TryParse(ConfigTable.Broker[limitKey], text, out object? limit, out string? error))
             {
                 limits.Add(listener.Name, (int)limit!);
             }

@@ -14,7 +14,7 @@ internal sealed class ListenerSettings(ConfigLayers layers, string name, Securit
 
     /// <summary>Whether the broker looks for a key under the prefix of a listener.</summary>
     public static bool Covers(string key) =>
-        key is BrokerConfiguration.MaxConnectionsKey or "max.connection.creation.rate" or "connections.max.reauth.ms" or "principal.builder.class"
+        key is BrokerConfiguration.MaxConnectionsKey or BrokerConfiguration.ConnectionRateKey or "connections.max.reauth.ms" or "principal.builder.class"
         || key.StartsWith("ssl.", StringComparison.Ordinal)
         || key.StartsWith("sasl.", StringComparison.Ordinal);
 
@@ -29,6 +29,9 @@ internal sealed class ListenerSettings(ConfigLayers layers, string name, Securit
         string ofListener = ConfigTable.OfListener(name, key);
         return layers.IsSet(ofListener) ? ofListener : key;
     }
+
+    /// <summary>Whether the value comes from the dynamic configuration of this broker.</summary>
+    public bool IsDynamic(string key) => layers.PerBroker.ContainsKey(NameOf(key));
 
     /// <summary>The value of a declared key, typed as in <see cref="ConfigValue"/>; null if it is not set and has no default.</summary>
     /// <exception cref="ConfigurationException">The listener's own value is invalid.</exception>

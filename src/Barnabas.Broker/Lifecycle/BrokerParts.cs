@@ -1,9 +1,11 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Groups;
+using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Membership;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
@@ -111,7 +113,8 @@ internal sealed class BrokerParts
 
         var current = new CurrentConfiguration(configuration);
         current.Changed += ConfigurationLog.WarnOfDynamicKeysWithoutEffect(logger);
-        var links = new NodeLinks(options);
+        var tls = new NodeTls(current, options.Logging.CreateLogger<NodeTls>());
+        var links = new NodeLinks(options, tls);
         var random = new Random(options.Seed);
         var storage = new StorageContext(options.Time, new Random(random.Next()))
         {
@@ -119,6 +122,7 @@ internal sealed class BrokerParts
             Logger = options.Logging.CreateLogger<LogManager>(),
             ProducerIdExpirationMs = () => current.Value.ProducerIdExpirationMs,
             CachedBytes = configuration.LogCacheBytes >= 0 ? configuration.LogCacheBytes : WriteBehindQueue.Unlimited,
+            FollowerCachedBytes = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass) ? -1 : configuration.LogFollowerCacheBytes,
             Threads = new(options.Threads, "disk", () => current.Value.NumIoThreads),
             Background = options.Threads.Pool("disk background", () => current.Value.BackgroundThreads),
         };
@@ -143,6 +147,8 @@ internal sealed class BrokerParts
             var metadata = new MetadataParts(options, links, identity, directoryId, preparation.IsAlone, bootstrap, storage, new Random(random.Next()));
             ControllerLoop controller = metadata.Loop;
             controller.Subscribe(current);
+            var addresses = new AddressQuotas();
+            controller.Subscribe(addresses);
             var replication = new ReplicationParts(options, links, identity.NodeId, partitions, logs, metadata, current, new Random(random.Next()));
             undo.Push(replication.DisposeAsync);
             undo.Push(metadata.DisposeAsync);
@@ -170,7 +176,7 @@ internal sealed class BrokerParts
 
             var handlers = new BrokerHandlers(identity, current, partitions, logs, replication, metadata, groups, transactions, options, new Random(random.Next()));
             SocketServer? BindControllers() =>
-                Bind(options, current, storage.Threads, handlers.Controller, listener => configuration.ControllerListenerNames.Contains(listener.Name));
+                Bind(options, current, tls, null, storage.Threads, handlers.Controller, listener => configuration.ControllerListenerNames.Contains(listener.Name));
             SocketServer? controllerServer = null;
             undo.Push(() => controllerServer?.DisposeAsync() ?? ValueTask.CompletedTask);
             if (!preparation.IsAlone)
@@ -185,7 +191,7 @@ internal sealed class BrokerParts
             _ = PassOnFailureAsync(controller.Completion, failed);
 
             SocketServer? clientServer = configuration.IsBroker
-                ? Bind(options, current, storage.Threads, handlers.Broker, listener => !configuration.ControllerListenerNames.Contains(listener.Name))
+                ? Bind(options, current, tls, addresses, storage.Threads, handlers.Broker, listener => !configuration.ControllerListenerNames.Contains(listener.Name))
                 : null;
             undo.Push(() => clientServer?.DisposeAsync() ?? ValueTask.CompletedTask);
             bool listensAlready = controllerServer is not null;
@@ -381,7 +387,8 @@ internal sealed class BrokerParts
     }
 
     /// <summary>Binds the listeners of one kind; returns null if there are none.</summary>
-    private static SocketServer? Bind(BrokerOptions options, CurrentConfiguration current, DiskThreads threads, HandlerTable handlers, Func<ListenerEndpoint, bool> isOurs)
+    private static SocketServer? Bind(
+        BrokerOptions options, CurrentConfiguration current, NodeTls tls, AddressQuotas? addresses, DiskThreads threads, HandlerTable handlers, Func<ListenerEndpoint, bool> isOurs)
     {
         var configuration = options.Configuration;
         ListenerEndpoint[] endpoints = [.. configuration.Listeners.Where(isOurs)];
@@ -391,32 +398,15 @@ internal sealed class BrokerParts
         }
 
         var server = new SocketServer(
-            NetworkOptions(configuration) with { Threads = options.Threads, Bind = options.Bind },
+            ListenerLimits.Of(configuration, addresses) with { Threads = options.Threads, Bind = options.Bind, Tls = name => tls.Of(name).Server! },
             new RequestDispatcher(handlers, options.Logging.CreateLogger<RequestDispatcher>()) { Threads = threads },
             options.Time,
             options.Logging.CreateLogger<SocketServer>());
-        current.Changed += changed => server.ChangeConnectionLimits(NetworkOptions(changed));
-        server.ChangeConnectionLimits(NetworkOptions(current.Value));
+        current.Changed += changed => server.ChangeConnectionLimits(ListenerLimits.Of(changed, addresses));
+        server.ChangeConnectionLimits(ListenerLimits.Of(current.Value, addresses));
         server.Bind(endpoints);
         return server;
     }
-
-    private static SocketServerOptions NetworkOptions(BrokerConfiguration configuration) => new()
-    {
-        SocketRequestMaxBytes = configuration.SocketRequestMaxBytes,
-        SaslServerMaxReceiveSize = configuration.SaslServerMaxReceiveSize,
-        // Keeps file descriptors free for the logs: clients can wait for a connection, but a log that cannot open its files looks like a failed disk.
-        MaxConnections = Math.Min(configuration.MaxConnections, OpenFileLimit.Share),
-        MaxConnectionsOfListeners = configuration.MaxConnectionsOfListeners,
-        MaxConnectionsPerIp = configuration.MaxConnectionsPerIp,
-        MaxConnectionsPerIpOverrides = configuration.MaxConnectionsPerIpOverrides,
-        ConnectionsMaxIdle = TimeSpan.FromMilliseconds(configuration.ConnectionsMaxIdleMs),
-        QueuedMaxRequests = configuration.QueuedMaxRequests,
-        QueuedMaxRequestBytes = configuration.QueuedMaxRequestBytes,
-        SocketListenBacklogSize = configuration.SocketListenBacklogSize,
-        SocketSendBufferBytes = configuration.SocketSendBufferBytes,
-        SocketReceiveBufferBytes = configuration.SocketReceiveBufferBytes,
-    };
 
     /// <summary>
     /// Closes the logs after a failed start, for example because a port was taken. This counts as a clean shutdown, so that the next start does not have to recover them

@@ -1,11 +1,14 @@
+using Barnabas.Broker.Listeners;
 using Barnabas.Client.Clusters;
 using Barnabas.Network.Brokers;
+using Barnabas.Network.Serving;
+using Barnabas.Network.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Lifecycle;
 
 /// <summary>How this node connects to other nodes: with the security that their listener of a name asks for. Thread-safe.</summary>
-internal sealed class NodeLinks(BrokerOptions options)
+internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
 {
     /// <summary>Opens bare connections, which are enough to see whether a process is there.</summary>
     public IBrokerDialer Dialer { get; } = options.Dialer ?? new SocketDialer(options.Time);
@@ -15,7 +18,18 @@ internal sealed class NodeLinks(BrokerOptions options)
     {
         ClientId = clientId,
         Time = options.Time,
-        Dialer = Dialer,
+        Dialer = options.Configuration.OfListener(listenerName).Protocol.HasTls ? WithTls(listenerName) : Dialer,
         Logger = logger,
     };
+
+    private TlsDialer WithTls(string listenerName)
+    {
+        if (options.Configuration.ControllerListenerNames.Contains(listenerName))
+        {
+            // A broker binds no such listener. With unreadable stores it would wait for a controller instead of saying so.
+            tls.Of(listenerName);
+        }
+
+        return new(Dialer, () => tls.Of(listenerName).Client, options.Time);
+    }
 }

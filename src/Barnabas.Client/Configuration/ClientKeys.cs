@@ -1,5 +1,6 @@
 using Barnabas.Client.Configuration.Definitions;
 using Barnabas.Client.Configuration.Librdkafka;
+using Barnabas.Network.Security;
 
 namespace Barnabas.Client.Configuration;
 
@@ -8,7 +9,7 @@ namespace Barnabas.Client.Configuration;
 /// </summary>
 public static class ClientKeys
 {
-    private static readonly ClientKey[] Declared = [.. ConnectionKeys.All, .. ProducerKeys.All, .. ConsumerKeys.All, .. TlsKeys.All, .. SaslKeys.All];
+    private static readonly ClientKey[] Declared = [.. ConnectionKeys.All, .. ProducerKeys.All, .. ConsumerKeys.All, .. TlsKeys.All, .. TlsKeys.OfLibrdkafka, .. SaslKeys.All];
 
     private static readonly Dictionary<string, ClientKey> OfProducer = ByName(ClientKind.Producer);
     private static readonly Dictionary<string, ClientKey> OfConsumer = ByName(ClientKind.Consumer);
@@ -21,7 +22,7 @@ public static class ClientKeys
     public static ClientKey? Find(ClientKind client, string name) => TableOf(client).GetValueOrDefault(name);
 
     /// <summary>Whether a client recognises a key, under Kafka's name or that of librdkafka and Confluent.Kafka, in any spelling.</summary>
-    public static bool Knows(ClientKind client, string name) => KeyNames.Find(client, name) is not null || LibrdkafkaKeys.IsOfSecurity(Spelling.Plain(name));
+    public static bool Knows(ClientKind client, string name) => KeyNames.Find(client, name) is not null || ConfigProviders.Owns(name) || LibrdkafkaKeys.IsOfSecurity(Spelling.Plain(name));
 
     private static Dictionary<string, ClientKey> TableOf(ClientKind client) => client switch
     {

@@ -1,6 +1,7 @@
 using Barnabas.Client.Configuration.Librdkafka;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
+using Barnabas.Network.Security;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Configuration;
@@ -35,7 +36,20 @@ internal sealed class OptionTable<TOptions>
     /// <exception cref="ClientConfigurationException">A value is not accepted, or a key is not supported and ignoring it would be dangerous.</exception>
     public TOptions FromProperties(IEnumerable<KeyValuePair<string, string>> properties, ILoggerFactory? logging)
     {
-        List<Setting> given = [.. properties.Select(pair => new Setting(pair.Key, KeyNames.Find(_client, pair.Key) ?? pair.Key, pair.Value.Trim()))];
+        try
+        {
+            return Read([.. properties.Select(pair => new Setting(pair.Key, KeyNames.Find(_client, pair.Key) ?? pair.Key, pair.Value))], logging);
+        }
+        catch (SettingException e)
+        {
+            throw new ClientConfigurationException(e.Message);
+        }
+    }
+
+    private TOptions Read(List<Setting> all, ILoggerFactory? logging)
+    {
+        var providers = new ConfigProviders(key => all.FindLast(setting => setting.Name == key)?.Value);
+        List<Setting> given = [.. all.Where(static setting => !ConfigProviders.Owns(setting.Name)).Select(setting => setting with { Value = providers.Resolve(setting.Given, setting.Value).Trim() })];
         List<string> idle = SecuritySettings.RemoveUncalled(_client, given);
         LibrdkafkaSettings librdkafka = new(_client, given);
         List<Setting> settings = librdkafka.Read();

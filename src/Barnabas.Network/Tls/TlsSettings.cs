@@ -27,6 +27,9 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
     public const string ChainFile = "ssl.certificate.location";
     public const string TrustedFile = "ssl.ca.location";
 
+    /// <summary>The value of <see cref="TrustedFile"/> that stands for the authorities of the system.</summary>
+    public const string SystemTrust = "probe";
+
     private static readonly string[] Files = [KeyStore, TrustStore, KeyFile, ChainFile, TrustedFile];
 
     public bool ChecksHostName => this[HostCheck] is { } algorithm && !algorithm.Equals("none", StringComparison.OrdinalIgnoreCase);
@@ -79,21 +82,27 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
             : throw new SettingException($"{nameOf(Ciphers)} has the unknown suite {name}: use standard names, such as TLS_AES_256_GCM_SHA384.")));
     }
 
-    /// <summary>A text that changes when one of the files is replaced. It follows links, because that is how Kubernetes replaces a mounted secret.</summary>
-    public string FileVersions() => string.Join(';', Files.Select(key => this[key] is { } path ? VersionOf(path) : ""));
-
-    private static string VersionOf(string path)
+    /// <summary>
+    /// A text that changes when one of the files is replaced; null if one cannot be opened. It follows links, because that is how Kubernetes replaces a mounted
+    /// secret.
+    /// </summary>
+    public string? FileVersions()
     {
         try
         {
-            using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
-            return $"{File.GetLastWriteTimeUtc(file).Ticks},{RandomAccess.GetLength(file)}";
+            return string.Join(';', Files.Select(key => this[key] is { } path and not SystemTrust && !Directory.Exists(path) ? VersionOf(path) : ""));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
             // Whoever reads the file reports what is wrong with it.
-            return "unreadable";
+            return null;
         }
+    }
+
+    private static string VersionOf(string path)
+    {
+        using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
+        return $"{File.GetLastWriteTimeUtc(file).Ticks},{RandomAccess.GetLength(file)}";
     }
 
     private string[] ListOf(string key) => (this[key] ?? "").Split([',', ':'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);

@@ -24,8 +24,7 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
     public static TlsTrust Load(TlsSettings settings)
     {
         string? key = settings.OneOf(TlsSettings.TrustStore, TlsSettings.TrustedPem, TlsSettings.TrustedFile);
-        // "probe" is librdkafka's word for the authorities of the system.
-        if (key is null || settings[TlsSettings.TrustedFile] == "probe")
+        if (key is null || settings[TlsSettings.TrustedFile] == TlsSettings.SystemTrust)
         {
             return new(null, settings.NameOf(TlsSettings.TrustStore));
         }

@@ -192,9 +192,9 @@ public sealed class BrokerConfigurationTests
     [Fact]
     public void Keys_without_effect_are_listed()
     {
-        BrokerConfiguration configuration = Parse("my.own.key=1\nssl.keystore.location=/a\nlog.cleaner.threads=1\nzookeeper.set.acl=true");
+        BrokerConfiguration configuration = Parse("my.own.key=1\nssl.provider=a\nlog.cleaner.threads=1\nzookeeper.set.acl=true");
         Assert.Equal(["my.own.key"], configuration.UnknownKeys);
-        Assert.Equal(["ssl.keystore.location", "zookeeper.set.acl"], configuration.KeysNotActedOn);
+        Assert.Equal(["ssl.provider", "zookeeper.set.acl"], configuration.KeysNotActedOn);
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class OptionTableTests
         static void Check<T>(ClientKind client, OptionTable<T> table, T standard)
             where T : ClientOptions
         {
-            var keys = ClientKeys.Of(client).Where(static key => key.Support == KeySupport.ActedOn).ToList();
+            var keys = ClientKeys.Of(client).Where(static key => key is { Support: KeySupport.ActedOn, Name: not "config.providers" }).ToList();
             Assert.Equal(keys.Select(static key => key.Name).Order(), table.Keys.Order());
             var values = table.Resolved(standard).ToDictionary();
             Assert.All(keys, key => Assert.Equal(key.DefaultOf(client) ?? (key.Name == "bootstrap.servers" ? "" : "null"), values[key.Name]));

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Barnabas.Client.Configuration;
+using Barnabas.Client.Configuration.Definitions;
 using Barnabas.Client.Tests.Embedding;
 
 namespace Barnabas.Client.Tests.Configuration;
@@ -24,7 +25,7 @@ public sealed class ReferenceKeyTests
 
         using var reference = JsonDocument.Parse(File.ReadAllText(path));
         string[] expected = [.. reference.RootElement.EnumerateArray().Select(Describe).Order(StringComparer.Ordinal)];
-        string[] ours = [.. ClientKeys.Of(client).Select(key => Line(key.Name, key.Type.ToString().ToLowerInvariant(), key.DefaultOf(client))).Order(StringComparer.Ordinal)];
+        string[] ours = [.. ClientKeys.Of(client).Except(TlsKeys.OfLibrdkafka).Select(key => Line(key.Name, key.Type.ToString().ToLowerInvariant(), key.DefaultOf(client))).Order(StringComparer.Ordinal)];
         Assert.Equal(expected, ours);
     }
 

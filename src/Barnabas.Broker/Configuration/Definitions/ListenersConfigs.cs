@@ -50,7 +50,7 @@ internal static class ListenersConfigs
             .Doc("Most connections open at a time from one address."),
         String("max.connections.per.ip.overrides", Medium, ClusterWide).Default("").ActedOn()
             .Doc("Exceptions to max.connections.per.ip, as host:count pairs."),
-        Int("max.connection.creation.rate", Medium, ClusterWide).Default(int.MaxValue).AtLeast(0)
+        Int("max.connection.creation.rate", Medium, ClusterWide).Default(int.MaxValue).AtLeast(0).ActedOn()
             .Doc("Most new connections accepted per second."),
         Long("connections.max.idle.ms", Medium).Default(600_000).ActedOn()
             .Doc("Close a connection that has been idle for this long."),

@@ -44,7 +44,7 @@ internal static class ServerConfigs
             .Doc("Class that may refuse configuration changes."),
         Boolean("alter.config.policy.kraft.compatibility.enable", Low).Default(false).Only39()
             .Doc("Pass only the changed keys to the policy class, as ZooKeeper mode did."),
-        List("config.providers", Low, ClusterWide).Default("").Distinct()
+        List("config.providers", Low, ClusterWide).Default("").Distinct().ActedOn()
             .Doc("Names of providers that resolve ${provider:path:key} references."),
         Boolean("controlled.shutdown.enable", Medium).Default(true)
             .Doc("Hand over leadership before the broker stops."),

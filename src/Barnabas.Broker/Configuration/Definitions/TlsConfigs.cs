@@ -9,41 +9,41 @@ internal static class TlsConfigs
 {
     public static IReadOnlyList<ConfigDefinition> All { get; } =
     [
-        String("ssl.client.auth", Medium, PerBroker).Default("none").OneOf("required", "requested", "none")
+        String("ssl.client.auth", Medium, PerBroker).Default("none").OneOf("required", "requested", "none").ActedOn()
             .Doc("Whether clients must present a certificate, may present one, or are not asked for one."),
-        List("ssl.enabled.protocols", Medium, PerBroker).Default("TLSv1.2,TLSv1.3").DistinctNonEmpty()
+        List("ssl.enabled.protocols", Medium, PerBroker).Default("TLSv1.2,TLSv1.3").DistinctNonEmpty().ActedOn()
             .Doc("TLS versions offered."),
-        String("ssl.protocol", Medium, PerBroker).Default("TLSv1.3")
-            .Doc("Preferred TLS version."),
-        List("ssl.cipher.suites", Medium, PerBroker).Default("").Distinct()
+        String("ssl.protocol", Medium, PerBroker).Default("TLSv1.3").ActedOn()
+            .Doc("Highest TLS version of connections to other nodes."),
+        List("ssl.cipher.suites", Medium, PerBroker).Default("").Distinct().ActedOn()
             .Doc("Cipher suites offered; empty uses the system's default."),
-        String("ssl.endpoint.identification.algorithm", Low, PerBroker).Default("https")
+        String("ssl.endpoint.identification.algorithm", Low, PerBroker).Default("https").ActedOn()
             .Doc("How a server's name is checked against its certificate."),
-        String("ssl.keystore.type", Medium, PerBroker).Default("JKS")
-            .Doc("Format of the key store: JKS, PKCS12 or PEM."),
-        String("ssl.keystore.location", Medium, PerBroker)
+        String("ssl.keystore.type", Medium, PerBroker).Default("JKS").ActedOn()
+            .Doc("Format of the key store: JKS, PKCS12 or PEM. The content decides."),
+        String("ssl.keystore.location", Medium, PerBroker).ActedOn()
             .Doc("File with the node's key and certificates."),
-        Password("ssl.keystore.password", Medium, PerBroker)
+        Password("ssl.keystore.password", Medium, PerBroker).ActedOn()
             .Doc("Password of the key store."),
-        Password("ssl.keystore.key", Medium, PerBroker)
+        Password("ssl.keystore.key", Medium, PerBroker).ActedOn()
             .Doc("Private key as PEM text, instead of in a file."),
-        Password("ssl.keystore.certificate.chain", Medium, PerBroker)
+        Password("ssl.keystore.certificate.chain", Medium, PerBroker).ActedOn()
             .Doc("Certificates as PEM text, instead of in a file."),
-        Password("ssl.key.password", Medium, PerBroker)
+        Password("ssl.key.password", Medium, PerBroker).ActedOn()
             .Doc("Password of the private key."),
-        String("ssl.truststore.type", Medium, PerBroker).Default("JKS")
-            .Doc("Format of the trust store: JKS, PKCS12 or PEM."),
-        String("ssl.truststore.location", Medium, PerBroker)
+        String("ssl.truststore.type", Medium, PerBroker).Default("JKS").ActedOn()
+            .Doc("Format of the trust store: JKS, PKCS12 or PEM. The content decides."),
+        String("ssl.truststore.location", Medium, PerBroker).ActedOn()
             .Doc("File with the trusted certificates."),
-        Password("ssl.truststore.password", Medium, PerBroker)
+        Password("ssl.truststore.password", Medium, PerBroker).ActedOn()
             .Doc("Password of the trust store."),
-        Password("ssl.truststore.certificates", Medium, PerBroker)
+        Password("ssl.truststore.certificates", Medium, PerBroker).ActedOn()
             .Doc("Trusted certificates as PEM text, instead of in a file."),
-        String("ssl.principal.mapping.rules", Low).Default("DEFAULT")
+        String("ssl.principal.mapping.rules", Low).Default("DEFAULT").ActedOn()
             .Doc("Rules that map the distinguished name of a certificate to a short name."),
-        Boolean("ssl.allow.dn.changes", Low).Default(false)
+        Boolean("ssl.allow.dn.changes", Low).Default(false).ActedOn()
             .Doc("Accept a new key store with a different distinguished name."),
-        Boolean("ssl.allow.san.changes", Low).Default(false)
+        Boolean("ssl.allow.san.changes", Low).Default(false).ActedOn()
             .Doc("Accept a new key store with different alternative names."),
         Class("ssl.engine.factory.class", Low, PerBroker)
             .Doc("Class that creates TLS engines."),

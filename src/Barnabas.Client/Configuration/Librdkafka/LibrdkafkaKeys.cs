@@ -26,6 +26,9 @@ internal static class LibrdkafkaKeys
         Same("topic.metadata.refresh.interval.ms", "metadata.max.age.ms") with { Yields = true, Convert = static value => value == "-1" ? Forever : value },
         Same("socket.send.buffer.bytes", "send.buffer.bytes") with { Convert = SystemsOwn },
         Same("socket.receive.buffer.bytes", "receive.buffer.bytes") with { Convert = SystemsOwn },
+        Same("ssl.ca.pem", "ssl.truststore.certificates"),
+        Same("ssl.certificate.pem", "ssl.keystore.certificate.chain"),
+        Same("ssl.key.pem", "ssl.keystore.key"),
 
         Same("request.required.acks", "acks", Producer),
         Same("queue.buffering.max.ms", "linger.ms", Producer),
