@@ -18,7 +18,8 @@ internal static class AppliedChanges
     });
 
     public static bool Shows(this MetadataImage image, DeleteTopicsResponse response) =>
-        response.Responses.TrueForAll(topic => topic.ErrorCode != ErrorCode.None || image.Topics.Find(topic.TopicId) is null);
+        response.Responses.TrueForAll(topic => topic.ErrorCode != ErrorCode.None
+            || (topic.TopicId == Guid.Empty ? image.Topics.Find(topic.Name ?? "") : image.Topics.Find(topic.TopicId)) is null);
 
     public static bool Shows(this MetadataImage image, CreatePartitionsRequest request, CreatePartitionsResponse response) => response.Results.TrueForAll(
         result => result.ErrorCode != ErrorCode.None

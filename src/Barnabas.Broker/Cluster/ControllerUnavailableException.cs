@@ -4,4 +4,8 @@ namespace Barnabas.Broker.Cluster;
 
 /// <summary>There is no active controller, or it lost leadership before its decision was committed. The decision may or may not take effect.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ControllerUnavailableException(string message, Exception? cause = null) : Exception(message, cause);
+public sealed class ControllerUnavailableException(string message, Exception? cause = null) : Exception(message, cause)
+{
+    /// <summary>Whether a node has answered that it is not the active controller, so that another may be soon.</summary>
+    internal bool IsOfFormerController { get; init; }
+}

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -14,6 +15,10 @@ namespace Barnabas.Broker.Cluster;
 public sealed class DescribeClusterHandler(BrokerIdentity identity, Func<MetadataImage> image, ClusterEndpointType endpoints)
     : ApiHandler<DescribeClusterRequest, DescribeClusterResponse>
 {
+    /// <summary>Everybody may know the brokers, but only administrators the controllers.</summary>
+    private protected override DescribeClusterResponse? Authorize(RequestContext context, DescribeClusterRequest request) =>
+        endpoints == ClusterEndpointType.Broker || context.May(Right.AlterCluster) ? null : Failed(ErrorCode.ClusterAuthorizationFailed, Refusals.OfCluster.Message!);
+
     protected override ValueTask<DescribeClusterResponse?> AnswerAsync(RequestContext context, DescribeClusterRequest request)
     {
         var asked = (ClusterEndpointType)request.EndpointType;
@@ -36,7 +41,7 @@ public sealed class DescribeClusterHandler(BrokerIdentity identity, Func<Metadat
         {
             EndpointType = context.ApiVersion >= 1 ? (sbyte)endpoints : (sbyte)ClusterEndpointType.Broker,
             ClusterId = identity.ClusterId,
-            ClusterAuthorizedOperations = request.IncludeClusterAuthorizedOperations ? AuthorizedOperations.AllOnCluster : AuthorizedOperations.NotAsked,
+            ClusterAuthorizedOperations = request.IncludeClusterAuthorizedOperations ? context.OperationsOnCluster() : AuthorizedOperations.NotAsked,
         };
         if (endpoints == ClusterEndpointType.Controller)
         {

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
@@ -20,6 +21,9 @@ public sealed class DescribeQuorumHandler(Func<QuorumDescription> quorum, Func<M
 
     /// <summary>The way to the leader if it may be another node; null for none.</summary>
     internal IControllerChannel? Leader { get; init; }
+
+    private protected override DescribeQuorumResponse? Authorize(RequestContext context, DescribeQuorumRequest request) =>
+        context.May(Right.DescribeCluster) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = Refusals.OfCluster.Message };
 
     protected override async ValueTask<DescribeQuorumResponse?> AnswerAsync(RequestContext context, DescribeQuorumRequest request)
     {
@@ -109,7 +113,7 @@ public sealed class DescribeQuorumHandler(Func<QuorumDescription> quorum, Func<M
     {
         try
         {
-            DescribeQuorumResponse response = await leader.AskAsync(ApiKey.DescribeQuorum, _ => request).ConfigureAwait(false);
+            DescribeQuorumResponse response = await new EnvelopeChannel(leader, context).AskAsync(ApiKey.DescribeQuorum, _ => request).ConfigureAwait(false);
             if (context.ApiVersion < FirstVersionWithDirectories)
             {
                 response.Nodes = [];

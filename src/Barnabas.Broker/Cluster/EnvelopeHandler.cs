@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Net;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
+using Barnabas.Network.Security;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -18,9 +20,12 @@ internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<
     private const int IPv4Length = 4;
     private const int IPv6Length = 16;
 
+    private protected override EnvelopeResponse? Authorize(RequestContext context, EnvelopeRequest request) =>
+        context.May(Right.ClusterAction) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
+
     protected override async ValueTask<EnvelopeResponse?> AnswerAsync(RequestContext context, EnvelopeRequest request)
     {
-        if (!IsPrincipal(request.RequestPrincipal))
+        if (ReadPrincipal(request.RequestPrincipal) is not { } principal)
         {
             return Refuse(ErrorCode.PrincipalDeserializationFailure);
         }
@@ -46,8 +51,8 @@ internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<
             return Refuse(ErrorCode.UnsupportedVersion);
         }
 
-        ClientConnection client = new(context.Connection.ListenerName, new IPEndPoint(new IPAddress(request.ClientHostAddress.Span), 0));
-        RequestContext forwarded = new(key, header.RequestApiVersion, header.CorrelationId, header.ClientId, client) { Threads = context.Threads };
+        ClientConnection client = new(context.Connection.ListenerName, new IPEndPoint(new IPAddress(request.ClientHostAddress.Span), 0)) { Principal = principal };
+        RequestContext forwarded = new(key, header.RequestApiVersion, header.CorrelationId, header.ClientId, client) { Threads = context.Threads, IsForwarded = true };
         try
         {
             var response = await handler.HandleAsync(forwarded, body).ConfigureAwait(false);
@@ -61,22 +66,22 @@ internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<
 
     private static EnvelopeResponse Refuse(ErrorCode error) => new() { ErrorCode = error };
 
-    /// <summary>Whether the bytes are a version and the principal in this version. Nothing depends on who it is while there are no ACLs.</summary>
-    private static bool IsPrincipal(ReadOnlyMemory<byte>? bytes)
+    /// <summary>The bytes are a version, and the principal in this version.</summary>
+    private static KafkaPrincipal? ReadPrincipal(ReadOnlyMemory<byte>? bytes)
     {
         if (bytes is not { Length: >= sizeof(short) } principal)
         {
-            return false;
+            return null;
         }
 
         try
         {
-            DefaultPrincipalData.Decode(principal[sizeof(short)..], BinaryPrimitives.ReadInt16BigEndian(principal.Span));
-            return true;
+            var data = DefaultPrincipalData.Decode(principal[sizeof(short)..], BinaryPrimitives.ReadInt16BigEndian(principal.Span));
+            return new(data.Type, data.Name) { IsByToken = data.TokenAuthenticated };
         }
         catch (ProtocolException)
         {
-            return false;
+            return null;
         }
     }
 
@@ -127,6 +132,16 @@ internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<
         UpdateFeaturesResponse updated => updated.ErrorCode == ErrorCode.NotController,
         UnregisterBrokerResponse unregistered => unregistered.ErrorCode == ErrorCode.NotController,
         AllocateProducerIdsResponse allocated => allocated.ErrorCode == ErrorCode.NotController,
+        ElectLeadersResponse elected => elected.ErrorCode == ErrorCode.NotController,
+        AlterPartitionReassignmentsResponse altered => altered.ErrorCode == ErrorCode.NotController,
+        ListPartitionReassignmentsResponse listed => listed.ErrorCode == ErrorCode.NotController,
+        CreateDelegationTokenResponse created => created.ErrorCode == ErrorCode.NotController,
+        RenewDelegationTokenResponse renewed => renewed.ErrorCode == ErrorCode.NotController,
+        ExpireDelegationTokenResponse expired => expired.ErrorCode == ErrorCode.NotController,
+        CreateAclsResponse created => created.Results.Exists(static acl => acl.ErrorCode == ErrorCode.NotController),
+        DeleteAclsResponse deleted => deleted.FilterResults.Exists(static filter => filter.ErrorCode == ErrorCode.NotController),
+        AlterClientQuotasResponse altered => altered.Entries.Exists(static entity => entity.ErrorCode == ErrorCode.NotController),
+        AlterUserScramCredentialsResponse altered => altered.Results.Exists(static user => user.ErrorCode == ErrorCode.NotController),
         _ => false,
     };
 }

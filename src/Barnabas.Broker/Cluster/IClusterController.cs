@@ -1,4 +1,6 @@
+using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Cluster;
 
@@ -26,4 +28,10 @@ internal interface IClusterController : IActiveController
     Task<AlterPartitionReassignmentsResponse> AlterPartitionReassignmentsAsync(AlterPartitionReassignmentsRequest request);
 
     Task<ListPartitionReassignmentsResponse> ListPartitionReassignmentsAsync(ListPartitionReassignmentsRequest request);
+
+    Task<TResponse> ChangeAsync<TResponse>(ControllerChange<TResponse> change)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new();
+
+    /// <summary>Returns the controller for calls on behalf of a client, to which the client's rights and quotas apply.</summary>
+    IClusterController For(RequestContext client) => this;
 }

@@ -1,4 +1,6 @@
+using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Cluster;
 
@@ -43,4 +45,9 @@ internal sealed class NearestController(IClusterController local, IClusterContro
 
     public Task<ListPartitionReassignmentsResponse> ListPartitionReassignmentsAsync(ListPartitionReassignmentsRequest request) =>
         Active.ListPartitionReassignmentsAsync(request);
+
+    public Task<TResponse> ChangeAsync<TResponse>(ControllerChange<TResponse> change)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new() => Active.ChangeAsync(change);
+
+    public IClusterController For(RequestContext client) => Active.For(client);
 }

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
@@ -28,6 +29,9 @@ internal sealed class RemoteController(IControllerChannel channel, MetadataWaitL
     /// <summary>The first version of DeleteTopics with an error code for <c>delete.topic.enable=false</c>.</summary>
     private const short FirstVersionWithDeletionDisabled = 3;
 
+    /// <summary>The first version of DeleteTopics that has names and ids in one list.</summary>
+    private const short FirstVersionWithTopicIds = 6;
+
     /// <summary>The first version of AlterPartition that names the epochs of the replicas' brokers.</summary>
     private const short FirstVersionWithReplicaEpochs = 3;
 
@@ -49,7 +53,6 @@ internal sealed class RemoteController(IControllerChannel channel, MetadataWaitL
 
     public async Task<DeleteTopicsResponse> DeleteTopicsAsync(DeleteTopicsRequest request, short version)
     {
-        // Every controller knows version 6, which has names and ids in one list.
         var current = new DeleteTopicsRequest
         {
             Topics = [.. request.TopicNames.Select(static name => new DeleteTopicsRequest.DeleteTopicState { Name = name }), .. request.Topics],
@@ -57,7 +60,7 @@ internal sealed class RemoteController(IControllerChannel channel, MetadataWaitL
         };
         var response = await AskAsync(
             ApiKey.DeleteTopics,
-            _ => current,
+            sent => sent >= FirstVersionWithTopicIds ? current : request,
             static response => FirstOf(response.Responses, static topic => topic.ErrorCode),
             static (image, response) => image.Shows(response)).ConfigureAwait(false);
         foreach (var topic in response.Responses)
@@ -182,6 +185,13 @@ internal sealed class RemoteController(IControllerChannel channel, MetadataWaitL
     public Task<ListPartitionReassignmentsResponse> ListPartitionReassignmentsAsync(ListPartitionReassignmentsRequest request) =>
         AskAsync(ApiKey.ListPartitionReassignments, _ => request, static response => response.ErrorCode, static (_, _) => true);
 
+    /// <summary>Only clients ask for these changes, so the envelope tells if the node is not the active controller.</summary>
+    public Task<TResponse> ChangeAsync<TResponse>(ControllerChange<TResponse> change)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
+        AskAsync(change.Request.ApiKey, _ => change.Request, static _ => ErrorCode.None, change.IsApplied);
+
+    public IClusterController For(RequestContext client) => new RemoteController(new EnvelopeChannel(channel, client), metadata, time);
+
     /// <summary>A node that is not the active controller refuses all parts of a request, so the first error tells.</summary>
     private static ErrorCode FirstOf<T>(List<T> results, Func<T, ErrorCode> errorOf) => results.Count > 0 ? errorOf(results[0]) : ErrorCode.None;
 
@@ -215,8 +225,8 @@ internal sealed class RemoteController(IControllerChannel channel, MetadataWaitL
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
         long began = time.GetTimestamp();
-        TResponse response = await channel.AskAsync(key, request).ConfigureAwait(false);
-        while (errorOf(response) == ErrorCode.NotController)
+        TResponse? response = await TryAskAsync().ConfigureAwait(false);
+        while (response is null || errorOf(response) == ErrorCode.NotController)
         {
             if (time.GetElapsedTime(began) >= LongestVacancy)
             {
@@ -224,10 +234,22 @@ internal sealed class RemoteController(IControllerChannel channel, MetadataWaitL
             }
 
             await Task.Delay(RetryPause, time).ConfigureAwait(false);
-            response = await channel.AskAsync(key, request).ConfigureAwait(false);
+            response = await TryAskAsync().ConfigureAwait(false);
         }
 
         await metadata.WaitAsync(image => isApplied(image, response), LongestLag).ConfigureAwait(false);
         return response;
+
+        async Task<TResponse?> TryAskAsync()
+        {
+            try
+            {
+                return await channel.AskAsync(key, request).ConfigureAwait(false);
+            }
+            catch (ControllerUnavailableException failure) when (failure.IsOfFormerController)
+            {
+                return null;
+            }
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -17,10 +18,13 @@ public sealed class UpdateFeaturesHandler(IActiveController controller, TimeProv
     /// <summary>The error message that Kafka sends for a feature without an error.</summary>
     private const string NoError = "NONE";
 
+    private protected override UpdateFeaturesResponse? Authorize(RequestContext context, UpdateFeaturesRequest request) =>
+        context.May(Right.AlterCluster) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = Refusals.OfCluster.Message };
+
     protected override async ValueTask<UpdateFeaturesResponse?> AnswerAsync(RequestContext context, UpdateFeaturesRequest request)
     {
         var answer = await ControllerAnswer<UpdateFeaturesResponse>.AskAsync(
-            () => controller.UpdateFeaturesAsync(request, context.ApiVersion), request.TimeoutMs, time).ConfigureAwait(false);
+            () => controller.For(context).UpdateFeaturesAsync(request, context.ApiVersion), request.TimeoutMs, time).ConfigureAwait(false);
         if (answer.Response is not { } response)
         {
             return new() { ErrorCode = answer.Error, ErrorMessage = null };

@@ -27,9 +27,12 @@ public sealed class AlterConfigsHandler(
         init => _check.IsOfController = value;
     }
 
+    /// <summary>Needs ALTER_CONFIGS on each resource, which <see cref="AlterationCheck"/> checks first.</summary>
+    private protected override AlterConfigsResponse? Authorize(RequestContext context, AlterConfigsRequest request) => null;
+
     protected override async ValueTask<AlterConfigsResponse?> AnswerAsync(RequestContext context, AlterConfigsRequest request)
     {
-        var errors = _check.Check(request.Resources.ConvertAll(static resource => new ConfigAlteration(
+        var errors = _check.Check(context, request.Resources.ConvertAll(static resource => new ConfigAlteration(
             new((ConfigResourceType)resource.ResourceType, resource.ResourceName),
             resource.Configs.ConvertAll(static config => new ConfigChange(config.Name, ConfigOperation.Set, config.Value)),
             Replaces: true)));
@@ -42,7 +45,7 @@ public sealed class AlterConfigsHandler(
         if (passed.Resources.Count > 0)
         {
             answer = await ControllerAnswer<AlterConfigsResponse>.AskAsync(
-                () => controller.AlterConfigsAsync(passed), configuration().RequestTimeoutMs, time).ConfigureAwait(false);
+                () => controller.For(context).AlterConfigsAsync(passed), configuration().RequestTimeoutMs, time).ConfigureAwait(false);
         }
 
         var response = new AlterConfigsResponse();

@@ -3,6 +3,7 @@ using System.Globalization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Loggers;
+using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
@@ -11,7 +12,7 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Broker.Configs;
 
 /// <summary>
-/// Checks alter requests before they go to the controller: their form, and the values for a broker, which only that broker can check. Thread-safe.
+/// Checks alter requests before they go to the controller: the client's rights, their form, and the values for a broker, which only that broker can check. Thread-safe.
 /// </summary>
 internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImage> image, Func<BrokerConfiguration> configuration, LoggerConfigs loggers)
 {
@@ -19,12 +20,12 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
     public bool IsOfController { get; set; }
 
     /// <summary>Returns an error for each alteration, or <see cref="ApiError.None"/> if the controller should get it.</summary>
-    public ApiError[] Check(IReadOnlyList<ConfigAlteration> alterations)
+    public ApiError[] Check(RequestContext context, IReadOnlyList<ConfigAlteration> alterations)
     {
         var times = alterations.CountBy(static alteration => alteration.Resource).ToDictionary();
         return [.. alterations.Select(alteration => times[alteration.Resource] > 1
             ? new(ErrorCode.InvalidRequest, "Each resource must appear at most once.")
-            : Check(alteration))];
+            : Check(context, alteration))];
     }
 
     private static ApiError CheckForm(ConfigAlteration alteration)
@@ -38,9 +39,10 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         return nulls.Length > 0 ? new(ErrorCode.InvalidRequest, $"Null value not supported for : {string.Join(", ", nulls)}") : ApiError.None;
     }
 
-    private ApiError Check(ConfigAlteration alteration)
+    private ApiError Check(RequestContext context, ConfigAlteration alteration)
     {
-        var error = CheckForm(alteration);
+        var operation = IsOfController && alteration.Resource.Type == ConfigResourceType.BrokerLogger ? AclOperation.ClusterAction : AclOperation.AlterConfigs;
+        var error = ConfigRights.Check(context, operation, alteration.Resource) is { IsFailure: true } refusal ? refusal : CheckForm(alteration);
         return error.IsFailure ? error : alteration.Resource.Type switch
         {
             ConfigResourceType.Topic or ConfigResourceType.ClientMetrics or ConfigResourceType.Group => ApiError.None,

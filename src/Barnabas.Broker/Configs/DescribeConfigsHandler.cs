@@ -20,6 +20,9 @@ namespace Barnabas.Broker.Configs;
 public sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<MetadataImage> image, Func<BrokerConfiguration> configuration, LoggerConfigs loggers)
     : ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse>
 {
+    /// <summary>Needs DESCRIBE_CONFIGS on each resource, which is checked with the resource.</summary>
+    private protected override DescribeConfigsResponse? Authorize(RequestContext context, DescribeConfigsRequest request) => null;
+
     protected override ValueTask<DescribeConfigsResponse?> AnswerAsync(RequestContext context, DescribeConfigsRequest request)
     {
         var response = new DescribeConfigsResponse();
@@ -30,7 +33,7 @@ public sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<Metadat
             var result = new DescribeConfigsResponse.DescribeConfigsResult { ResourceType = resource.ResourceType, ResourceName = resource.ResourceName };
             var (error, entries) = isRefused
                 ? Failed(ErrorCode.InvalidRequest, "The request names a resource of an unknown type.")
-                : Find((ConfigResourceType)resource.ResourceType, resource.ResourceName);
+                : Find(context, (ConfigResourceType)resource.ResourceType, resource.ResourceName);
             if (error.IsFailure)
             {
                 result.ErrorCode = error.Code;
@@ -91,8 +94,9 @@ public sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<Metadat
         return described;
     }
 
-    private (ApiError Error, IEnumerable<ConfigEntry> Entries) Find(ConfigResourceType type, string name) => type switch
+    private (ApiError Error, IEnumerable<ConfigEntry> Entries) Find(RequestContext context, ConfigResourceType type, string name) => type switch
     {
+        _ when ConfigRights.Check(context, AclOperation.DescribeConfigs, new(type, name)) is { IsFailure: true } refusal => (refusal, []),
         ConfigResourceType.Topic => FindTopic(name),
         ConfigResourceType.Broker => FindBroker(name),
         ConfigResourceType.BrokerLogger => FindBrokerLogger(name),

@@ -27,13 +27,16 @@ public sealed class IncrementalAlterConfigsHandler(
         init => _check.IsOfController = value;
     }
 
+    /// <summary>Needs ALTER_CONFIGS on each resource, which <see cref="AlterationCheck"/> checks first.</summary>
+    private protected override IncrementalAlterConfigsResponse? Authorize(RequestContext context, IncrementalAlterConfigsRequest request) => null;
+
     protected override async ValueTask<IncrementalAlterConfigsResponse?> AnswerAsync(RequestContext context, IncrementalAlterConfigsRequest request)
     {
         var alterations = request.Resources.ConvertAll(static resource => new ConfigAlteration(
             new((ConfigResourceType)resource.ResourceType, resource.ResourceName),
             resource.Configs.ConvertAll(static config => new ConfigChange(config.Name, (ConfigOperation)config.ConfigOperation, config.Value)),
             Replaces: false));
-        var errors = _check.Check(alterations);
+        var errors = _check.Check(context, alterations);
         var passed = new IncrementalAlterConfigsRequest
         {
             Resources = [.. request.Resources.Where((resource, index) => !errors[index].IsFailure && !IsOfLoggers(resource))],
@@ -43,7 +46,7 @@ public sealed class IncrementalAlterConfigsHandler(
         if (passed.Resources.Count > 0)
         {
             answer = await ControllerAnswer<IncrementalAlterConfigsResponse>.AskAsync(
-                () => controller.IncrementalAlterConfigsAsync(passed), configuration().RequestTimeoutMs, time).ConfigureAwait(false);
+                () => controller.For(context).IncrementalAlterConfigsAsync(passed), configuration().RequestTimeoutMs, time).ConfigureAwait(false);
         }
 
         var response = new IncrementalAlterConfigsResponse();

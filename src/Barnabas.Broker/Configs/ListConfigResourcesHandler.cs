@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
@@ -16,6 +17,9 @@ public sealed class ListConfigResourcesHandler(Func<MetadataImage> image) : ApiH
 {
     private static readonly ConfigResourceType[] Supported =
         [ConfigResourceType.Group, ConfigResourceType.ClientMetrics, ConfigResourceType.BrokerLogger, ConfigResourceType.Broker, ConfigResourceType.Topic];
+
+    private protected override ListConfigResourcesResponse? Authorize(RequestContext context, ListConfigResourcesRequest request) =>
+        context.May(Right.DescribeClusterConfigs) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     protected override ValueTask<ListConfigResourcesResponse?> AnswerAsync(RequestContext context, ListConfigResourcesRequest request)
     {

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Messages;
@@ -24,16 +25,31 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
     /// <summary>Gets to know what followers get.</summary>
     internal ReplicationThrottle? Throttle { get; init; }
 
+    /// <summary>Followers need CLUSTER_ACTION, consumers READ on each topic: see <see cref="FetchRights"/>.</summary>
+    private protected override FetchResponse? Authorize(RequestContext context, FetchRequest request) => null;
+
     protected override ValueTask<FetchResponse?> AnswerAsync(RequestContext context, FetchRequest request)
     {
         short version = context.ApiVersion;
-        var error = FetchContext.Resolve(sessions, SessionOf(request, version), out var fetch);
+        bool claimsToFollow = ReplicaIdOf(request, version) >= 0;
+        bool isFollower = claimsToFollow && context.May(Right.ClusterAction);
+        var error = FetchContext.Resolve(sessions, SessionOf(request, version, isFollower), out var fetch);
         if (fetch is null)
         {
             return new(new FetchResponse { ErrorCode = error });
         }
 
-        int maxBytes = Math.Min(request.MaxBytes, fetchMaxBytes);
+        if (isFollower)
+        {
+            context.Quotas?.Exempt();
+        }
+
+        if (context.Quotas?.FetchDelayMs is > 0 and int delayMs)
+        {
+            return new(new FetchResponse { SessionId = fetch.Conclude([]), ThrottleTimeMs = delayMs });
+        }
+
+        int maxBytes = Math.Min(Math.Min(request.MaxBytes, fetchMaxBytes), context.Quotas?.MaxFetchBytes ?? int.MaxValue);
         var limits = new FetchLimits(
             maxBytes,
             Math.Min(request.MinBytes, maxBytes),
@@ -44,6 +60,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
             ReplicaEpoch = version >= FirstVersionWithReplicaState ? request.ReplicaState.ReplicaEpoch : -1,
             MayReadFollowers = version >= FirstVersionWithRacks,
             Rack = request.RackId,
+            Rights = context.Authorizer is null || isFollower ? null : new(context, claimsToFollow),
         };
         return reader.TryRead(fetch.Partitions, limits, out var outcome) is { } results
             ? AnswerAsync(context, fetch, limits, results, outcome, request.MaxWaitMs)
@@ -180,7 +197,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
     private static int ReplicaIdOf(FetchRequest request, short version) =>
         version >= FirstVersionWithReplicaState ? request.ReplicaState.ReplicaId : request.ReplicaId;
 
-    private static FetchSessionRequest SessionOf(FetchRequest request, short version)
+    private static FetchSessionRequest SessionOf(FetchRequest request, short version, bool isFollower)
     {
         bool byId = version >= FirstVersionWithTopicIds;
         int count = 0;
@@ -224,6 +241,6 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
             }
         }
 
-        return new(request.SessionId, request.SessionEpoch, byId, ReplicaIdOf(request, version) >= 0, partitions, forgotten);
+        return new(request.SessionId, request.SessionEpoch, byId, isFollower, partitions, forgotten);
     }
 }

@@ -18,4 +18,7 @@ public readonly record struct FetchLimits(int MaxBytes, int MinBytes, IsolationL
 
     /// <summary>Whether the consumer knows that it may read from a replica that does not lead (KIP-392).</summary>
     internal bool MayReadFollowers { get; init; }
+
+    /// <summary>Says which partitions the fetcher may not read; null if it may read all.</summary>
+    internal FetchRights? Rights { get; init; }
 }

@@ -46,7 +46,8 @@ public sealed class FetchReader(PartitionTable partitions)
         bool hasError = false;
         for (int i = 0; i < asked.Count; i++)
         {
-            var error = FindReplica(asked[i].Key, out var partition);
+            Partition? partition = null;
+            var error = limits.Rights?.RefusalOf(asked[i].Key) is { } refusal and not ErrorCode.None ? refusal : FindReplica(asked[i].Key, out partition);
             var result = partition is null
                 ? FetchPartitionResult.Failed(error) with { AbortedTransactions = [] }
                 : partition.Read(asked[i], Math.Max(left, 0), limits.AtLeastOneBatch && bytes == 0, limits);

@@ -1,4 +1,4 @@
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -9,6 +9,9 @@ namespace Barnabas.Broker.Groups;
 /// <summary>ConsumerGroupDescribe, for groups of the consumer protocol (KIP-848): v1 shows which members still use the classic protocol. Thread-safe.</summary>
 internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups) : GroupApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>
 {
+    /// <summary>Needs DESCRIBE on each group and on all topics that are assigned in it, which is checked with the group.</summary>
+    private protected override ConsumerGroupDescribeResponse? Authorize(RequestContext context, ConsumerGroupDescribeRequest request) => null;
+
     protected override async Task<ConsumerGroupDescribeResponse> AnswerAsync(RequestContext context, ConsumerGroupDescribeRequest request)
     {
         if (!groups.OffersConsumerProtocol)
@@ -19,6 +22,7 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups) : Gr
         var described = await GroupsByPartition.AskAsync<ConsumerGroupDescribeResponse, DescribedGroup>(
             groups,
             request.GroupIds,
+            id => context.May(Right.DescribeGroup, id),
             static (shard, decision, ids, reply) => decision.Reply(
                 reply,
                 new() { Groups = [.. ids.Select(id => id.Length == 0 ? Refused(id, ErrorCode.InvalidGroupId) : shard.Consumers.Describe(id, decision.Topics))] }),
@@ -28,12 +32,19 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups) : Gr
         {
             foreach (var group in described.Where(static group => group.ErrorCode == ErrorCode.None))
             {
-                group.AuthorizedOperations = AuthorizedOperations.AllOnGroup;
+                group.AuthorizedOperations = context.OperationsOnGroup(group.GroupId);
             }
         }
 
-        return new() { Groups = described };
+        return new() { Groups = context.Authorizer is null ? described : described.ConvertAll(group => Disclose(context, group)) };
     }
+
+    private static DescribedGroup Disclose(RequestContext context, DescribedGroup group) =>
+        group.Members.SelectMany(static member => member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions))
+            .DistinctBy(static topic => topic.TopicName)
+            .All(topic => context.May(Right.DescribeTopic, topic.TopicName))
+            ? group
+            : new() { GroupId = group.GroupId, ErrorCode = ErrorCode.TopicAuthorizationFailed, ErrorMessage = "The group reads a topic that the client may not describe." };
 
     private static DescribedGroup Refused(string id, ErrorCode error) => new() { GroupId = id, ErrorCode = error, ErrorMessage = null };
 }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -10,6 +11,11 @@ namespace Barnabas.Broker.Groups;
 /// </summary>
 internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups) : GroupApiHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>
 {
+    private protected override ConsumerGroupHeartbeatResponse? Authorize(RequestContext context, ConsumerGroupHeartbeatRequest request) =>
+        !context.May(Right.ReadGroup, request.GroupId) ? new() { ErrorCode = ErrorCode.GroupAuthorizationFailed }
+        : request.SubscribedTopicNames?.Exists(topic => !context.May(Right.DescribeTopic, topic)) == true ? new() { ErrorCode = ErrorCode.TopicAuthorizationFailed }
+        : null;
+
     protected override async Task<ConsumerGroupHeartbeatResponse> AnswerAsync(RequestContext context, ConsumerGroupHeartbeatRequest request)
     {
         if (!groups.OffersConsumerProtocol)
@@ -17,7 +23,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups) : G
             return new() { ErrorCode = ErrorCode.UnsupportedVersion };
         }
 
-        var origin = OriginOf(context);
+        var origin = SubscriberOf(context);
         var answer = await groups.AskAsync<ConsumerGroupHeartbeatResponse>(
             request.GroupId, (shard, decision, reply) => shard.Consumers.Heartbeat(decision, origin, request, reply)).ConfigureAwait(false);
         return answer.Response ?? new() { ErrorCode = answer.Error };

@@ -1,4 +1,4 @@
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -11,12 +11,16 @@ namespace Barnabas.Broker.Groups;
 /// </summary>
 internal sealed class DescribeGroupsHandler(GroupCoordinator groups) : GroupApiHandler<DescribeGroupsRequest, DescribeGroupsResponse>
 {
+    /// <summary>Needs DESCRIBE on each group, which is checked with the group.</summary>
+    private protected override DescribeGroupsResponse? Authorize(RequestContext context, DescribeGroupsRequest request) => null;
+
     protected override async Task<DescribeGroupsResponse> AnswerAsync(RequestContext context, DescribeGroupsRequest request)
     {
         var origin = OriginOf(context);
         var described = await GroupsByPartition.AskAsync<DescribeGroupsResponse, DescribeGroupsResponse.DescribedGroup>(
             groups,
             request.Groups,
+            id => context.May(Right.DescribeGroup, id),
             (shard, decision, ids, reply) => shard.Administration.Describe(decision, origin, ids, reply),
             static response => response.Groups,
             static (id, error) => new() { GroupId = id, ErrorCode = error }).ConfigureAwait(false);
@@ -24,7 +28,7 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator groups) : GroupApiH
         {
             foreach (var group in described.Where(static group => group.ErrorCode == ErrorCode.None))
             {
-                group.AuthorizedOperations = AuthorizedOperations.AllOnGroup;
+                group.AuthorizedOperations = context.OperationsOnGroup(group.GroupId);
             }
         }
 

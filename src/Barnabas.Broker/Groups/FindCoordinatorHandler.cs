@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Topics;
@@ -22,22 +23,30 @@ internal sealed class FindCoordinatorHandler(GroupCoordinator groups, Transactio
     private const sbyte TransactionType = 1;
     private const sbyte ShareType = 2;
 
+    /// <summary>Each key is checked for itself: see <see cref="RefusalOf"/>.</summary>
+    private protected override FindCoordinatorResponse? Authorize(RequestContext context, FindCoordinatorRequest request) => null;
+
     protected override async Task<FindCoordinatorResponse> AnswerAsync(RequestContext context, FindCoordinatorRequest request)
     {
+        var keys = (context.ApiVersion >= FirstVersionWithManyKeys ? request.CoordinatorKeys : [request.Key])
+            .ConvertAll(key => (Key: key, Refusal: RefusalOf(context, request.KeyType, key)));
         string? records = TopicOf(request.KeyType);
-        if (records is not null && image().Topics.Find(records) is null)
+        if (records is not null && image().Topics.Find(records) is null && keys.Exists(static asked => asked.Refusal == ErrorCode.None))
         {
             await creation.CreateAsync([records]).ConfigureAwait(false);
         }
 
         var current = image();
         var view = new ListenerView(current.Cluster, context.Connection.ListenerName);
+        var coordinators = keys.ConvertAll(asked => asked.Refusal == ErrorCode.None
+            ? Find(request.KeyType, asked.Key, current, view)
+            : new() { Key = asked.Key, NodeId = -1, Port = -1, ErrorCode = asked.Refusal });
         if (context.ApiVersion >= FirstVersionWithManyKeys)
         {
-            return new() { Coordinators = request.CoordinatorKeys.ConvertAll(key => Find(request.KeyType, key, current, view)) };
+            return new() { Coordinators = coordinators };
         }
 
-        var found = Find(request.KeyType, request.Key, current, view);
+        var found = coordinators[0];
         return new()
         {
             ErrorCode = found.ErrorCode,
@@ -47,6 +56,13 @@ internal sealed class FindCoordinatorHandler(GroupCoordinator groups, Transactio
             Port = found.Port,
         };
     }
+
+    private static ErrorCode RefusalOf(RequestContext context, sbyte type, string key) => type switch
+    {
+        GroupType when !context.May(Right.DescribeGroup, key) => ErrorCode.GroupAuthorizationFailed,
+        TransactionType when !context.May(Right.DescribeTransactionalId, key) => ErrorCode.TransactionalIdAuthorizationFailed,
+        _ => ErrorCode.None,
+    };
 
     private FindCoordinatorResponse.Coordinator Find(sbyte type, string key, MetadataImage current, ListenerView view)
     {

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Groups;
 using Barnabas.Protocol.Apis;
@@ -23,10 +24,17 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
     {
         var request = TRequest.Decode(body.ToArray(), context.ApiVersion);
         context.ReleaseBody();
-        return await AnswerAsync(context, request).ConfigureAwait(false);
+        return (context.Authorizer is null ? null : Authorize(context, request)) ?? await AnswerAsync(context, request).ConfigureAwait(false);
     }
+
+    /// <inheritdoc cref="ApiHandler{TRequest, TResponse}.Authorize"/>
+    private protected abstract TResponse? Authorize(RequestContext context, TRequest request);
 
     protected abstract Task<TResponse> AnswerAsync(RequestContext context, TRequest request);
 
     protected static ClientOrigin OriginOf(RequestContext context) => new(context.ApiVersion, context.ClientId ?? "", context.Connection.RemoteHost);
+
+    /// <summary>The origin of a request that may make its group look for the topics of its regular expressions.</summary>
+    protected static ClientOrigin SubscriberOf(RequestContext context) =>
+        context.Authorizer is null ? OriginOf(context) : OriginOf(context) with { MayDescribe = topic => context.Has(Right.DescribeTopic, topic) };
 }

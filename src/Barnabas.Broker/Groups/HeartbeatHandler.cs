@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -7,6 +8,9 @@ namespace Barnabas.Broker.Groups;
 /// <summary>Heartbeat: v1 adds throttling; v3 static members (KIP-345). Thread-safe.</summary>
 internal sealed class HeartbeatHandler(GroupCoordinator groups) : GroupApiHandler<HeartbeatRequest, HeartbeatResponse>
 {
+    private protected override HeartbeatResponse? Authorize(RequestContext context, HeartbeatRequest request) =>
+        context.May(Right.ReadGroup, request.GroupId) ? null : new() { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+
     protected override async Task<HeartbeatResponse> AnswerAsync(RequestContext context, HeartbeatRequest request)
     {
         var origin = OriginOf(context);

@@ -1,4 +1,6 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Groups;
@@ -12,9 +14,14 @@ internal sealed class JoinGroupHandler(GroupCoordinator groups) : GroupApiHandle
 {
     private const short FirstVersionWithNullProtocolName = 7;
 
+    private protected override JoinGroupResponse? Authorize(RequestContext context, JoinGroupRequest request) =>
+        context.May(Right.ReadGroup, request.GroupId)
+            ? null
+            : new() { ErrorCode = ErrorCode.GroupAuthorizationFailed, ProtocolName = context.ApiVersion < FirstVersionWithNullProtocolName ? "" : null };
+
     protected override async Task<JoinGroupResponse> AnswerAsync(RequestContext context, JoinGroupRequest request)
     {
-        var origin = OriginOf(context);
+        var origin = SubscriberOf(context);
         var answer = await groups.AskAsync<JoinGroupResponse>(request.GroupId, (shard, decision, reply) => shard.Join(decision, origin, request, reply)).ConfigureAwait(false);
         var response = answer.Response ?? new() { ErrorCode = answer.Error };
         response.ProtocolName = context.ApiVersion < FirstVersionWithNullProtocolName ? response.ProtocolName ?? ""

@@ -1,4 +1,6 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Groups;
@@ -8,6 +10,9 @@ namespace Barnabas.Broker.Groups;
 /// </summary>
 internal sealed class LeaveGroupHandler(GroupCoordinator groups) : GroupApiHandler<LeaveGroupRequest, LeaveGroupResponse>
 {
+    private protected override LeaveGroupResponse? Authorize(RequestContext context, LeaveGroupRequest request) =>
+        context.May(Right.ReadGroup, request.GroupId) ? null : new() { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+
     protected override async Task<LeaveGroupResponse> AnswerAsync(RequestContext context, LeaveGroupRequest request)
     {
         var origin = OriginOf(context);

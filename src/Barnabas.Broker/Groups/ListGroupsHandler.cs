@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -10,6 +11,9 @@ namespace Barnabas.Broker.Groups;
 /// </summary>
 internal sealed class ListGroupsHandler(GroupCoordinator groups) : GroupApiHandler<ListGroupsRequest, ListGroupsResponse>
 {
+    /// <summary>Without DESCRIBE on the cluster, groups that the client may not describe are left out.</summary>
+    private protected override ListGroupsResponse? Authorize(RequestContext context, ListGroupsRequest request) => null;
+
     protected override async Task<ListGroupsResponse> AnswerAsync(RequestContext context, ListGroupsRequest request)
     {
         var answers = await groups.AskAllAsync<ListGroupsResponse>((shard, decision, reply) => shard.Administration.List(decision, request, reply)).ConfigureAwait(false);
@@ -23,6 +27,11 @@ internal sealed class ListGroupsHandler(GroupCoordinator groups) : GroupApiHandl
             }
 
             response.Groups.AddRange(answer.Response!.Groups);
+        }
+
+        if (!context.Has(Right.DescribeCluster))
+        {
+            response.Groups.RemoveAll(group => !context.Has(Right.DescribeGroup, group.GroupId));
         }
 
         return response;

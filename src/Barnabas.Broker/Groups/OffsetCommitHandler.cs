@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -16,11 +17,24 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
 {
     private const short FirstVersionWithTopicIds = 10;
 
+    /// <summary>Also needs READ on each topic, which is checked with the topic.</summary>
+    private protected override OffsetCommitResponse? Authorize(RequestContext context, OffsetCommitRequest request)
+    {
+        if (context.May(Right.ReadGroup, request.GroupId))
+        {
+            return null;
+        }
+
+        var response = new OffsetCommitResponse();
+        request.Topics.ForEach(topic => Refuse(response, topic, topic.Partitions, ErrorCode.GroupAuthorizationFailed));
+        return response;
+    }
+
     protected override async Task<OffsetCommitResponse> AnswerAsync(RequestContext context, OffsetCommitRequest request)
     {
         var response = new OffsetCommitResponse();
         var asked = request.Topics;
-        var existing = Existing(asked, image(), context.ApiVersion >= FirstVersionWithTopicIds, response);
+        var existing = Existing(context, asked, image(), response);
         if (existing.Count == 0)
         {
             return response;
@@ -47,12 +61,19 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         return response;
     }
 
-    /// <summary>Returns the existing topics and partitions, with the topic names filled in. The others get an error in the response.</summary>
-    private static List<OffsetCommitRequestTopic> Existing(List<OffsetCommitRequestTopic> asked, MetadataImage current, bool byId, OffsetCommitResponse response)
+    /// <summary>Returns the existing topics and partitions that the client may read, with the topic names filled in. The others get an error in the response.</summary>
+    private static List<OffsetCommitRequestTopic> Existing(RequestContext context, List<OffsetCommitRequestTopic> asked, MetadataImage current, OffsetCommitResponse response)
     {
+        bool byId = context.ApiVersion >= FirstVersionWithTopicIds;
         List<OffsetCommitRequestTopic> existing = [];
         foreach (var topic in asked)
         {
+            if (context.RefusalOfTopic(Right.ReadTopic, byId ? null : topic.Name, topic.TopicId) is not ErrorCode.None and var refusal)
+            {
+                Refuse(response, topic, topic.Partitions, refusal);
+                continue;
+            }
+
             var known = byId ? current.Topics.Find(topic.TopicId) : current.Topics.Find(topic.Name);
             if (known is null)
             {

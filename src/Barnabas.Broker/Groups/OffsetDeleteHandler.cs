@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -8,6 +9,10 @@ namespace Barnabas.Broker.Groups;
 /// <summary>OffsetDelete (KIP-496): only v0 exists. This handler itself answers for unknown partitions. Thread-safe.</summary>
 internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<MetadataImage> image) : GroupApiHandler<OffsetDeleteRequest, OffsetDeleteResponse>
 {
+    /// <summary>Also needs READ on each topic, which is checked with the topic.</summary>
+    private protected override OffsetDeleteResponse? Authorize(RequestContext context, OffsetDeleteRequest request) =>
+        context.May(Right.DeleteGroup, request.GroupId) ? null : new() { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+
     protected override async Task<OffsetDeleteResponse> AnswerAsync(RequestContext context, OffsetDeleteRequest request)
     {
         if (request.GroupId.Length == 0)
@@ -15,7 +20,7 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<Metadata
             return new() { ErrorCode = ErrorCode.InvalidGroupId };
         }
 
-        var missing = TakeMissing(request, image());
+        var missing = TakeMissing(context, request, image());
         var answer = await groups.AskAsync<OffsetDeleteResponse>(request.GroupId, (shard, decision, reply) => shard.Offsets.Delete(decision, request, reply)).ConfigureAwait(false);
         var response = answer.Response ?? new() { ErrorCode = answer.Error };
         if (response.ErrorCode != ErrorCode.None)
@@ -39,13 +44,14 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<Metadata
         return response;
     }
 
-    /// <summary>Removes unknown partitions from the request, and returns errors for them.</summary>
-    private static List<OffsetDeleteResponse.OffsetDeleteResponseTopic> TakeMissing(OffsetDeleteRequest request, MetadataImage current)
+    /// <summary>Removes unknown and forbidden partitions from the request, and returns errors for them.</summary>
+    private static List<OffsetDeleteResponse.OffsetDeleteResponseTopic> TakeMissing(RequestContext context, OffsetDeleteRequest request, MetadataImage current)
     {
         List<OffsetDeleteResponse.OffsetDeleteResponseTopic> missing = [];
         foreach (var topic in request.Topics)
         {
-            var known = current.Topics.Find(topic.Name);
+            bool isAllowed = context.May(Right.ReadTopic, topic.Name);
+            var known = isAllowed ? current.Topics.Find(topic.Name) : null;
             var gone = topic.Partitions.FindAll(partition => known?.Partition(partition.PartitionIndex) is null);
             if (gone.Count > 0 || known is null)
             {
@@ -53,10 +59,10 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<Metadata
                 missing.Add(new()
                 {
                     Name = topic.Name,
-                    Partitions = gone.ConvertAll(static partition => new OffsetDeleteResponse.OffsetDeleteResponsePartition
+                    Partitions = gone.ConvertAll(partition => new OffsetDeleteResponse.OffsetDeleteResponsePartition
                     {
                         PartitionIndex = partition.PartitionIndex,
-                        ErrorCode = ErrorCode.UnknownTopicOrPartition,
+                        ErrorCode = isAllowed ? ErrorCode.UnknownTopicOrPartition : ErrorCode.TopicAuthorizationFailed,
                     }),
                 });
             }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -19,6 +20,9 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
     private const short FirstVersionWithManyGroups = 8;
     private const short FirstVersionWithTopicIds = 10;
     private const long NoOffset = -1;
+
+    /// <summary>Needs DESCRIBE on each group and topic, which is checked with the group. A list of all offsets leaves the other topics out.</summary>
+    private protected override OffsetFetchResponse? Authorize(RequestContext context, OffsetFetchRequest request) => null;
 
     protected override async Task<OffsetFetchResponse> AnswerAsync(RequestContext context, OffsetFetchRequest request)
     {
@@ -48,23 +52,32 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
 
     private async Task<OffsetFetchResponseGroup> FetchAsync(RequestContext context, OffsetFetchRequestGroup group, bool requireStable)
     {
+        if (!context.May(Right.DescribeGroup, group.GroupId))
+        {
+            return Refused(context.ApiVersion, group, ErrorCode.GroupAuthorizationFailed);
+        }
+
         bool byId = context.ApiVersion >= FirstVersionWithTopicIds;
         var unknown = byId && group.Topics is not null ? TakeUnknown(group) : [];
+        var forbidden = group.Topics is null ? [] : context.TakeRefused(group.Topics, Right.DescribeTopic, static topic => topic.Name);
         var answer = await groups.AskAsync<OffsetFetchResponseGroup>(
             group.GroupId, (shard, decision, reply) => shard.Offsets.Fetch(decision, group, requireStable, reply)).ConfigureAwait(false);
         var error = answer.Response?.ErrorCode ?? OfClients(answer.Error);
         if (error != ErrorCode.None)
         {
+            group.Topics?.AddRange(forbidden);
             return Refused(context.ApiVersion, group, error);
         }
 
         var response = answer.Response!;
+        response.Topics.RemoveAll(topic => group.Topics is null && !context.Has(Right.DescribeTopic, topic.Name));
         if (byId && group.Topics is null)
         {
             response.Topics = WithIds(response.Topics);
         }
 
         response.Topics.AddRange(unknown);
+        response.Topics.AddRange(forbidden.Select(static topic => Refused(topic, ErrorCode.TopicAuthorizationFailed)));
         return response;
     }
 

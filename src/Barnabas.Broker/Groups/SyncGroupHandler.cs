@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -11,6 +12,9 @@ namespace Barnabas.Broker.Groups;
 internal sealed class SyncGroupHandler(GroupCoordinator groups) : GroupApiHandler<SyncGroupRequest, SyncGroupResponse>
 {
     private const short FirstVersionWithProtocol = 5;
+
+    private protected override SyncGroupResponse? Authorize(RequestContext context, SyncGroupRequest request) =>
+        context.May(Right.ReadGroup, request.GroupId) ? null : new() { ErrorCode = ErrorCode.GroupAuthorizationFailed };
 
     protected override async Task<SyncGroupResponse> AnswerAsync(RequestContext context, SyncGroupRequest request)
     {

@@ -1,6 +1,8 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configs;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Credentials;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.LogDirs;
@@ -9,6 +11,7 @@ using Barnabas.Broker.Membership;
 using Barnabas.Broker.Offsets;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Producing;
+using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Images;
@@ -51,6 +54,11 @@ internal sealed class BrokerHandlers
         var loggers = new LoggerConfigs(LoggerLevels.Of(options.Logging));
         var creation = new AutoTopicCreation(controller, current, time);
         var sessions = new FetchSessionCache(configuration.Value.MaxIncrementalFetchSessionCacheSlots, time, random);
+        var authorizer = AuthorizerSettings.Of(configuration.Value) is { } settings
+            ? new Authorizer(settings, () => metadata.Applied.Image.IsEmpty ? null : metadata.Loop.Image, options.Logging.CreateLogger(AuditLog.Name))
+            : null;
+        Quotas = new(image, configuration.Value.QuotaWindowNum, configuration.Value.QuotaWindowMs, options.Threads, time);
+        var tokens = configuration.Value.TokenSettings;
         IApiHandler[] handlers =
         [
             new ProduceHandler(partitions) { Transactions = transactions.Gate },
@@ -93,6 +101,12 @@ internal sealed class BrokerHandlers
             new DeleteGroupsHandler(groups),
             new ConsumerGroupHeartbeatHandler(groups),
             new ConsumerGroupDescribeHandler(groups),
+            new DescribeAclsHandler(image),
+            new DescribeClientQuotasHandler(image),
+            new DescribeUserScramCredentialsHandler(image),
+            new DescribeDelegationTokenHandler(image, tokens),
+            new SaslHandshakeHandler(),
+            new SaslAuthenticateHandler(),
         ];
         Broker = WithApiVersions(
             [
@@ -104,7 +118,7 @@ internal sealed class BrokerHandlers
             ],
             image,
             () => metadata.Loop.Quorum.KRaftVersion,
-            options.Decorate);
+            Wrap);
         var ofControllers = handlers.Where(static handler => handler.Key != ApiKey.Fetch && ApiTable.Find(handler.Key)!.Listeners.HasFlag(ApiListeners.Controller));
         Controller = WithApiVersions(
             [
@@ -123,7 +137,9 @@ internal sealed class BrokerHandlers
             ],
             image,
             () => metadata.Loop.Quorum.KRaftVersion,
-            options.Decorate);
+            Wrap);
+
+        IApiHandler Wrap(IApiHandler handler) => options.Decorate(authorizer is null ? handler : new GuardedHandler(handler, authorizer));
 
         // Brokers pass these requests on to the active controller; controllers do not.
         IApiHandler[] AdministrationBy(IClusterController decider, bool isOfController) =>
@@ -138,6 +154,13 @@ internal sealed class BrokerHandlers
             new ElectLeadersHandler(decider, time),
             new AlterPartitionReassignmentsHandler(decider, time),
             new ListPartitionReassignmentsHandler(decider, time),
+            new CreateAclsHandler(decider),
+            new DeleteAclsHandler(decider),
+            new AlterClientQuotasHandler(decider),
+            new AlterUserScramCredentialsHandler(decider),
+            new CreateDelegationTokenHandler(decider, tokens),
+            new RenewDelegationTokenHandler(decider, tokens),
+            new ExpireDelegationTokenHandler(decider, tokens),
         ];
     }
 
@@ -146,6 +169,9 @@ internal sealed class BrokerHandlers
 
     /// <summary>Handlers of the controller listeners.</summary>
     public HandlerTable Controller { get; }
+
+    /// <summary>What the clients of this node have used of their quotas.</summary>
+    public ClientQuotas Quotas { get; }
 
     private static HandlerTable WithApiVersions(IEnumerable<IApiHandler> handlers, Func<MetadataImage> image, Func<short> kraftVersion, Func<IApiHandler, IApiHandler> decorate)
     {

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Groups;
@@ -94,11 +95,8 @@ internal sealed class BrokerParts
             throw new BrokerStartException("This node is part of a cluster, so controller.listener.names must name the listener by which the controllers are reached.");
         }
 
-        if (configuration.AuthorizerClassName is { Length: > 0 } authorizer)
-        {
-            // A warning is not enough, because a user who configures an authorizer believes that the data is protected.
-            throw new BrokerStartException($"authorizer.class.name is {authorizer}: there are no ACLs yet, and every client would be let in. Remove the key to start without them.");
-        }
+        // Refuses an authorizer that cannot work, before anything is written.
+        _ = AuthorizerSettings.Of(configuration);
 
         if (configuration.Listeners.Any(static listener => listener.SecurityProtocol.HasSasl))
         {

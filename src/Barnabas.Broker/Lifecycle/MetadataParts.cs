@@ -1,4 +1,5 @@
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Credentials;
 using Barnabas.Broker.Membership;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Quorum;
@@ -77,6 +78,7 @@ internal sealed class MetadataParts : IAsyncDisposable
                 AutoLeaderRebalance = configuration.AutoLeaderRebalanceEnable,
                 LeaderImbalanceCheckIntervalMs = configuration.LeaderImbalanceCheckIntervalMs,
                 BrokerSessionTimeoutMs = configuration.BrokerSessionTimeoutMs,
+                TokenExpiryCheckIntervalMs = configuration.TokenExpiryCheckIntervalMs,
             },
             new ControllerConfigValidator(configuration) { Logger = options.Logging.CreateLogger<Controller>() },
             random);
@@ -109,7 +111,11 @@ internal sealed class MetadataParts : IAsyncDisposable
 
         Applied = new MetadataWaitList(options.Threads, options.Time);
         IQuorumPeer peer = _member is null ? new SoleVoter(identity.NodeId, () => Loop.Quorum.Leader.Epoch) : _member.Quorum;
-        LocalController = new LocalController(Loop) { QuorumUpgrade = new QuorumUpgrade(peer, () => Loop.Quorum.KRaftVersion) };
+        LocalController = new LocalController(Loop)
+        {
+            QuorumUpgrade = new QuorumUpgrade(peer, () => Loop.Quorum.KRaftVersion),
+            Mutations = new(() => Loop.Image, configuration.ControllerQuotaWindowsMs, options.Time),
+        };
         var self = new LocalReplica(identity.ClusterId, identity.NodeId);
         VoterHandlers = [new AddRaftVoterHandler(self, peer) { Leader = Controllers }, new RemoveRaftVoterHandler(self, peer) { Leader = Controllers }];
         ActiveController = _member is { } member

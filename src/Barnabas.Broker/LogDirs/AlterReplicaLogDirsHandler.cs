@@ -1,4 +1,6 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage;
 
@@ -10,7 +12,13 @@ namespace Barnabas.Broker.LogDirs;
 /// </summary>
 internal sealed class AlterReplicaLogDirsHandler(ReplicaMoves moves) : ApiHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>
 {
-    protected override ValueTask<AlterReplicaLogDirsResponse?> AnswerAsync(RequestContext context, AlterReplicaLogDirsRequest request)
+    private protected override AlterReplicaLogDirsResponse? Authorize(RequestContext context, AlterReplicaLogDirsRequest request) =>
+        context.May(Right.AlterCluster) ? null : Answer(request, static (_, _) => ErrorCode.ClusterAuthorizationFailed);
+
+    protected override ValueTask<AlterReplicaLogDirsResponse?> AnswerAsync(RequestContext context, AlterReplicaLogDirsRequest request) =>
+        new(Answer(request, moves.Begin));
+
+    private static AlterReplicaLogDirsResponse Answer(AlterReplicaLogDirsRequest request, Func<TopicPartition, string, ErrorCode> move)
     {
         // If a partition is named twice, the last directory counts.
         Dictionary<TopicPartition, string> targets = [];
@@ -22,7 +30,7 @@ internal sealed class AlterReplicaLogDirsHandler(ReplicaMoves moves) : ApiHandle
             }
         }
 
-        return new(new AlterReplicaLogDirsResponse
+        return new()
         {
             Results =
             [
@@ -32,11 +40,11 @@ internal sealed class AlterReplicaLogDirsHandler(ReplicaMoves moves) : ApiHandle
                     Partitions = [.. topic.Select(target => new AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult
                     {
                         PartitionIndex = target.Key.Partition,
-                        ErrorCode = moves.Begin(target.Key, target.Value),
+                        ErrorCode = move(target.Key, target.Value),
                     })],
                 }),
             ],
-        });
+        };
     }
 
     protected override bool MayWaitForDisk(RequestContext context, AlterReplicaLogDirsRequest request) => true;

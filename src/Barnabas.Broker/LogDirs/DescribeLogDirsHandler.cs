@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
@@ -16,6 +17,9 @@ namespace Barnabas.Broker.LogDirs;
 public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfiguration> configuration) : ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
 {
     private const long UnknownEnd = -1;
+
+    private protected override DescribeLogDirsResponse? Authorize(RequestContext context, DescribeLogDirsRequest request) =>
+        context.May(Right.DescribeCluster) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     protected override ValueTask<DescribeLogDirsResponse?> AnswerAsync(RequestContext context, DescribeLogDirsRequest request)
     {

@@ -1,13 +1,26 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Membership;
 
 /// <summary>UnregisterBroker (KIP-631): makes the cluster forget a broker that will not come back. Thread-safe.</summary>
-internal sealed class UnregisterBrokerHandler(IClusterController controller) : ControllerApiHandler<UnregisterBrokerRequest, UnregisterBrokerResponse>
+internal sealed class UnregisterBrokerHandler(IClusterController controller) : ApiHandler<UnregisterBrokerRequest, UnregisterBrokerResponse>
 {
-    protected override Task<UnregisterBrokerResponse> AskAsync(UnregisterBrokerRequest request) => controller.UnregisterBrokerAsync(request);
+    private protected override UnregisterBrokerResponse? Authorize(RequestContext context, UnregisterBrokerRequest request) =>
+        context.May(Right.AlterCluster) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = Refusals.OfCluster.Message };
 
-    protected override UnregisterBrokerResponse Refuse(ErrorCode error) => new() { ErrorCode = error };
+    protected override async ValueTask<UnregisterBrokerResponse?> AnswerAsync(RequestContext context, UnregisterBrokerRequest request)
+    {
+        try
+        {
+            return await controller.For(context).UnregisterBrokerAsync(request).ConfigureAwait(false);
+        }
+        catch (ControllerUnavailableException)
+        {
+            return new() { ErrorCode = ErrorCode.NotController };
+        }
+    }
 }

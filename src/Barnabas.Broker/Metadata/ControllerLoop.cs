@@ -39,6 +39,9 @@ public sealed class ControllerLoop : IQuorumListener, IAsyncDisposable
     private ControllerTerm? _term;
     private long _committedOffset;
 
+    /// <summary>The last other node that was the active controller.</summary>
+    private int _predecessor = -1;
+
     public ControllerLoop(ControllerLoopOptions options, IQuorum quorum, Controller controller, TimeProvider time, ILogger<ControllerLoop> logger)
     {
         _options = options;
@@ -150,6 +153,10 @@ public sealed class ControllerLoop : IQuorumListener, IAsyncDisposable
             // A listener may not append, but the loop may as soon as the quorum is done.
             Post(() => Activate(term));
         }
+        else if (leader.LeaderId >= 0)
+        {
+            _predecessor = leader.LeaderId;
+        }
     }
 
     private static RaftStorageException Stopped() => new("The controller has stopped.");
@@ -254,6 +261,7 @@ public sealed class ControllerLoop : IQuorumListener, IAsyncDisposable
 
         term.IsActive = true;
         term.Decide(new LoopDecision((controller, context) => controller.Activate(_options.Bootstrap, context).Records, StartPublishing, FailStart));
+        _controller.Succeed(_predecessor);
         term.Decide(new LoopDecision(
             (controller, _) => _options.Registration is { } registration ? controller.RegisterController(registration).Records : [],
             () => _started.Complete(),
@@ -298,6 +306,7 @@ public sealed class ControllerLoop : IQuorumListener, IAsyncDisposable
         {
             DecideWhileTrue(static (controller, context) => controller.FenceStaleBroker(context));
             DecideWhileTrue(static (controller, context) => controller.ElectLeadersWhenDue(context));
+            DecideWhileTrue(static (controller, context) => controller.RemoveExpiredTokensWhenDue(context));
         }
     }
 

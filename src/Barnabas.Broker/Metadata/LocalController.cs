@@ -1,7 +1,12 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Quorum;
+using Barnabas.Broker.Quotas;
+using Barnabas.Broker.Requests;
+using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Control;
+using Barnabas.Metadata.Control.Topics;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 using Barnabas.Raft;
 
 namespace Barnabas.Broker.Metadata;
@@ -12,13 +17,22 @@ internal sealed class LocalController(ControllerLoop loop) : IClusterController
     /// <summary>Updates the feature of the quorum, which the controller does not know.</summary>
     public QuorumUpgrade? QuorumUpgrade { get; init; }
 
-    public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request) => AskAsync((controller, _) => controller.CreateTopics(request));
+    /// <summary>Limits how fast clients create and delete partitions.</summary>
+    public MutationQuotas? Mutations { get; init; }
+
+    /// <summary>The limit of the client that this instance acts for.</summary>
+    private MutationBudget? Budget { get; init; }
+
+    public IClusterController For(RequestContext client) =>
+        Mutations is not null && MutationBudget.Of(Mutations, client) is { } budget ? new LocalController(loop) { QuorumUpgrade = QuorumUpgrade, Budget = budget } : this;
+
+    public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request) => MutateAsync((controller, admit) => controller.CreateTopics(request, admit));
 
     public Task<DeleteTopicsResponse> DeleteTopicsAsync(DeleteTopicsRequest request, short version) =>
-        AskAsync((controller, _) => controller.DeleteTopics(request, version));
+        MutateAsync((controller, admit) => controller.DeleteTopics(request, version, admit));
 
     public Task<CreatePartitionsResponse> CreatePartitionsAsync(CreatePartitionsRequest request) =>
-        AskAsync((controller, _) => controller.CreatePartitions(request));
+        MutateAsync((controller, admit) => controller.CreatePartitions(request, admit));
 
     public Task<AlterConfigsResponse> AlterConfigsAsync(AlterConfigsRequest request) => AskAsync((controller, _) => controller.AlterConfigs(request));
 
@@ -56,6 +70,17 @@ internal sealed class LocalController(ControllerLoop loop) : IClusterController
 
     public Task<ListPartitionReassignmentsResponse> ListPartitionReassignmentsAsync(ListPartitionReassignmentsRequest request) =>
         AskAsync((controller, _) => controller.ListPartitionReassignments(request));
+
+    public Task<TResponse> ChangeAsync<TResponse>(ControllerChange<TResponse> change)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new() => AskAsync(change.Decide);
+
+    private async Task<TReply> MutateAsync<TReply>(Func<Controller, PartitionAdmission?, ControllerResult<TReply>> decide)
+        where TReply : IThrottleable
+    {
+        TReply reply = await AskAsync((controller, _) => decide(controller, Budget is null ? null : Budget.Admit)).ConfigureAwait(false);
+        reply.ThrottleTimeMs = Budget?.DelayMs ?? 0;
+        return reply;
+    }
 
     private async Task<TReply> AskAsync<TReply>(Func<Controller, ControllerContext, ControllerResult<TReply>> decide)
     {

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
@@ -13,6 +14,9 @@ public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler
 {
     private const long NoLowWatermark = -1;
 
+    /// <summary>Needs DELETE on each topic, which is checked with the topic.</summary>
+    private protected override DeleteRecordsResponse? Authorize(RequestContext context, DeleteRecordsRequest request) => null;
+
     protected override async ValueTask<DeleteRecordsResponse?> AnswerAsync(RequestContext context, DeleteRecordsRequest request)
     {
         var limit = TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0));
@@ -20,9 +24,12 @@ public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler
         foreach (var topic in request.Topics)
         {
             var result = new DeleteRecordsResponse.DeleteRecordsTopicResult { Name = topic.Name };
+            bool isAllowed = context.May(Right.DeleteTopic, topic.Name);
             foreach (var asked in topic.Partitions)
             {
-                var (error, lowWatermark) = await DeleteAsync(topic.Name, asked, limit).ConfigureAwait(false);
+                var (error, lowWatermark) = isAllowed
+                    ? await DeleteAsync(topic.Name, asked, limit).ConfigureAwait(false)
+                    : (ErrorCode.TopicAuthorizationFailed, NoLowWatermark);
                 result.Partitions.Add(new() { PartitionIndex = asked.PartitionIndex, ErrorCode = error, LowWatermark = lowWatermark });
             }
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
@@ -24,6 +25,9 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
     private const short FirstVersionWithLatestTiered = 9;
     private const short FirstVersionWithEarliestPendingUpload = 11;
 
+    /// <summary>Needs DESCRIBE on each topic, which is checked with the topic.</summary>
+    private protected override ListOffsetsResponse? Authorize(RequestContext context, ListOffsetsRequest request) => null;
+
     protected override ValueTask<ListOffsetsResponse?> AnswerAsync(RequestContext context, ListOffsetsRequest request)
     {
         if (!Enum.IsDefined((IsolationLevel)request.IsolationLevel))
@@ -36,9 +40,14 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
         foreach (var topic in request.Topics)
         {
             var topicResponse = new ListOffsetsResponse.ListOffsetsTopicResponse { Name = topic.Name };
+            bool isAllowed = context.May(Right.DescribeTopic, topic.Name);
             foreach (var asked in topic.Partitions)
             {
-                if (!duplicates.TryGetValue((topic.Name, asked.PartitionIndex), out bool answered))
+                if (!isAllowed)
+                {
+                    topicResponse.Partitions.Add(Failed(asked, ErrorCode.TopicAuthorizationFailed));
+                }
+                else if (!duplicates.TryGetValue((topic.Name, asked.PartitionIndex), out bool answered))
                 {
                     topicResponse.Partitions.Add(Answer(context.ApiVersion, topic.Name, asked, (IsolationLevel)request.IsolationLevel, request.ReplicaId >= 0));
                 }

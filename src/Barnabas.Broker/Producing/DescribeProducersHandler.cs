@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
@@ -12,16 +13,20 @@ namespace Barnabas.Broker.Producing;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DescribeProducersHandler(PartitionTable partitions) : ApiHandler<DescribeProducersRequest, DescribeProducersResponse>
 {
+    /// <summary>Needs READ on each topic, which is checked with the topic.</summary>
+    private protected override DescribeProducersResponse? Authorize(RequestContext context, DescribeProducersRequest request) => null;
+
     protected override ValueTask<DescribeProducersResponse?> AnswerAsync(RequestContext context, DescribeProducersRequest request)
     {
         var response = new DescribeProducersResponse();
         foreach (var topic in request.Topics)
         {
             var result = new DescribeProducersResponse.TopicResponse { Name = topic.Name };
+            var refusal = TopicName.Fault(topic.Name) is null ? context.RefusalOfTopic(Right.ReadTopic, topic.Name, Guid.Empty) : ErrorCode.InvalidTopicException;
             foreach (int index in topic.PartitionIndexes)
             {
                 Partition? partition = null;
-                var error = TopicName.Fault(topic.Name) is null ? partitions.Find(topic.Name, index, out partition) : ErrorCode.InvalidTopicException;
+                var error = refusal == ErrorCode.None ? partitions.Find(topic.Name, index, out partition) : refusal;
                 result.Partitions.Add(new()
                 {
                     PartitionIndex = index,

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Transactions;
 using Barnabas.Coordination.Transactions;
@@ -26,6 +27,16 @@ public sealed class InitProducerIdHandler(ProducerIdAllocator ids) : ApiHandler<
 
     /// <summary>The longest time-out that a transaction may have (<c>transaction.max.timeout.ms</c>).</summary>
     internal Func<int> LongestTimeoutMs { get; init; } = static () => int.MaxValue;
+
+    private protected override InitProducerIdResponse? Authorize(RequestContext context, InitProducerIdRequest request)
+    {
+        if (request.TransactionalId is { } id)
+        {
+            return context.May(Right.WriteTransactionalId, id) ? null : Failed(ErrorCode.TransactionalIdAuthorizationFailed);
+        }
+
+        return context.Authorizer!.AllowsWritingSomeTopic(context) || context.May(Right.IdempotentWrite) ? null : Failed(ErrorCode.ClusterAuthorizationFailed);
+    }
 
     protected override async ValueTask<InitProducerIdResponse?> AnswerAsync(RequestContext context, InitProducerIdRequest request)
     {

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Transactions;
@@ -30,7 +31,40 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     /// <summary>Asks the coordinators of transactions. Without it, transactional records are refused.</summary>
     internal TransactionGate? Transactions { get; init; }
 
-    protected override ValueTask<ProduceResponse?> AnswerAsync(RequestContext context, ProduceRequest request)
+    /// <summary>Also needs WRITE on each topic: see <see cref="TakeRefused"/>.</summary>
+    private protected override ProduceResponse? Authorize(RequestContext context, ProduceRequest request) =>
+        request.TransactionalId is { } id && IsTransactional(request) && !context.May(Right.WriteTransactionalId, id)
+            ? Answer(request, new() { Responses = request.TopicData.ConvertAll(static topic => Refused(topic, ErrorCode.TransactionalIdAuthorizationFailed)) })
+            : null;
+
+    protected override ValueTask<ProduceResponse?> AnswerAsync(RequestContext context, ProduceRequest request) =>
+        context.Authorizer is not null && TakeRefused(context, request) is { } refused ? ProduceRestAsync(context, request, refused) : ProduceAsync(context, request);
+
+    /// <summary>Removes the topics that the client may not write to from the request, and returns their errors; null if there are none.</summary>
+    private static List<ProduceResponse.TopicProduceResponse>? TakeRefused(RequestContext context, ProduceRequest request)
+    {
+        List<ProduceResponse.TopicProduceResponse>? refused = null;
+        request.TopicData.RemoveAll(topic =>
+        {
+            var error = context.RefusalOfTopic(Right.WriteTopic, context.ApiVersion >= FirstVersionWithTopicIds ? null : topic.Name, topic.TopicId);
+            if (error != ErrorCode.None)
+            {
+                (refused ??= []).Add(Refused(topic, error));
+            }
+
+            return error != ErrorCode.None;
+        });
+        return refused;
+    }
+
+    private async ValueTask<ProduceResponse?> ProduceRestAsync(RequestContext context, ProduceRequest request, List<ProduceResponse.TopicProduceResponse> refused)
+    {
+        var response = await ProduceAsync(context, request).ConfigureAwait(false) ?? new();
+        response.Responses.AddRange(refused);
+        return Answer(request, response);
+    }
+
+    private ValueTask<ProduceResponse?> ProduceAsync(RequestContext context, ProduceRequest request)
     {
         if (request.TransactionalId is not null && Transactions is not null && BeginsTransaction(context.ApiVersion, request) is { IsEmpty: false } beginning)
         {
@@ -152,11 +186,13 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
             return ErrorCode.None;
         }
 
-        bool isTransactional = request.TopicData.Exists(static topic => topic.PartitionData.Exists(static data => TransactionalBatch(data) is not null));
-        return !isTransactional ? ErrorCode.None
+        return !IsTransactional(request) ? ErrorCode.None
             : request.TransactionalId is null ? ErrorCode.TransactionalIdAuthorizationFailed
             : ErrorCode.InvalidTxnState;
     }
+
+    private static bool IsTransactional(ProduceRequest request) =>
+        request.TopicData.Exists(static topic => topic.PartitionData.Exists(static data => TransactionalBatch(data) is not null));
 
     private static (long ProducerId, short ProducerEpoch)? TransactionalBatch(ProduceRequest.PartitionProduceData data)
     {
@@ -228,6 +264,9 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
 
     private static ProduceResponse.PartitionProduceResponse Refused(int index, ErrorCode error, string? message = null) =>
         new() { Index = index, ErrorCode = error, BaseOffset = UnknownOffset, ErrorMessage = message };
+
+    private static ProduceResponse.TopicProduceResponse Refused(ProduceRequest.TopicProduceData topic, ErrorCode error) =>
+        new() { Name = topic.Name, TopicId = topic.TopicId, PartitionResponses = topic.PartitionData.ConvertAll(data => Refused(data.Index, error)) };
 
     private static string FailuresIn(ProduceResponse response) => string.Join(
         ", ",

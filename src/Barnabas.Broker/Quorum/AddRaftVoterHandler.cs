@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Apis;
@@ -16,6 +17,9 @@ internal sealed class AddRaftVoterHandler(LocalReplica self, IQuorumPeer peer) :
     /// <summary>The way to the leader for a broker, which passes the request on; controllers refuse it unless they lead.</summary>
     public IControllerChannel? Leader { get; init; }
 
+    private protected override AddRaftVoterResponse? Authorize(RequestContext context, AddRaftVoterRequest request) =>
+        context.May(Right.AlterCluster) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = Refusals.OfCluster.Message };
+
     protected override async ValueTask<AddRaftVoterResponse?> AnswerAsync(RequestContext context, AddRaftVoterRequest request)
     {
         if (VoterMessages.Read(request, self) is not { } add)
@@ -31,7 +35,8 @@ internal sealed class AddRaftVoterHandler(LocalReplica self, IQuorumPeer peer) :
 
         try
         {
-            return await Leader.AskAsync(ApiKey.AddRaftVoter, version => VoterMessages.Write(add, self, request.TimeoutMs, version)).ConfigureAwait(false);
+            return await new EnvelopeChannel(Leader, context)
+                .AskAsync(ApiKey.AddRaftVoter, version => VoterMessages.Write(add, self, request.TimeoutMs, version)).ConfigureAwait(false);
         }
         catch (ControllerUnavailableException failure)
         {

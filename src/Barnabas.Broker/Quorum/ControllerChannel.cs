@@ -1,6 +1,7 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 using Barnabas.Raft.Consensus;
 using Barnabas.Threading;
@@ -34,7 +35,7 @@ internal sealed class ControllerChannel(
                 using ITimer watch = time.CreateTimer(_ => CancelIfReplaced(controller, replaced), null, WatchInterval, WatchInterval);
                 try
                 {
-                    return await links.AskAsync(controller, address, key, request, static response => response, replaced.Token).ConfigureAwait(false);
+                    return await links.AskAsync(controller, address, key, request, Detach, replaced.Token).ConfigureAwait(false);
                 }
                 catch (BrokerLinkException failure)
                 {
@@ -48,6 +49,17 @@ internal sealed class ControllerChannel(
         throw new ControllerUnavailableException(links.IsDisposed
             ? "This node is stopping."
             : $"No active controller has answered {key} within {patience.TotalSeconds} s: {reason}");
+    }
+
+    /// <summary>The content of an envelope is a slice of the connection's buffer, which is about to be used again.</summary>
+    private static TResponse Detach<TResponse>(TResponse response)
+    {
+        if (response is EnvelopeResponse { ResponseData: { } content } envelope)
+        {
+            envelope.ResponseData = content.ToArray();
+        }
+
+        return response;
     }
 
     private void CancelIfReplaced(int asked, CancellationTokenSource request)

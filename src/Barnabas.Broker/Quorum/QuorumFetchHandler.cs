@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -9,6 +10,9 @@ namespace Barnabas.Broker.Quorum;
 /// <summary>Fetch on a controller listener, where it reads the metadata log. See <see cref="FetchMessages"/> for the versions. Thread-safe.</summary>
 internal sealed class QuorumFetchHandler(LocalReplica self, IQuorumPeer peer) : ApiHandler<FetchRequest, FetchResponse>
 {
+    private protected override FetchResponse? Authorize(RequestContext context, FetchRequest request) =>
+        context.May(Right.ClusterAction) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
+
     protected override async ValueTask<FetchResponse?> AnswerAsync(RequestContext context, FetchRequest request)
     {
         if (FetchMessages.Read(request, self, out ErrorCode refusal) is not { } fetch)

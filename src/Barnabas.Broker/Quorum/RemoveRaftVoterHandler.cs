@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Apis;
@@ -16,6 +17,9 @@ internal sealed class RemoveRaftVoterHandler(LocalReplica self, IQuorumPeer peer
     /// <summary>The way to the leader for a broker, which passes the request on; controllers refuse it unless they lead.</summary>
     public IControllerChannel? Leader { get; init; }
 
+    private protected override RemoveRaftVoterResponse? Authorize(RequestContext context, RemoveRaftVoterRequest request) =>
+        context.May(Right.AlterCluster) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = Refusals.OfCluster.Message };
+
     protected override async ValueTask<RemoveRaftVoterResponse?> AnswerAsync(RequestContext context, RemoveRaftVoterRequest request)
     {
         if (VoterMessages.Read(request, self) is not { } remove)
@@ -31,7 +35,8 @@ internal sealed class RemoveRaftVoterHandler(LocalReplica self, IQuorumPeer peer
 
         try
         {
-            return await Leader.AskAsync(ApiKey.RemoveRaftVoter, _ => VoterMessages.Write(remove, self)).ConfigureAwait(false);
+            return await new EnvelopeChannel(Leader, context)
+                .AskAsync(ApiKey.RemoveRaftVoter, _ => VoterMessages.Write(remove, self)).ConfigureAwait(false);
         }
         catch (ControllerUnavailableException failure)
         {

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -9,6 +10,9 @@ namespace Barnabas.Broker.Quorum;
 /// <summary>Vote: another controller asks for this one's vote. See <see cref="VoteMessages"/> for the versions. Thread-safe.</summary>
 internal sealed class VoteHandler(LocalReplica self, IQuorumPeer peer) : ApiHandler<VoteRequest, VoteResponse>
 {
+    private protected override VoteResponse? Authorize(RequestContext context, VoteRequest request) =>
+        context.May(Right.ClusterAction) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
+
     protected override async ValueTask<VoteResponse?> AnswerAsync(RequestContext context, VoteRequest request)
     {
         if (VoteMessages.Read(request, self, out ErrorCode refusal) is not { } vote)

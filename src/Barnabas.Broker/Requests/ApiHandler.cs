@@ -17,6 +17,11 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
     public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
         var request = TRequest.Decode(body, context.ApiVersion);
+        if (context.Authorizer is not null && Authorize(context, request) is { } refusal)
+        {
+            return new(refusal);
+        }
+
         var answer = MayWaitForDisk(context, request) ? AnswerAsideAsync(context, request) : AnswerAsync(context, request);
         return answer.IsCompletedSuccessfully ? new(answer.Result) : AwaitAsync(answer);
     }
@@ -26,6 +31,14 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
 
     /// <summary>Whether <see cref="AnswerAsync"/> may have to wait for a disk and so needs a thread of its own.</summary>
     protected virtual bool MayWaitForDisk(RequestContext context, TRequest request) => false;
+
+    /// <summary>
+    /// Checks the rights that the whole request needs, before anything else happens; called only if there is an authorizer. A handler whose parts succeed or fail
+    /// one by one says here which right each needs, and checks it with the part. A handler that says nothing serves only super users.
+    /// </summary>
+    /// <returns>The refusal, or null to go on.</returns>
+    private protected virtual TResponse? Authorize(RequestContext context, TRequest request) =>
+        context.Authorizer!.IsSuperUser(context.Connection) ? null : throw new ConnectionRefusedException("only super users may send this request");
 
     private async ValueTask<TResponse?> AnswerAsideAsync(RequestContext context, TRequest request) =>
         await (await context.RunAside(() => AnswerAsync(context, request)).ConfigureAwait(false)).ConfigureAwait(false);

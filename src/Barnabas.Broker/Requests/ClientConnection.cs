@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Net;
+using System.Net.Sockets;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 
@@ -12,10 +14,31 @@ public sealed class ClientConnection(string listenerName, EndPoint? remote)
     public EndPoint? Remote { get; } = remote;
 
     /// <summary>The client's address in the form that Kafka uses for group members: after a slash and without a port.</summary>
-    public string RemoteHost { get; } = $"/{TextOf((remote as IPEndPoint)?.Address ?? IPAddress.Loopback)}";
+    public string RemoteHost => field ??= $"/{Host}";
+
+    /// <summary>The client's address; loopback for a client in this process.</summary>
+    internal IPAddress Address => Remote is IPEndPoint { Address: var address } ? address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address : IPAddress.Loopback;
+
+    /// <summary>The address as Java prints it, and so as ACLs name it: IPv6 with all eight groups.</summary>
+    internal string Host => field ??= Address.AddressFamily == AddressFamily.InterNetworkV6
+        ? string.Join(':', Address.GetAddressBytes().Chunk(2).Select(static group => $"{BinaryPrimitives.ReadUInt16BigEndian(group):x}"))
+        : Address.ToString();
 
     /// <summary>Who the client is.</summary>
-    internal KafkaPrincipal Principal { get; set; } = KafkaPrincipal.Anonymous;
+    internal KafkaPrincipal Principal
+    {
+        get;
+        set
+        {
+            if (!ReferenceEquals(field, value))
+            {
+                (field, PrincipalText) = (value, value.ToString());
+            }
+        }
+    } = KafkaPrincipal.Anonymous;
+
+    /// <summary>The principal as ACLs name it, kept so that a check allocates nothing.</summary>
+    internal string PrincipalText { get; private set; } = KafkaPrincipal.Anonymous.ToString();
 
     /// <summary>The security protocol of the listener.</summary>
     internal SecurityProtocol Protocol { get; init; }
@@ -27,6 +50,4 @@ public sealed class ClientConnection(string listenerName, EndPoint? remote)
     public string? SoftwareName { get; set; }
 
     public string? SoftwareVersion { get; set; }
-
-    private static string TextOf(IPAddress address) => (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
 }

@@ -1,3 +1,5 @@
+using Barnabas.Broker.Authorization;
+using Barnabas.Broker.Quotas;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
 using Barnabas.Storage.Disk;
@@ -23,6 +25,15 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
     /// <summary>Set for ApiVersions requests of an unsupported version, which get an error in version 0.</summary>
     public bool IsUnsupportedVersion { get; init; }
 
+    /// <summary>Whether a broker has passed the request on in an Envelope. The connection then stands for the broker's client.</summary>
+    internal bool IsForwarded { get; init; }
+
+    /// <summary>Decides what the client may do; null if it may do everything. Set before the handler sees the request.</summary>
+    internal Authorizer? Authorizer { get; set; }
+
+    /// <summary>Counts the request towards its client's quotas; null if there are none.</summary>
+    internal MeteredRequest? Quotas { get; init; }
+
     /// <summary>
     /// Releases the body's buffer before the response is ready. The record and byte fields of the request are invalid from then on. Call it before a wait, so
     /// that waiting requests hold no memory and do not count towards <c>queued.max.requests</c>.
@@ -47,5 +58,5 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
     internal void HoldNextUntil(Task work) => origin?.HoldNextUntil(work);
 
     /// <summary>Like <see cref="RunAside"/>, but later requests of this connection do not wait for the work.</summary>
-    internal Task<T> RunUnordered<T>(Func<T> work) => (Threads ?? Elsewhere).Run(work);
+    internal Task<T> RunUnordered<T>(Func<T> work) => (Threads ?? Elsewhere).Run(Quotas?.Timed(work) ?? work);
 }

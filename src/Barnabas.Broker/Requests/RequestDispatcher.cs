@@ -6,6 +6,7 @@ using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Disk;
+using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Requests;
@@ -51,10 +52,14 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
         {
             var client = ClientOf(request.Connection);
             client.Principal = request.Connection.Principal;
+            string? clientId = supported ? ReadHeader(ref frame, key, version, client) : null;
+            var metered = supported ? Quotas?.Meter(request.Connection, key, clientId) : null;
             var context = supported
-                ? new RequestContext(key, version, correlationId, ReadHeader(ref frame, key, version, client), client, request) { Threads = Threads }
+                ? new RequestContext(key, version, correlationId, clientId, client, request) { Threads = Threads, Quotas = metered }
                 : new RequestContext(key, 0, correlationId, null, client, request) { IsUnsupportedVersion = true };
+            metered?.OnArrived(request.Frame.Length);
             var answer = handler!.HandleAsync(context, supported ? frame : ReadOnlyMemory<byte>.Empty);
+            metered?.OnHandled();
             if (answer.IsCompletedSuccessfully)
             {
                 Complete(request, context, answer.Result);
@@ -90,6 +95,7 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
             return;
         }
 
+        context.Quotas?.OnAnswered(response);
         var writer = new MessageWriter();
         writer.WriteInt32(0);
         writer.WriteInt32(context.CorrelationId);

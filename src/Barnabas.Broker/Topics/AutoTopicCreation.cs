@@ -1,6 +1,8 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -17,14 +19,21 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
     /// <summary>
     /// Creates topics and returns those that failed. All others are in the metadata when this completes, including any that another broker created first.
     /// </summary>
-    public async Task<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(IReadOnlyCollection<string> names)
+    public Task<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(IReadOnlyCollection<string> names) => CreateAsync(names, client: null);
+
+    /// <summary>Creates topics for a client, which needs CREATE on the cluster or on each topic, or with null for the broker itself.</summary>
+    internal async Task<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(IReadOnlyCollection<string> names, RequestContext? client)
     {
         var failures = new Dictionary<string, ErrorCode>(StringComparer.Ordinal);
         var request = new CreateTopicsRequest { TimeoutMs = PatienceMs };
         var current = configuration();
         foreach (string name in names)
         {
-            if (TopicName.Fault(name) is not null)
+            if (client is not null && !client.Has(Right.CreateInCluster) && !client.May(Right.CreateTopic, name))
+            {
+                failures.Add(name, ErrorCode.TopicAuthorizationFailed);
+            }
+            else if (TopicName.Fault(name) is not null)
             {
                 failures.Add(name, ErrorCode.InvalidTopicException);
             }
@@ -44,12 +53,13 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
             return failures;
         }
 
-        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => controller.CreateTopicsAsync(request), PatienceMs, time).ConfigureAwait(false);
+        var decider = client is null ? controller : controller.For(client);
+        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => decider.CreateTopicsAsync(request), PatienceMs, time).ConfigureAwait(false);
         if (answer.Response is not null)
         {
             foreach (var topic in answer.Response.Topics)
             {
-                if (topic.ErrorCode is not (ErrorCode.None or ErrorCode.TopicAlreadyExists))
+                if (topic.ErrorCode is not (ErrorCode.None or ErrorCode.TopicAlreadyExists or ErrorCode.ThrottlingQuotaExceeded))
                 {
                     failures[topic.Name] = topic.ErrorCode;
                 }

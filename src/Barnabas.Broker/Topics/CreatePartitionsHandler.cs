@@ -1,6 +1,8 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Topics;
@@ -9,12 +11,19 @@ namespace Barnabas.Broker.Topics;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CreatePartitionsHandler(IActiveController controller, TimeProvider time) : ApiHandler<CreatePartitionsRequest, CreatePartitionsResponse>
 {
+    /// <summary>Needs ALTER on each topic, which is checked with the topic.</summary>
+    private protected override CreatePartitionsResponse? Authorize(RequestContext context, CreatePartitionsRequest request) => null;
+
     protected override async ValueTask<CreatePartitionsResponse?> AnswerAsync(RequestContext context, CreatePartitionsRequest request)
     {
-        var answer = await ControllerAnswer<CreatePartitionsResponse>.AskAsync(() => controller.CreatePartitionsAsync(request), request.TimeoutMs, time).ConfigureAwait(false);
-        return answer.Response ?? new()
-        {
-            Results = request.Topics.ConvertAll(topic => new CreatePartitionsResponse.CreatePartitionsTopicResult { Name = topic.Name, ErrorCode = answer.Error, ErrorMessage = null }),
-        };
+        var refused = context.TakeRefused(request.Topics, Right.AlterTopic, static topic => topic.Name);
+        var answer = request.Topics.Count == 0 ? default : await ControllerAnswer<CreatePartitionsResponse>.AskAsync(
+            () => controller.For(context).CreatePartitionsAsync(request), request.TimeoutMs, time).ConfigureAwait(false);
+        var response = answer.Response ?? new() { Results = Failed(request.Topics, answer.Error) };
+        response.Results.AddRange(Failed(refused, ErrorCode.TopicAuthorizationFailed));
+        return response;
     }
+
+    private static List<CreatePartitionsResponse.CreatePartitionsTopicResult> Failed(List<CreatePartitionsRequest.CreatePartitionsTopic> topics, ErrorCode error) =>
+        topics.ConvertAll(topic => new CreatePartitionsResponse.CreatePartitionsTopicResult { Name = topic.Name, ErrorCode = error, ErrorMessage = null });
 }

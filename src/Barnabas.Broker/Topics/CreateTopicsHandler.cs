@@ -1,6 +1,10 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
+using Barnabas.Metadata;
+using Barnabas.Metadata.Control;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Topics;
@@ -12,12 +16,28 @@ namespace Barnabas.Broker.Topics;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CreateTopicsHandler(IActiveController controller, TimeProvider time) : ApiHandler<CreateTopicsRequest, CreateTopicsResponse>
 {
+    /// <summary>Needs CREATE on the cluster or on each topic, and DESCRIBE_CONFIGS on a topic to learn its settings. Both are checked with the topic.</summary>
+    private protected override CreateTopicsResponse? Authorize(RequestContext context, CreateTopicsRequest request) => null;
+
     protected override async ValueTask<CreateTopicsResponse?> AnswerAsync(RequestContext context, CreateTopicsRequest request)
     {
-        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => controller.CreateTopicsAsync(request), request.TimeoutMs, time).ConfigureAwait(false);
-        return answer.Response ?? new()
+        var refused = MayCreateAll(context, request) ? [] : context.TakeRefused(request.Topics, Right.CreateTopic, static topic => topic.Name);
+        var answer = request.Topics.Count == 0 ? default : await ControllerAnswer<CreateTopicsResponse>.AskAsync(
+            () => controller.For(context).CreateTopicsAsync(request), request.TimeoutMs, time).ConfigureAwait(false);
+        var response = answer.Response ?? new() { Topics = Failed(request.Topics, new(answer.Error)) };
+        foreach (var topic in response.Topics.Where(topic => topic.ErrorCode == ErrorCode.None && !context.Has(Right.DescribeTopicConfigs, topic.Name)))
         {
-            Topics = request.Topics.ConvertAll(topic => new CreateTopicsResponse.CreatableTopicResult { Name = topic.Name, ErrorCode = answer.Error, ErrorMessage = null }),
-        };
+            (topic.TopicConfigErrorCode, topic.NumPartitions, topic.ReplicationFactor, topic.Configs) = (ErrorCode.TopicAuthorizationFailed, -1, -1, []);
+        }
+
+        response.Topics.AddRange(Failed(refused, Refusals.OfTopic));
+        return response;
     }
+
+    /// <summary>A broker creates the topics of its coordinators in its own name.</summary>
+    private static bool MayCreateAll(RequestContext context, CreateTopicsRequest request) =>
+        context.Has(Right.CreateInCluster) || (request.Topics.TrueForAll(static topic => TopicName.IsInternal(topic.Name)) && context.Has(Right.ClusterAction));
+
+    private static List<CreateTopicsResponse.CreatableTopicResult> Failed(List<CreateTopicsRequest.CreatableTopic> topics, ApiError error) =>
+        topics.ConvertAll(topic => new CreateTopicsResponse.CreatableTopicResult { Name = topic.Name, ErrorCode = error.Code, ErrorMessage = error.Message });
 }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Requests;
@@ -17,6 +18,9 @@ namespace Barnabas.Broker.Topics;
 public sealed class DescribeTopicPartitionsHandler(Func<MetadataImage> image, Func<BrokerConfiguration> configuration)
     : ApiHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>
 {
+    /// <summary>Needs DESCRIBE on each topic, which is checked with the topic. A list of all topics leaves the others out.</summary>
+    private protected override DescribeTopicPartitionsResponse? Authorize(RequestContext context, DescribeTopicPartitionsRequest request) => null;
+
     protected override ValueTask<DescribeTopicPartitionsResponse?> AnswerAsync(RequestContext context, DescribeTopicPartitionsRequest request)
     {
         if (IsMalformed(request))
@@ -29,7 +33,9 @@ public sealed class DescribeTopicPartitionsHandler(Func<MetadataImage> image, Fu
         bool isForAll = request.Topics.Count == 0;
         int limit = Math.Max(1, Math.Min(request.ResponsePartitionLimit, configuration().MaxRequestPartitionSizeLimit));
         var response = new DescribeTopicPartitionsResponse();
-        foreach (string name in NamesFrom(request, current))
+        var names = NamesFrom(request, current).ToList();
+        var refused = isForAll ? [] : context.TakeRefused(names, Right.DescribeTopic, static name => name);
+        foreach (string name in names.Where(name => !isForAll || context.Has(Right.DescribeTopic, name)))
         {
             if (limit == 0)
             {
@@ -59,6 +65,8 @@ public sealed class DescribeTopicPartitionsHandler(Func<MetadataImage> image, Fu
             limit -= Math.Max(0, end - start);
         }
 
+        response.Topics.ForEach(topic => topic.TopicAuthorizedOperations = context.OperationsOnTopic(topic.Name!));
+        refused.ForEach(name => response.Topics.Add(new() { ErrorCode = ErrorCode.TopicAuthorizationFailed, Name = name }));
         return new(response);
     }
 
@@ -83,7 +91,6 @@ public sealed class DescribeTopicPartitionsHandler(Func<MetadataImage> image, Fu
             Name = topic.Name,
             TopicId = topic.Id,
             IsInternal = TopicName.IsInternal(topic.Name),
-            TopicAuthorizedOperations = AuthorizedOperations.AllOnTopic,
         };
         for (int index = start; index < end; index++)
         {
@@ -109,7 +116,6 @@ public sealed class DescribeTopicPartitionsHandler(Func<MetadataImage> image, Fu
         ErrorCode = TopicName.Fault(name) is null ? ErrorCode.UnknownTopicOrPartition : ErrorCode.InvalidTopicException,
         Name = name,
         IsInternal = TopicName.IsInternal(name),
-        TopicAuthorizedOperations = AuthorizedOperations.AllOnTopic,
     };
 
     private static DescribeTopicPartitionsResponse Refused(DescribeTopicPartitionsRequest request)

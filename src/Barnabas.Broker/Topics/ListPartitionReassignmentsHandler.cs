@@ -1,5 +1,7 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Topics;
@@ -8,10 +10,13 @@ namespace Barnabas.Broker.Topics;
 internal sealed class ListPartitionReassignmentsHandler(IClusterController controller, TimeProvider time)
     : ApiHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>
 {
+    private protected override ListPartitionReassignmentsResponse? Authorize(RequestContext context, ListPartitionReassignmentsRequest request) =>
+        context.May(Right.DescribeCluster) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = Refusals.OfCluster.Message };
+
     protected override async ValueTask<ListPartitionReassignmentsResponse?> AnswerAsync(RequestContext context, ListPartitionReassignmentsRequest request)
     {
         var answer = await ControllerAnswer<ListPartitionReassignmentsResponse>.AskAsync(
-            () => controller.ListPartitionReassignmentsAsync(request), request.TimeoutMs, time).ConfigureAwait(false);
+            () => controller.For(context).ListPartitionReassignmentsAsync(request), request.TimeoutMs, time).ConfigureAwait(false);
         return answer.Response ?? new() { ErrorCode = answer.Error, ErrorMessage = null };
     }
 }

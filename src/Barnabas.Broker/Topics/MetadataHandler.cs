@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Requests;
@@ -24,6 +25,9 @@ public sealed class MetadataHandler(
     private const short FirstVersionWithNullForAll = 1;
     private const short FirstVersionWithRequestedIds = 12;
 
+    /// <summary>Needs DESCRIBE on each topic, which is checked with the topic. A list of all topics leaves the others out.</summary>
+    private protected override MetadataResponse? Authorize(RequestContext context, MetadataRequest request) => null;
+
     protected override ValueTask<MetadataResponse?> AnswerAsync(RequestContext context, MetadataRequest request)
     {
         if (IsMalformed(context.ApiVersion, request))
@@ -32,7 +36,7 @@ public sealed class MetadataHandler(
         }
 
         var current = image();
-        if (Missing(context.ApiVersion, request, current) is not { Count: > 0 } missing || !MayCreate(request))
+        if (Missing(context, request, current) is not { Count: > 0 } missing || !MayCreate(request))
         {
             return new(Answer(context, request, current, creationErrors: null));
         }
@@ -42,7 +46,7 @@ public sealed class MetadataHandler(
 
     private async ValueTask<MetadataResponse?> CreateAndAnswerAsync(RequestContext context, MetadataRequest request, IReadOnlyCollection<string> missing)
     {
-        var errors = await autoCreation.CreateAsync(missing).ConfigureAwait(false);
+        var errors = await autoCreation.CreateAsync(missing, context).ConfigureAwait(false);
         return Answer(context, request, image(), errors);
     }
 
@@ -55,12 +59,12 @@ public sealed class MetadataHandler(
         IReadOnlyDictionary<string, ErrorCode>? creationErrors)
     {
         var view = new ListenerView(current.Cluster, context.Connection.ListenerName);
-        var topics = new TopicMetadata(view, context.ApiVersion, request.IncludeTopicAuthorizedOperations);
+        var topics = new TopicMetadata(view, context.ApiVersion, request.IncludeTopicAuthorizedOperations ? context.OperationsOnTopic : null);
         var response = new MetadataResponse
         {
             ClusterId = identity.ClusterId,
             ControllerId = view.ControllerFor(identity.NodeId),
-            ClusterAuthorizedOperations = request.IncludeClusterAuthorizedOperations ? AuthorizedOperations.AllOnCluster : AuthorizedOperations.NotAsked,
+            ClusterAuthorizedOperations = request.IncludeClusterAuthorizedOperations ? context.OperationsOnCluster() : AuthorizedOperations.NotAsked,
         };
         foreach (var (broker, endpoint) in view.AliveBrokers)
         {
@@ -73,37 +77,44 @@ public sealed class MetadataHandler(
             // The order is that of the hashes, and only those of ids are the same in every process.
             foreach (var topic in current.Topics.ById.Values)
             {
-                response.Topics.Add(topics.Of(topic));
+                if (context.Has(Right.DescribeTopic, topic.Name))
+                {
+                    response.Topics.Add(topics.Of(topic));
+                }
             }
         }
         else if (NamesTopicsById(request))
         {
-            AddById(request, current, topics, response);
+            AddById(context, request, current, topics, response);
         }
         else
         {
-            AddByName(request, current, topics, response, creationErrors);
+            AddByName(context, request, current, topics, response, creationErrors);
         }
 
         return response;
     }
 
     /// <summary>If any topic is requested by id, topics that are requested only by name are ignored.</summary>
-    private static void AddById(MetadataRequest request, MetadataImage current, TopicMetadata topics, MetadataResponse response)
+    private static void AddById(RequestContext context, MetadataRequest request, MetadataImage current, TopicMetadata topics, MetadataResponse response)
     {
         HashSet<Guid> seen = [];
         foreach (var asked in request.Topics!)
         {
             if (asked.TopicId != Guid.Empty && seen.Add(asked.TopicId))
             {
-                response.Topics.Add(current.Topics.Find(asked.TopicId) is { } topic
-                    ? topics.Of(topic)
-                    : new() { ErrorCode = ErrorCode.UnknownTopicId, Name = null, TopicId = asked.TopicId });
+                response.Topics.Add(current.Topics.Find(asked.TopicId) switch
+                {
+                    null => new() { ErrorCode = ErrorCode.UnknownTopicId, Name = null, TopicId = asked.TopicId },
+                    var topic when context.May(Right.DescribeTopic, topic.Name) => topics.Of(topic),
+                    _ => new() { ErrorCode = ErrorCode.TopicAuthorizationFailed, Name = null, TopicId = asked.TopicId },
+                });
             }
         }
     }
 
     private static void AddByName(
+        RequestContext context,
         MetadataRequest request,
         MetadataImage current,
         TopicMetadata topics,
@@ -119,6 +130,12 @@ public sealed class MetadataHandler(
                 continue;
             }
 
+            if (!context.May(Right.DescribeTopic, name))
+            {
+                response.Topics.Add(new() { ErrorCode = ErrorCode.TopicAuthorizationFailed, Name = name });
+                continue;
+            }
+
             if (current.Topics.Find(name) is { } topic)
             {
                 response.Topics.Add(topics.Of(topic));
@@ -130,10 +147,10 @@ public sealed class MetadataHandler(
         }
     }
 
-    /// <summary>Returns the topics that are requested by name but do not exist.</summary>
-    private static HashSet<string>? Missing(short version, MetadataRequest request, MetadataImage current)
+    /// <summary>Returns the topics that are requested by name and may be described, but do not exist.</summary>
+    private static HashSet<string>? Missing(RequestContext context, MetadataRequest request, MetadataImage current)
     {
-        if (IsForAll(version, request) || NamesTopicsById(request))
+        if (IsForAll(context.ApiVersion, request) || NamesTopicsById(request))
         {
             return null;
         }
@@ -141,7 +158,7 @@ public sealed class MetadataHandler(
         HashSet<string>? missing = null;
         foreach (var asked in request.Topics!)
         {
-            if (current.Topics.Find(asked.Name!) is null)
+            if (current.Topics.Find(asked.Name!) is null && context.Has(Right.DescribeTopic, asked.Name!))
             {
                 (missing ??= new(StringComparer.Ordinal)).Add(asked.Name!);
             }

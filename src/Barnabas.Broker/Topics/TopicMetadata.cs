@@ -10,7 +10,7 @@ namespace Barnabas.Broker.Topics;
 /// Describes topics for one Metadata response. A leader or replica that the client's listener cannot reach is reported as an error, which depends on the
 /// version. Immutable.
 /// </summary>
-internal sealed class TopicMetadata(ListenerView view, short version, bool withAuthorizedOperations)
+internal sealed class TopicMetadata(ListenerView view, short version, Func<string, int>? authorizedOperations)
 {
     private const short LastVersionWithoutUnavailableReplicas = 0;
     private const short FirstVersionWithListenerNotFound = 6;
@@ -22,7 +22,7 @@ internal sealed class TopicMetadata(ListenerView view, short version, bool withA
             Name = topic.Name,
             TopicId = topic.Id,
             IsInternal = TopicName.IsInternal(topic.Name),
-            TopicAuthorizedOperations = Operations,
+            TopicAuthorizedOperations = OperationsOn(topic.Name),
         };
         response.Partitions.EnsureCapacity(topic.Partitions.Length);
         for (int index = 0; index < topic.Partitions.Length; index++)
@@ -38,10 +38,10 @@ internal sealed class TopicMetadata(ListenerView view, short version, bool withA
         ErrorCode = error,
         Name = name,
         IsInternal = TopicName.IsInternal(name),
-        TopicAuthorizedOperations = Operations,
+        TopicAuthorizedOperations = error == ErrorCode.TopicAuthorizationFailed ? AuthorizedOperations.NotAsked : OperationsOn(name),
     };
 
-    private int Operations => withAuthorizedOperations ? AuthorizedOperations.AllOnTopic : AuthorizedOperations.NotAsked;
+    private int OperationsOn(string topic) => authorizedOperations?.Invoke(topic) ?? AuthorizedOperations.NotAsked;
 
     private MetadataResponse.MetadataResponsePartition Of(int index, PartitionRegistration partition)
     {

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Transactions;
@@ -14,6 +15,11 @@ namespace Barnabas.Broker.Transactions;
 internal sealed class AddOffsetsToTxnHandler(TransactionCoordinator coordinator, GroupCoordinator groups) : GroupApiHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>
 {
     private const short FirstVersionWithFenced = 2;
+
+    private protected override AddOffsetsToTxnResponse? Authorize(RequestContext context, AddOffsetsToTxnRequest request) =>
+        !context.May(Right.WriteTransactionalId, request.TransactionalId) ? new() { ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed }
+        : !context.May(Right.ReadGroup, request.GroupId) ? new() { ErrorCode = ErrorCode.GroupAuthorizationFailed }
+        : null;
 
     protected override async Task<AddOffsetsToTxnResponse> AnswerAsync(RequestContext context, AddOffsetsToTxnRequest request)
     {

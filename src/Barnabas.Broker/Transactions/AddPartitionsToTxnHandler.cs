@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Transactions;
@@ -22,11 +23,24 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
     private const short FirstVersionWithFenced = 2;
     private const short VersionWithEpochs = 2;
 
+    /// <summary>Clients also need WRITE on each topic, which is checked with the topic.</summary>
+    private protected override AddPartitionsToTxnResponse? Authorize(RequestContext context, AddPartitionsToTxnRequest request)
+    {
+        if (context.ApiVersion >= FirstVersionOfBrokers)
+        {
+            return context.May(Right.ClusterAction) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
+        }
+
+        return context.May(Right.WriteTransactionalId, request.V3AndBelowTransactionalId)
+            ? null
+            : new() { ResultsByTopicV3AndBelow = Answer(request.V3AndBelowTopics, static _ => ErrorCode.TransactionalIdAuthorizationFailed) };
+    }
+
     protected override async Task<AddPartitionsToTxnResponse> AnswerAsync(RequestContext context, AddPartitionsToTxnRequest request)
     {
         if (context.ApiVersion < FirstVersionOfBrokers)
         {
-            var results = await AddAsync(request).ConfigureAwait(false);
+            var results = await AddAsync(context, request).ConfigureAwait(false);
             if (context.ApiVersion < FirstVersionWithFenced)
             {
                 results.ForEach(static topic => topic.ResultsByPartition.ForEach(static partition =>
@@ -36,6 +50,7 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
             return new() { ResultsByTopicV3AndBelow = results };
         }
 
+        context.Quotas?.Exempt();
         var answers = await Task.WhenAll(request.Transactions.Select(async transaction => new AddPartitionsToTxnResponse.AddPartitionsToTxnResult
         {
             TransactionalId = transaction.TransactionalId,
@@ -48,13 +63,14 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
     }
 
     /// <summary>One topic that a client must not or cannot write to spoils the whole request.</summary>
-    private Task<List<TopicResult>> AddAsync(AddPartitionsToTxnRequest request)
+    private Task<List<TopicResult>> AddAsync(RequestContext context, AddPartitionsToTxnRequest request)
     {
         var current = image();
+        var forbidden = request.V3AndBelowTopics.Select(static topic => topic.Name).Where(topic => !context.May(Right.WriteTopic, topic)).ToHashSet();
         var errors = new Dictionary<TransactionPartition, ErrorCode>();
         foreach (var partition in PartitionsOf(request.V3AndBelowTopics))
         {
-            if (TopicName.IsInternal(partition.Topic))
+            if (TopicName.IsInternal(partition.Topic) || forbidden.Contains(partition.Topic))
             {
                 errors[partition] = ErrorCode.TopicAuthorizationFailed;
             }

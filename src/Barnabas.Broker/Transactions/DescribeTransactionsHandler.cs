@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Transactions;
@@ -10,17 +11,26 @@ namespace Barnabas.Broker.Transactions;
 /// <summary>DescribeTransactions: how far the transactions of some transactional ids are. Thread-safe.</summary>
 internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordinator) : GroupApiHandler<DescribeTransactionsRequest, DescribeTransactionsResponse>
 {
-    protected override async Task<DescribeTransactionsResponse> AnswerAsync(RequestContext context, DescribeTransactionsRequest request) =>
-        new() { TransactionStates = [.. await Task.WhenAll(request.TransactionalIds.Select(DescribeAsync)).ConfigureAwait(false)] };
+    /// <summary>Needs DESCRIBE on each transactional id, which is checked with the id. Topics that the client may not describe are left out.</summary>
+    private protected override DescribeTransactionsResponse? Authorize(RequestContext context, DescribeTransactionsRequest request) => null;
 
-    private async Task<State> DescribeAsync(string id)
+    protected override async Task<DescribeTransactionsResponse> AnswerAsync(RequestContext context, DescribeTransactionsRequest request) =>
+        new() { TransactionStates = [.. await Task.WhenAll(request.TransactionalIds.Select(id => DescribeAsync(context, id))).ConfigureAwait(false)] };
+
+    private async Task<State> DescribeAsync(RequestContext context, string id)
     {
+        if (!context.May(Right.DescribeTransactionalId, id))
+        {
+            return new() { TransactionalId = id, ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed };
+        }
+
         if (id.Length == 0)
         {
             return new() { TransactionalId = id, ErrorCode = ErrorCode.InvalidRequest };
         }
 
         var answer = await coordinator.AskAsync<State>(id, (shard, decision, reply) => decision.Reply(reply, Describe(id, shard.Find(id)))).ConfigureAwait(false);
+        answer.Response?.Topics.RemoveAll(topic => !context.Has(Right.DescribeTopic, topic.Topic));
         return answer.Response ?? new() { TransactionalId = id, ErrorCode = answer.Error };
     }
 

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Transactions;
@@ -14,6 +15,9 @@ internal sealed class EndTxnHandler(TransactionCoordinator coordinator) : GroupA
 {
     private const short FirstVersionWithFenced = 2;
     private const short FirstVersionWithEpochs = 5;
+
+    private protected override EndTxnResponse? Authorize(RequestContext context, EndTxnRequest request) =>
+        context.May(Right.WriteTransactionalId, request.TransactionalId) ? null : new() { ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed };
 
     protected override async Task<EndTxnResponse> AnswerAsync(RequestContext context, EndTxnRequest request)
     {

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Groups.Consumers.Patterns;
@@ -12,6 +13,9 @@ namespace Barnabas.Broker.Transactions;
 /// </summary>
 internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator, TimeProvider time) : GroupApiHandler<ListTransactionsRequest, ListTransactionsResponse>
 {
+    /// <summary>Transactional ids that the client may not describe are left out.</summary>
+    private protected override ListTransactionsResponse? Authorize(RequestContext context, ListTransactionsRequest request) => null;
+
     protected override async Task<ListTransactionsResponse> AnswerAsync(RequestContext context, ListTransactionsRequest request)
     {
         TopicPattern? pattern = null;
@@ -44,7 +48,7 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
                 return new() { ErrorCode = answer.Error };
             }
 
-            response.TransactionStates.AddRange(answer.Response.TransactionStates);
+            response.TransactionStates.AddRange(answer.Response.TransactionStates.Where(state => context.Has(Right.DescribeTransactionalId, state.TransactionalId)));
         }
 
         return response;

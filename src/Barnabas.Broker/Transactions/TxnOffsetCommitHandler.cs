@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
@@ -20,8 +21,15 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
     private const short FirstVersionWithAbortable = 4;
     private const short FirstVersionThatAdds = 5;
 
+    /// <summary>Also needs READ on each topic, which is checked with the topic.</summary>
+    private protected override TxnOffsetCommitResponse? Authorize(RequestContext context, TxnOffsetCommitRequest request) =>
+        !context.May(Right.WriteTransactionalId, request.TransactionalId) ? Answer(request, static _ => ErrorCode.TransactionalIdAuthorizationFailed)
+        : !context.May(Right.ReadGroup, request.GroupId) ? Answer(request, static _ => ErrorCode.GroupAuthorizationFailed)
+        : null;
+
     protected override async Task<TxnOffsetCommitResponse> AnswerAsync(RequestContext context, TxnOffsetCommitRequest request)
     {
+        var forbidden = new TxnOffsetCommitRequest { Topics = context.TakeRefused(request.Topics, Right.ReadTopic, static topic => topic.Name) };
         var current = image();
         var unknown = request.Topics
             .SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition.PartitionIndex)))
@@ -45,7 +53,9 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
         var committed = known.Topics.Count == 0
             ? []
             : await CommitAsync(context, known).ConfigureAwait(false);
-        return Answer(request, partition => unknown.Contains(partition) ? ErrorCode.UnknownTopicOrPartition : committed.GetValueOrDefault(partition));
+        var response = Answer(request, partition => unknown.Contains(partition) ? ErrorCode.UnknownTopicOrPartition : committed.GetValueOrDefault(partition));
+        response.Topics.AddRange(Answer(forbidden, static _ => ErrorCode.TopicAuthorizationFailed).Topics);
+        return response;
     }
 
     private async Task<Dictionary<(string Topic, int Index), ErrorCode>> CommitAsync(RequestContext context, TxnOffsetCommitRequest request)

@@ -1,6 +1,8 @@
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Runtime;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Transactions;
@@ -12,6 +14,10 @@ namespace Barnabas.Broker.Transactions;
 internal sealed class WriteTxnMarkersHandler(MarkerWriter writer) : GroupApiHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>
 {
     private const sbyte VersionWithEpochs = 2;
+
+    /// <summary>Administrators send it too, to abort a hanging transaction.</summary>
+    private protected override WriteTxnMarkersResponse? Authorize(RequestContext context, WriteTxnMarkersRequest request) =>
+        context.Has(Right.AlterCluster) || context.May(Right.ClusterAction) ? null : new() { Markers = request.Markers.ConvertAll(Refuse) };
 
     protected override async Task<WriteTxnMarkersResponse> AnswerAsync(RequestContext context, WriteTxnMarkersRequest request) =>
         new() { Markers = [.. await Task.WhenAll(request.Markers.Select(WriteAsync)).ConfigureAwait(false)] };
@@ -31,4 +37,15 @@ internal sealed class WriteTxnMarkersHandler(MarkerWriter writer) : GroupApiHand
         })).ConfigureAwait(false);
         return new() { ProducerId = marker.ProducerId, Topics = [.. topics] };
     }
+
+    private static WriteTxnMarkersResponse.WritableTxnMarkerResult Refuse(WriteTxnMarkersRequest.WritableTxnMarker marker) => new()
+    {
+        ProducerId = marker.ProducerId,
+        Topics = marker.Topics.ConvertAll(static topic => new WriteTxnMarkersResponse.WritableTxnMarkerTopicResult
+        {
+            Name = topic.Name,
+            Partitions = topic.PartitionIndexes.ConvertAll(
+                static index => new WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult { PartitionIndex = index, ErrorCode = ErrorCode.ClusterAuthorizationFailed }),
+        }),
+    };
 }

@@ -1,4 +1,8 @@
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>The sender of a request, and the request's version.</summary>
-public readonly record struct ClientOrigin(short ApiVersion, string ClientId, string ClientHost);
+public readonly record struct ClientOrigin(short ApiVersion, string ClientId, string ClientHost)
+{
+    /// <summary>Whether the sender may know of a topic; null if it may know of all. Thread-safe.</summary>
+    internal Func<string, bool>? MayDescribe { get; init; }
+}

@@ -1,6 +1,7 @@
 using Barnabas.Metadata.Control.Cluster;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Control.Features;
+using Barnabas.Metadata.Control.Security;
 using Barnabas.Metadata.Control.Topics;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
@@ -28,7 +29,9 @@ public sealed class Controller
     private readonly FeatureControl _features;
     private readonly ClusterControl _cluster;
     private readonly HeartbeatControl _heartbeats;
+    private readonly AclControl _acls;
     private readonly MetadataReplay _replay = new();
+    private long _tokensCheckedMs;
 
     public Controller(ControllerOptions options, IConfigValidator validator, Random random)
     {
@@ -47,6 +50,7 @@ public sealed class Controller
         _features = new FeatureControl(options);
         _cluster = new ClusterControl(options, _sessions, leadership);
         _heartbeats = new HeartbeatControl(options, _sessions, leadership);
+        _acls = new AclControl(random);
         Options = options;
     }
 
@@ -122,12 +126,12 @@ public sealed class Controller
         return ControllerResults.Of(records, true);
     }
 
-    public ControllerResult<CreateTopicsResponse> CreateTopics(CreateTopicsRequest request) => _topics.Create(Image, request);
+    public ControllerResult<CreateTopicsResponse> CreateTopics(CreateTopicsRequest request) => CreateTopics(request, admit: null);
 
     /// <summary>The request's version matters, because older versions know fewer error codes.</summary>
-    public ControllerResult<DeleteTopicsResponse> DeleteTopics(DeleteTopicsRequest request, short version) => _deletion.Delete(Image, request, version);
+    public ControllerResult<DeleteTopicsResponse> DeleteTopics(DeleteTopicsRequest request, short version) => DeleteTopics(request, version, admit: null);
 
-    public ControllerResult<CreatePartitionsResponse> CreatePartitions(CreatePartitionsRequest request) => _partitions.Create(Image, request);
+    public ControllerResult<CreatePartitionsResponse> CreatePartitions(CreatePartitionsRequest request) => CreatePartitions(request, admit: null);
 
     public ControllerResult<AlterPartitionResponse> AlterPartition(AlterPartitionRequest request) => _isrs.Alter(Image, request);
 
@@ -171,4 +175,33 @@ public sealed class Controller
 
     public ControllerResult<AllocateProducerIdsResponse> AllocateProducerIds(AllocateProducerIdsRequest request) =>
         ProducerIdControl.Allocate(Image, request);
+
+    internal ControllerResult<CreateTopicsResponse> CreateTopics(CreateTopicsRequest request, PartitionAdmission? admit) =>
+        _topics.Create(Image, request, request.ValidateOnly ? null : admit);
+
+    internal ControllerResult<DeleteTopicsResponse> DeleteTopics(DeleteTopicsRequest request, short version, PartitionAdmission? admit) =>
+        _deletion.Delete(Image, request, version, admit);
+
+    internal ControllerResult<CreatePartitionsResponse> CreatePartitions(CreatePartitionsRequest request, PartitionAdmission? admit) =>
+        _partitions.Create(Image, request, request.ValidateOnly ? null : admit);
+
+    internal ControllerResult<CreateAclsResponse> CreateAcls(CreateAclsRequest request) => _acls.Create(Image, request);
+
+    /// <summary>Call this periodically. The reply says whether the check was due.</summary>
+    internal ControllerResult<bool> RemoveExpiredTokensWhenDue(ControllerContext context)
+    {
+        if (Image.DelegationTokens.Tokens.IsEmpty || context.NowMs - _tokensCheckedMs < Options.TokenExpiryCheckIntervalMs)
+        {
+            return ControllerResults.Reply(false);
+        }
+
+        _tokensCheckedMs = context.NowMs;
+        return ControllerResults.InBatches(TokenControl.RemoveExpired(Image, context.NowMs), true);
+    }
+
+    /// <summary>
+    /// Called after <see cref="Activate"/>. If the last active controller is also a broker, it has probably been silent for the whole election, which counts towards
+    /// its session.
+    /// </summary>
+    internal void Succeed(int predecessor) => _sessions.Shorten(predecessor);
 }

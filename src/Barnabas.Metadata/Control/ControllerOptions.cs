@@ -47,4 +47,7 @@ public sealed record ControllerOptions
 
     /// <summary>broker.session.timeout.ms</summary>
     public long BrokerSessionTimeoutMs { get; init; } = 9000;
+
+    /// <summary>delegation.token.expiry.check.interval.ms</summary>
+    internal long TokenExpiryCheckIntervalMs { get; init; } = 3_600_000;
 }

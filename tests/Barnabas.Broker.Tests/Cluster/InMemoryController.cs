@@ -7,6 +7,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Tests.Cluster;
 
@@ -148,6 +149,9 @@ internal sealed class InMemoryController : IClusterController
 
     public Task<ListPartitionReassignmentsResponse> ListPartitionReassignmentsAsync(ListPartitionReassignmentsRequest request) =>
         CallAsync(() => _controller.ListPartitionReassignments(request));
+
+    public Task<TResponse> ChangeAsync<TResponse>(ControllerChange<TResponse> change)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new() => CallAsync(() => change.Decide(_controller, Context));
 
     private Task<T> CallAsync<T>(Func<ControllerResult<T>> decide)
     {

@@ -83,7 +83,7 @@ public sealed class KafkaBrokerTests
     }
 
     [Fact]
-    public async Task Start_with_an_authorizer_is_refused_before_anything_is_written()
+    public async Task Start_with_a_foreign_authorizer_is_refused_before_anything_is_written()
     {
         string directory = Path.Combine(Path.GetTempPath(), $"barnabas-guarded-{Environment.ProcessId}");
         var guarded = BrokerConfiguration.Parse(new Dictionary<string, string>
@@ -91,11 +91,11 @@ public sealed class KafkaBrokerTests
             ["node.id"] = "1",
             ["listeners"] = "PLAINTEXT://127.0.0.1:0",
             ["log.dirs"] = directory,
-            ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            ["authorizer.class.name"] = "org.example.Guard",
         });
 
         var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => KafkaBroker.StartAsync(new BrokerOptions { Configuration = guarded }));
-        Assert.Contains("every client would be let in", refusal.Message);
+        Assert.Contains("set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer", refusal.Message);
         Assert.False(Directory.Exists(directory));
     }
 

@@ -24,7 +24,7 @@ internal static class ListenersConfigs
             .Doc("Listeners of the controller quorum; brokers use the first one."),
         String("control.plane.listener.name", High).Only39()
             .Doc("Separate listener for requests from a controller in ZooKeeper mode."),
-        List("early.start.listeners", High).DistinctNonEmpty()
+        List("early.start.listeners", High).DistinctNonEmpty().ActedOn()
             .Doc("Listeners that accept connections before the authorizer is ready."),
         Int("socket.listen.backlog.size", Medium).Default(50).AtLeast(1).ActedOn()
             .Doc("Connections that may wait to be accepted."),

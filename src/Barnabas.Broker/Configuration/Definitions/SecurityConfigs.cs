@@ -10,21 +10,25 @@ internal static class SecurityConfigs
 {
     public static IReadOnlyList<ConfigDefinition> All { get; } =
     [
-        String("authorizer.class.name", Low).Default("").Must(new TextConstraint(EmptyAllowed: true))
-            .Doc("Class that decides which operations a principal may perform."),
+        String("authorizer.class.name", Low).Default("").Must(new TextConstraint(EmptyAllowed: true)).ActedOn()
+            .Doc("Turns ACLs on if it is org.apache.kafka.metadata.authorizer.StandardAuthorizer."),
+        String("super.users", Medium).Internal().ActedOn()
+            .Doc("Principals that may do everything, separated by semicolons."),
+        String("allow.everyone.if.no.acl.found", Medium).Default("false").Internal().ActedOn()
+            .Doc("Whether everybody may use a resource that has no ACL at all."),
         Class("principal.builder.class", Medium, PerBroker).Default("org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder")
             .Doc("Class that determines the principal of a connection."),
         String("security.providers", Low)
             .Doc("Java security providers."),
-        Password("delegation.token.secret.key", Medium)
+        Password("delegation.token.secret.key", Medium).ActedOn()
             .Doc("Secret that signs delegation tokens."),
         Password("delegation.token.master.key", Medium).Only39()
             .Doc("Older name of delegation.token.secret.key."),
-        Long("delegation.token.expiry.time.ms", Medium).Default(86_400_000).AtLeast(1)
+        Long("delegation.token.expiry.time.ms", Medium).Default(86_400_000).AtLeast(1).ActedOn()
             .Doc("Lifetime of a delegation token without renewal."),
-        Long("delegation.token.max.lifetime.ms", Medium).Default(604_800_000).AtLeast(1)
+        Long("delegation.token.max.lifetime.ms", Medium).Default(604_800_000).AtLeast(1).ActedOn()
             .Doc("Longest lifetime of a delegation token, including renewals."),
-        Long("delegation.token.expiry.check.interval.ms", Low).Default(3_600_000).AtLeast(1)
+        Long("delegation.token.expiry.check.interval.ms", Low).Default(3_600_000).AtLeast(1).ActedOn()
             .Doc("Interval between checks for expired delegation tokens."),
         Password("password.encoder.secret", Medium).Only39()
             .Doc("Secret that encrypts passwords stored in ZooKeeper."),

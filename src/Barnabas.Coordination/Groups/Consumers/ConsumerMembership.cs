@@ -150,7 +150,7 @@ public sealed class ConsumerMembership
         _conversion.AppendUpgrade(decision, _groups.Find(request.GroupId), group!);
         ConsumerMember old = report.Take(_logger);
         ConsumerMember updated = report.Update(old);
-        ConsumerMember member = _rebalance.Advance(decision, group!, old, updated, report.Owned);
+        ConsumerMember member = _rebalance.Advance(decision, origin, group!, old, updated, report.Owned);
         SetSessionTimer(decision, group!.Id, member.Id);
         bool sendsAll = joins || report.IsFull || !member.Assigned.Equals(old.Assigned);
         decision.Reply(reply, new()

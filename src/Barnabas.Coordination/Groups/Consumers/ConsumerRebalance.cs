@@ -18,14 +18,15 @@ internal sealed class ConsumerRebalance(
     ILogger logger)
 {
     /// <param name="decision">Collects records and timers.</param>
+    /// <param name="origin">The sender of the request.</param>
     /// <param name="group">The group as recorded.</param>
     /// <param name="old">The member as recorded, or blank if it is new.</param>
     /// <param name="updated">The member with the request's changes.</param>
     /// <param name="owned">The partitions that the member reports to own, if it reports any.</param>
     /// <returns>The member with the epoch and partitions to send in the response.</returns>
-    public ConsumerMember Advance(Decision decision, ConsumerGroup group, ConsumerMember old, ConsumerMember updated, Assignment? owned)
+    public ConsumerMember Advance(Decision decision, ClientOrigin origin, ConsumerGroup group, ConsumerMember old, ConsumerMember updated, Assignment? owned)
     {
-        Step step = Subscribe(decision, group, old, updated);
+        Step step = Subscribe(decision, origin, group, old, updated);
         (int targetEpoch, Assignment target) = UpdateTarget(decision, group, step, old, updated);
         return Reconcile(decision, group, updated, targetEpoch, target, step.HasOtherSubscription, owned);
     }
@@ -34,9 +35,9 @@ internal sealed class ConsumerRebalance(
     /// Like <see cref="Advance"/>, but towards the existing target assignment. If that belongs to an older epoch, the member stays where it is.
     /// </summary>
     public ConsumerMember AdvanceWithoutTarget(
-        Decision decision, ConsumerGroup group, ConsumerMember old, ConsumerMember updated, Assignment? owned, out bool isStale)
+        Decision decision, ClientOrigin origin, ConsumerGroup group, ConsumerMember old, ConsumerMember updated, Assignment? owned, out bool isStale)
     {
-        Step step = Subscribe(decision, group, old, updated);
+        Step step = Subscribe(decision, origin, group, old, updated);
         isStale = group.AssignmentEpoch < step.Epoch;
         return isStale
             ? updated
@@ -57,7 +58,7 @@ internal sealed class ConsumerRebalance(
         }
     }
 
-    private Step Subscribe(Decision decision, ConsumerGroup group, ConsumerMember old, ConsumerMember updated)
+    private Step Subscribe(Decision decision, ClientOrigin origin, ConsumerGroup group, ConsumerMember old, ConsumerMember updated)
     {
         if (!updated.HasMetadataOf(old))
         {
@@ -65,7 +66,7 @@ internal sealed class ConsumerRebalance(
         }
 
         bool hasOtherTopics = !updated.HasTopicsOf(old);
-        RegexChange regex = regexes.Update(decision, group, old, updated);
+        RegexChange regex = regexes.Update(decision, origin, group, old, updated);
         bool hasOtherSubscription = hasOtherTopics || regex != RegexChange.None;
         bool needsEpoch = hasOtherTopics || regex == RegexChange.Resolved;
         return needsEpoch || group.NeedsMetadataRefresh(decision.NowMs)

@@ -44,8 +44,8 @@ internal sealed class RegexResolution(GroupTable groups, IGroupConfiguration con
         return !isNew || TopicPattern.TryParse(updated.SubscribedRegex!, out _, out fault);
     }
 
-    /// <summary>Applies a member's expression, and starts to resolve the group's expressions if that is due.</summary>
-    public RegexChange Update(Decision decision, ConsumerGroup group, ConsumerMember old, ConsumerMember updated)
+    /// <summary>Applies a member's expression, and starts to resolve the group's expressions if that is due, to the topics that this member may know of.</summary>
+    public RegexChange Update(Decision decision, ClientOrigin origin, ConsumerGroup group, ConsumerMember old, ConsumerMember updated)
     {
         RegexChange change = Change(decision, group, old, updated, out bool isNew);
         if (!isNew && group.Subscriptions.Regexes.Count == 0)
@@ -56,7 +56,7 @@ internal sealed class RegexResolution(GroupTable groups, IGroupConfiguration con
         IReadOnlyDictionary<string, int> regexes = group.Subscriptions.With([old], updated).Regexes;
         if (regexes.Count > 0 && IsDue(group, regexes.Count, isNew, decision.NowMs))
         {
-            Resolve(decision, group.Id, [.. regexes.Keys]);
+            Resolve(decision, group.Id, [.. regexes.Keys], origin.MayDescribe);
         }
 
         return change;
@@ -102,22 +102,22 @@ internal sealed class RegexResolution(GroupTable groups, IGroupConfiguration con
                 || nowMs > resolvedMs + configuration.Broker.RegexRefreshIntervalMs);
     }
 
-    private void Resolve(Decision decision, string groupId, string[] regexes)
+    private void Resolve(Decision decision, string groupId, string[] regexes, Func<string, bool>? mayDescribe)
     {
         _running.Add(groupId);
         decision.OnFailed((_, _) => _running.Remove(groupId));
         ITopicCatalog topics = decision.Topics;
         long nowMs = decision.NowMs;
-        decision.Compute(() => Resolve(regexes, topics, nowMs), (next, resolved) => Take(next, groupId, topics, resolved), _ => _running.Remove(groupId));
+        decision.Compute(() => Resolve(regexes, topics, mayDescribe, nowMs), (next, resolved) => Take(next, groupId, topics, resolved), _ => _running.Remove(groupId));
     }
 
-    private static Dictionary<string, ResolvedRegularExpression> Resolve(string[] regexes, ITopicCatalog topics, long nowMs)
+    private static Dictionary<string, ResolvedRegularExpression> Resolve(string[] regexes, ITopicCatalog topics, Func<string, bool>? mayDescribe, long nowMs)
     {
         Dictionary<string, ResolvedRegularExpression> resolved = new(StringComparer.Ordinal);
         foreach (string regex in regexes)
         {
             ImmutableArray<string> names = TopicPattern.TryParse(regex, out TopicPattern? pattern, out _)
-                ? [.. topics.Names.Where(pattern.Matches).Order(StringComparer.Ordinal)]
+                ? [.. topics.Names.Where(name => pattern.Matches(name) && mayDescribe?.Invoke(name) != false).Order(StringComparer.Ordinal)]
                 : [];
             resolved.Add(regex, new(names, topics.Offset, nowMs));
         }

@@ -38,7 +38,9 @@ internal sealed class ClassicConsumers(
         ConsumerMember old = join.Take(logger);
         ConsumerMember updated = join.Update(old);
         bool downgrades = join.Former is { } former && conversion.DowngradesReplacing(group, former);
-        ConsumerMember member = downgrades ? Downgrade(decision, group, join, old, updated) : rebalance.Advance(decision, group, old, updated, join.Owned);
+        ConsumerMember member = downgrades
+            ? Downgrade(decision, origin, group, join, old, updated)
+            : rebalance.Advance(decision, origin, group, old, updated, join.Owned);
         SetTimersOfJoin(decision, group, member, attempt, downgrades);
         attempt.Answer(decision, new()
         {
@@ -147,9 +149,9 @@ internal sealed class ClassicConsumers(
     /// Replaces the last member of the consumer protocol and thereby turns the group into a classic one. If its target assignment is older than its
     /// epoch, the group then rebalances.
     /// </summary>
-    private ConsumerMember Downgrade(Decision decision, ConsumerGroup group, ClassicJoin join, ConsumerMember old, ConsumerMember updated)
+    private ConsumerMember Downgrade(Decision decision, ClientOrigin origin, ConsumerGroup group, ClassicJoin join, ConsumerMember old, ConsumerMember updated)
     {
-        ConsumerMember member = rebalance.AdvanceWithoutTarget(decision, group, old, updated, join.Owned, out bool isStale);
+        ConsumerMember member = rebalance.AdvanceWithoutTarget(decision, origin, group, old, updated, join.Owned, out bool isStale);
         conversion.DowngradeReplacing(decision, group, join.Former!, member, isStale);
         return member;
     }

@@ -16,6 +16,15 @@ internal sealed class BrokerSessions(long timeoutMs)
         _controlledShutdownOffsets.Remove(brokerId);
     }
 
+    /// <summary>Takes a quarter off a broker's session, if it has one.</summary>
+    public void Shorten(int brokerId)
+    {
+        if (_sessions.TryGetValue(brokerId, out Session session))
+        {
+            _sessions[brokerId] = session with { LastContactMs = session.LastContactMs - (timeoutMs / 4) };
+        }
+    }
+
     public void Clear()
     {
         _sessions.Clear();

@@ -10,7 +10,7 @@ namespace Barnabas.Metadata.Control.Topics;
 /// </summary>
 internal sealed class PartitionControl(ReplicaAssignment assignment)
 {
-    public ControllerResult<CreatePartitionsResponse> Create(MetadataImage image, CreatePartitionsRequest request)
+    public ControllerResult<CreatePartitionsResponse> Create(MetadataImage image, CreatePartitionsRequest request, PartitionAdmission? admit)
     {
         var records = new List<VersionedRecord>();
         var response = new CreatePartitionsResponse();
@@ -24,7 +24,7 @@ internal sealed class PartitionControl(ReplicaAssignment assignment)
         {
             if (!duplicates.Contains(topic.Name))
             {
-                response.Results.Add(Result(topic.Name, AddTo(image, topic, records)));
+                response.Results.Add(Result(topic.Name, AddTo(image, topic, admit, records)));
             }
         }
 
@@ -34,7 +34,7 @@ internal sealed class PartitionControl(ReplicaAssignment assignment)
     private static CreatePartitionsResponse.CreatePartitionsTopicResult Result(string name, ApiError error) =>
         new() { Name = name, ErrorCode = error.Code, ErrorMessage = error.Message };
 
-    private ApiError AddTo(MetadataImage image, CreatePartitionsRequest.CreatePartitionsTopic request, List<VersionedRecord> records)
+    private ApiError AddTo(MetadataImage image, CreatePartitionsRequest.CreatePartitionsTopic request, PartitionAdmission? admit, List<VersionedRecord> records)
     {
         if (image.Topics.Find(request.Name) is not { } topic)
         {
@@ -67,6 +67,11 @@ internal sealed class PartitionControl(ReplicaAssignment assignment)
         if (error.IsFailure)
         {
             return error;
+        }
+
+        if (admit?.Invoke(partitions.Count) is { IsFailure: true } refusal)
+        {
+            return refusal;
         }
 
         for (int i = 0; i < partitions.Count; i++)

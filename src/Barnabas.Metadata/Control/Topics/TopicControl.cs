@@ -14,7 +14,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
     /// <summary>The most new partitions that one request may ask for, because they are appended as one batch.</summary>
     internal const int MaxPartitionsPerRequest = 10_000;
 
-    public ControllerResult<CreateTopicsResponse> Create(MetadataImage image, CreateTopicsRequest request)
+    public ControllerResult<CreateTopicsResponse> Create(MetadataImage image, CreateTopicsRequest request, PartitionAdmission? admit)
     {
         var response = new CreateTopicsResponse();
         HashSet<string> duplicates = Duplicates(request.Topics.Select(t => t.Name));
@@ -33,7 +33,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
         var records = new List<VersionedRecord>();
         foreach (CreateTopicsRequest.CreatableTopic topic in topics)
         {
-            ApiError error = CreateOne(image, topic, records, out CreateTopicsResponse.CreatableTopicResult? created);
+            ApiError error = CreateOne(image, topic, admit, records, out CreateTopicsResponse.CreatableTopicResult? created);
             response.Topics.Add(created ?? Failure(topic.Name, error));
         }
 
@@ -81,6 +81,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
     private ApiError CreateOne(
         MetadataImage image,
         CreateTopicsRequest.CreatableTopic topic,
+        PartitionAdmission? admit,
         List<VersionedRecord> records,
         out CreateTopicsResponse.CreatableTopicResult? created)
     {
@@ -104,6 +105,11 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
         if (error.IsFailure)
         {
             return error;
+        }
+
+        if (admit?.Invoke(partitions.Count) is { IsFailure: true } refusal)
+        {
+            return refusal;
         }
 
         Guid id = NewTopicId(image);

@@ -15,7 +15,7 @@ internal sealed class TopicDeletion(ControllerOptions options)
     /// <summary>The first request version that has an error code for "deletion is disabled".</summary>
     private const short FirstVersionWithDeletionDisabled = 3;
 
-    public ControllerResult<DeleteTopicsResponse> Delete(MetadataImage image, DeleteTopicsRequest request, short version)
+    public ControllerResult<DeleteTopicsResponse> Delete(MetadataImage image, DeleteTopicsRequest request, short version, PartitionAdmission? admit)
     {
         var response = new DeleteTopicsResponse();
         var records = new List<VersionedRecord>();
@@ -60,6 +60,15 @@ internal sealed class TopicDeletion(ControllerOptions options)
         foreach ((string name, int count) in names)
         {
             DeleteByName(image, name, count, ids, response, deleted);
+        }
+
+        foreach (DeleteTopicsResponse.DeletableTopicResult result in response.Responses.Where(static result => result.ErrorCode == ErrorCode.None))
+        {
+            if (admit?.Invoke(image.Topics.ById[result.TopicId].Partitions.Length) is { IsFailure: true } refusal)
+            {
+                (result.ErrorCode, result.ErrorMessage) = refusal;
+                deleted.Remove(result.TopicId);
+            }
         }
 
         records.AddRange(deleted.Select(id => new VersionedRecord(new RemoveTopicRecord { TopicId = id }, 0)));

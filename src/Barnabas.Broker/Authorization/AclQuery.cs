@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using Barnabas.Broker.Cluster;
+using Barnabas.Metadata.Security;
+using Barnabas.Protocol.MetadataRecords;
+
+namespace Barnabas.Broker.Authorization;
+
+/// <summary>
+/// Asks the ACLs whether a principal on a host has a right, by the rules of Kafka's StandardAuthorizer: any DENY that matches wins, however specific an ALLOW is.
+/// Immutable.
+/// </summary>
+internal readonly record struct AclQuery(string Principal, string Host, Right Right)
+{
+    /// <summary>Judges the access to one resource. Does not allocate.</summary>
+    public Verdict On(AclIndex acls, string name) => On(acls.Of(Right.Type), name, isPrefix: false);
+
+    /// <summary>Whether an ACL allows writing to topics that no DENY covers entirely.</summary>
+    public static bool WritesSomeTopic(AclIndex acls, string principal, string host)
+    {
+        var query = new AclQuery(principal, host, Right.WriteTopic);
+        return acls.TopicWritesOf(principal).Concat(acls.TopicWritesOf(Acl.Everybody))
+            .Any(acl => query.On(acls.Of(ResourceType.Topic), acl.ResourceName, acl.PatternType == Acl.Prefixed).Rule?.PermissionType == Acl.Allow);
+    }
+
+    private Verdict On(AclTree tree, string name, bool isPrefix)
+    {
+        Verdict verdict = Weigh(default, tree.Find(Acl.Wildcard, Acl.Literal));
+        for (AclTree? node = tree; node is not null; node = node.Towards(name))
+        {
+            verdict = Weigh(verdict, node.Prefixed);
+            if (node.Name.Length == name.Length && !isPrefix)
+            {
+                verdict = Weigh(verdict, node.Literal);
+            }
+        }
+
+        return verdict;
+    }
+
+    private Verdict Weigh(Verdict before, PatternAcls acls) =>
+        acls.IsEmpty ? before : new(Strongest(Strongest(before.Rule, acls.Of(Acl.Everybody)), acls.Of(Principal)), HasAcls: true);
+
+    private AccessControlEntryRecord? Strongest(AccessControlEntryRecord? strongest, ImmutableArray<AccessControlEntryRecord> acls)
+    {
+        foreach (var acl in acls)
+        {
+            if (strongest?.PermissionType != Acl.Deny && Covers(acl) && (acl.Host == Acl.Wildcard || acl.Host == Host))
+            {
+                strongest = acl;
+            }
+        }
+
+        return strongest;
+    }
+
+    /// <summary>Whoever may use or change a resource may also describe it. A DENY implies nothing.</summary>
+    private bool Covers(AccessControlEntryRecord acl) =>
+        acl.Operation == Acl.AllOperations
+        || acl.Operation == (sbyte)Right.Operation
+        || (acl.PermissionType == Acl.Allow && (Right.Operation, (AclOperation)acl.Operation)
+            is (AclOperation.Describe, AclOperation.Read or AclOperation.Write or AclOperation.Delete or AclOperation.Alter)
+            or (AclOperation.DescribeConfigs, AclOperation.AlterConfigs));
+}

@@ -1,0 +1,52 @@
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Security;
+using Barnabas.Protocol.Apis;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Authorization;
+
+/// <summary>The audit log. Logger and line have Kafka's form, which operators' filters and alerts expect.</summary>
+internal static partial class AuditLog
+{
+    public const string Name = "kafka.authorizer.logger";
+
+    private const int LongestName = 1000;
+
+    public static void Write(ILogger logger, LogLevel level, RequestContext context, Right right, string name, bool isAllowed, string rule) => Decided(
+        logger,
+        level,
+        Printable(context.Connection.PrincipalText),
+        isAllowed ? "Allowed" : "Denied",
+        UpperCase(right.Operation),
+        context.Connection.Host,
+        right.Type,
+        Printable(name),
+        context.ApiKey,
+        rule);
+
+    public static string Describe(Verdict verdict, bool isAllowed) => verdict.Rule is not { } acl
+        ? isAllowed ? "DefaultAllow" : "DefaultDeny"
+        : Printable(
+            $"MatchingAcl(acl=StandardAcl[resourceType={UpperCase((ResourceType)acl.ResourceType)}, resourceName={acl.ResourceName}, "
+            + $"patternType={(acl.PatternType == Acl.Prefixed ? "PREFIXED" : "LITERAL")}, principal={acl.Principal}, host={acl.Host}, "
+            + $"operation={(acl.Operation == Acl.AllOperations ? "ALL" : UpperCase((AclOperation)acl.Operation))}, permissionType={(isAllowed ? "ALLOW" : "DENY")}])");
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Principal} has to wait on listener {Listener} until the ACLs are loaded. If it is a controller, it must be in super.users and the listener in "
+            + "early.start.listeners, or the quorum cannot form")]
+    public static partial void TooEarly(ILogger logger, string principal, string listener);
+
+    private static string UpperCase(Enum value) =>
+        string.Concat(value.ToString().Select(static (letter, index) => index > 0 && char.IsUpper(letter) ? $"_{letter}" : $"{letter}")).ToUpperInvariant();
+
+    /// <summary>Clients choose the names, and must not be able to forge lines with them.</summary>
+    private static string Printable(string text) => string.Concat(text.Take(LongestName).Select(static character => char.IsControl(character) ? '?' : character));
+
+    [LoggerMessage(
+        Message = "Principal = {Principal} is {Outcome} operation = {Operation} from host = {Host} on resource = {Type}:LITERAL:{Resource} for request = {Api} "
+            + "with resourceRefCount = 1 based on rule {Rule}")]
+    private static partial void Decided(
+        ILogger logger, LogLevel level, string principal, string outcome, string operation, string host, ResourceType type, string resource, ApiKey api, string rule);
+}

@@ -1,0 +1,60 @@
+using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Security;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Authorization;
+
+/// <summary>Decides what clients may do, from the ACLs in the metadata, and writes the audit log. Handlers ask it through <see cref="Access"/>. Thread-safe.</summary>
+/// <param name="settings">Super users and the default.</param>
+/// <param name="image">Returns the metadata, or null until it is loaded.</param>
+/// <param name="audit">The logger named <see cref="AuditLog.Name"/>.</param>
+internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage?> image, ILogger audit)
+{
+    private bool _hasWarned;
+
+    /// <summary>For requests that give topics by id, whereas ACLs know them by name.</summary>
+    public TopicsImage Topics => image()?.Topics ?? TopicsImage.Empty;
+
+    public bool IsSuperUser(ClientConnection client) => settings.SuperUsers.Contains(client.PrincipalText);
+
+    /// <param name="context">The request.</param>
+    /// <param name="right">What it needs.</param>
+    /// <param name="name">The resource.</param>
+    /// <param name="isProbe">Whether the request succeeds either way, so that a refusal is not worth an operator's attention.</param>
+    /// <exception cref="ConnectionRefusedException">The ACLs are not loaded yet. An authorization error would make the client give up instead of trying again.</exception>
+    public bool Allows(RequestContext context, Right right, string name, bool isProbe)
+    {
+        var client = context.Connection;
+        bool isSuperUser = IsSuperUser(client);
+        var current = image();
+        if (current is null && !(isSuperUser && settings.EarlyListeners.Contains(client.ListenerName)))
+        {
+            throw TooEarly(client);
+        }
+
+        var verdict = isSuperUser ? default : new AclQuery(client.PrincipalText, client.Host, right).On(current!.Acls.Index, name);
+        bool isAllowed = isSuperUser || (verdict.HasAcls ? verdict.Rule?.PermissionType == Acl.Allow : settings.AllowsWithoutAcl);
+        var level = isProbe ? LogLevel.Trace : isAllowed ? LogLevel.Debug : LogLevel.Information;
+        if (audit.IsEnabled(level))
+        {
+            AuditLog.Write(audit, level, context, right, name, isAllowed, isSuperUser ? "SuperUser" : AuditLog.Describe(verdict, isAllowed));
+        }
+
+        return isAllowed;
+    }
+
+    /// <summary>Whether there is or could be a topic that the client may write to. The empty name stands for topics without ACLs of their own.</summary>
+    public bool AllowsWritingSomeTopic(RequestContext context) =>
+        Allows(context, Right.WriteTopic, "", isProbe: true) || AclQuery.WritesSomeTopic(image()!.Acls.Index, context.Connection.PrincipalText, context.Connection.Host);
+
+    private ConnectionRefusedException TooEarly(ClientConnection client)
+    {
+        if (!Interlocked.Exchange(ref _hasWarned, true))
+        {
+            AuditLog.TooEarly(audit, client.PrincipalText, client.ListenerName);
+        }
+
+        return new("the ACLs are not loaded yet");
+    }
+}

@@ -1,0 +1,53 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+
+namespace Barnabas.Broker.Authorization;
+
+/// <summary>The keys of server.properties that the authorizer goes by. Immutable.</summary>
+/// <param name="SuperUsers">super.users</param>
+/// <param name="AllowsWithoutAcl">allow.everyone.if.no.acl.found</param>
+/// <param name="EarlyListeners">early.start.listeners</param>
+internal sealed record AuthorizerSettings(HashSet<string> SuperUsers, bool AllowsWithoutAcl, HashSet<string> EarlyListeners)
+{
+    public const string StandardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+
+    private const string PrincipalBuilderKey = "principal.builder.class";
+
+    /// <summary>Returns null if no authorizer is configured.</summary>
+    /// <exception cref="BrokerStartException">The node would not protect its data as its operator believes.</exception>
+    public static AuthorizerSettings? Of(BrokerConfiguration configuration)
+    {
+        if (configuration.AuthorizerClassName is not { Length: > 0 } authorizer)
+        {
+            return null;
+        }
+
+        if (authorizer != StandardAuthorizer)
+        {
+            throw new BrokerStartException($"authorizer.class.name is {authorizer}, but Barnabas cannot load Java classes. For ACLs, set it to {StandardAuthorizer}.");
+        }
+
+        if (configuration.Value(PrincipalBuilderKey) is string builder && builder != ConfigTable.Broker[PrincipalBuilderKey].DefaultText)
+        {
+            throw new BrokerStartException(
+                $"{PrincipalBuilderKey} is {builder}, which Barnabas cannot load, so ACLs would apply to other names. Remove the key; ssl.principal.mapping.rules can rename principals.");
+        }
+
+        string[] superUsers = ((string?)configuration.Value("super.users") ?? "").Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (Array.Find(superUsers, static user => !user.Contains(':') || user.Replace(" ", "").Contains(",User:", StringComparison.Ordinal)) is { } malformed)
+        {
+            throw new BrokerStartException($"super.users has '{malformed}'. Give each principal its type, and separate them by semicolons: User:admin;User:broker.");
+        }
+
+        var early = (IReadOnlyList<string>?)configuration.Value("early.start.listeners");
+        if (early?.Except(configuration.Listeners.Select(static listener => listener.Name), StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
+        {
+            throw new BrokerStartException($"early.start.listeners has {unknown}, which is not in listeners. Remove it, or correct its name.");
+        }
+
+        return new(
+            [.. superUsers],
+            "true".Equals((string?)configuration.Value("allow.everyone.if.no.acl.found"), StringComparison.OrdinalIgnoreCase),
+            new(early ?? configuration.ControllerListenerNames, StringComparer.OrdinalIgnoreCase));
+    }
+}

@@ -1,0 +1,21 @@
+using Barnabas.Broker.Requests;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.Authorization;
+
+/// <summary>Subjects the requests of a handler to an authorizer. A node without an authorizer has no such wrappers. Thread-safe.</summary>
+internal sealed class GuardedHandler(IApiHandler inner, Authorizer authorizer) : IApiHandler
+{
+    public ApiKey Key => inner.Key;
+
+    public short LowestVersion => inner.LowestVersion;
+
+    public short HighestVersion => inner.HighestVersion;
+
+    public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
+    {
+        context.Authorizer = authorizer;
+        return inner.HandleAsync(context, body);
+    }
+}

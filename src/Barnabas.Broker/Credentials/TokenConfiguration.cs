@@ -1,0 +1,18 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Metadata.Security;
+
+namespace Barnabas.Broker.Credentials;
+
+/// <summary>The keys of server.properties about delegation tokens. Stateless.</summary>
+internal static class TokenConfiguration
+{
+    extension(BrokerConfiguration configuration)
+    {
+        public TokenSettings TokenSettings => new(
+            (string?)configuration.Value("delegation.token.secret.key"),
+            (long)configuration.Value("delegation.token.expiry.time.ms")!,
+            (long)configuration.Value("delegation.token.max.lifetime.ms")!);
+
+        public long TokenExpiryCheckIntervalMs => (long)configuration.Value("delegation.token.expiry.check.interval.ms")!;
+    }
+}

@@ -1,0 +1,83 @@
+using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Records;
+using Barnabas.Metadata.Security;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.MetadataRecords;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Metadata.Control.Security;
+
+/// <summary>Decides on creating and deleting ACLs. The image is the state; owned by the controller's loop because of its random source.</summary>
+internal sealed class AclControl(Random random)
+{
+    /// <summary>The ACLs of a request are appended as one batch, so that an ALLOW never applies before the DENY that comes with it.</summary>
+    private const int MaxCreationsPerRequest = 10_000;
+
+    /// <summary>Creating an ACL that exists succeeds and changes nothing.</summary>
+    public ControllerResult<CreateAclsResponse> Create(MetadataImage image, CreateAclsRequest request)
+    {
+        var response = new CreateAclsResponse();
+        List<VersionedRecord> records = [];
+        HashSet<AclBinding> seen = [];
+        string? excess = request.Creations.Count > MaxCreationsPerRequest ? $"One request can create at most {MaxCreationsPerRequest} ACLs." : null;
+        foreach (AclBinding binding in request.Creations.Select(AclBinding.Of))
+        {
+            string? fault = excess ?? binding.Fault;
+            response.Results.Add(fault is null ? new() : new() { ErrorCode = ErrorCode.InvalidRequest, ErrorMessage = fault });
+            if (fault is null && seen.Add(binding) && !image.Acls.Index.Contains(binding))
+            {
+                records.Add(new(binding.ToRecord(NewId(image.Acls)), 0));
+            }
+        }
+
+        return ControllerResults.Of(records, response);
+    }
+
+    public static ControllerResult<DeleteAclsResponse> Delete(MetadataImage image, DeleteAclsRequest request)
+    {
+        var response = new DeleteAclsResponse();
+        List<AccessControlEntryRecord> deleted = [];
+        foreach (var asked in request.Filters)
+        {
+            var filter = new AclFilter(
+                asked.ResourceTypeFilter, asked.ResourceNameFilter, asked.PatternTypeFilter, asked.PrincipalFilter, asked.HostFilter, asked.Operation, asked.PermissionType);
+
+            // Each filter lists all that it matches, so overlapping ones could make the response arbitrarily large.
+            ApiError error = deleted.Count > image.Acls.Entries.Count + MaxCreationsPerRequest
+                ? new(ErrorCode.InvalidRequest, "The earlier filters of the request match the same ACLs too often. Send this filter again.")
+                : filter.Error;
+            List<AccessControlEntryRecord> matches = error.IsFailure ? [] : [.. filter.Find(image.Acls)];
+            deleted.AddRange(matches);
+            response.FilterResults.Add(new() { ErrorCode = error.Code, ErrorMessage = error.Message, MatchingAcls = matches.ConvertAll(Describe) });
+        }
+
+        // If it takes several batches, every DENY outlasts the ALLOW that it restricts.
+        var ordered = deleted.Distinct().OrderBy(static acl => acl.PermissionType == Acl.Deny);
+        return ControllerResults.InBatches([.. ordered.Select(static acl => new VersionedRecord(new RemoveAccessControlEntryRecord { Id = acl.Id }, 0))], response);
+    }
+
+    private static DeleteAclsResponse.DeleteAclsMatchingAcl Describe(AccessControlEntryRecord acl) => new()
+    {
+        ErrorMessage = null,
+        ResourceType = acl.ResourceType,
+        ResourceName = acl.ResourceName,
+        PatternType = acl.PatternType,
+        Principal = acl.Principal,
+        Host = acl.Host,
+        Operation = acl.Operation,
+        PermissionType = acl.PermissionType,
+    };
+
+    private Guid NewId(AclsImage acls)
+    {
+        Guid id;
+        do
+        {
+            id = KafkaUuid.Create(random);
+        }
+        while (acls.Entries.ContainsKey(id));
+
+        return id;
+    }
+}
