@@ -30,6 +30,7 @@ internal sealed class ServerConnection
     private readonly CancellationTokenSource _closed = new();
     private readonly Completion _ended;
     private readonly ILogger _logger;
+    private readonly bool _isOverRate;
     private long _framesReceived;
     private int _framesWithoutWait;
     private int _isClosed;
@@ -47,6 +48,7 @@ internal sealed class ServerConnection
         _transport = transport = listener.SecurityProtocol.HasTls ? new TlsTransport(transport) : transport;
         _logger = logger;
         _reader = new FrameReader(transport, server.Pool, server.Options.StageBytes, BeforeWait);
+        _isOverRate = transport.RemoteEndPoint is IPEndPoint peer && !server.Rates.TryAdmit(peer.Address);
         Index = index;
         Context = new ConnectionContext(index, listener, transport.LocalEndPoint, transport.RemoteEndPoint, _closed.Token);
         Responses = new ResponseQueue(new FrameSender(transport, server.Pool, server.Options.CopiedRegionBytes), server.Options, server.Metrics, Close);
@@ -159,14 +161,14 @@ internal sealed class ServerConnection
         _server.Requests.Return(1);
     }
 
-    /// <summary>Checks the quota of the peer's address, and shakes hands. Returns whether requests may follow.</summary>
+    /// <summary>Applies the quota of the peer's address, and shakes hands. Returns whether requests may follow.</summary>
     private async ValueTask<bool> AdmitAsync()
     {
-        if (Context.RemoteEndPoint is IPEndPoint peer && !_server.Rates.TryAdmit(peer.Address))
+        if (_isOverRate)
         {
             // A peer that is sent away at once comes back at once.
             await _threads.Delay(Linger, _server.Time, _closed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            Close(CloseCause.ConnectionRate, $"{peer.Address} connects more often than its quota connection_creation_rate allows", null);
+            Close(CloseCause.ConnectionRate, "its address connects more often than its quota connection_creation_rate allows", null);
             return false;
         }
 

@@ -1,0 +1,98 @@
+using System.Text;
+using Barnabas.Network.Security;
+using Barnabas.Network.Tls;
+using Barnabas.Testing.Security;
+
+namespace Barnabas.Network.Tests.Tls;
+
+/// <summary>The files in Stores were made by keytool and openssl, with Stores/make.sh.</summary>
+public sealed class StoreTests : IDisposable
+{
+    private readonly string _scratch = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(_scratch);
+
+    [Theory]
+    [InlineData("keytool.jks", "store-secret", "key-secret")]
+    [InlineData("keytool.jks", "", "key-secret")]
+    [InlineData("keytool.p12", "store-secret", "")]
+    [InlineData("legacy.p12", "store-secret", "")]
+    [InlineData("pkcs1.pem", "", "")]
+    [InlineData("encrypted.pem", "", "key-secret")]
+    public void Key_store_is_read(string file, string password, string keyPassword)
+    {
+        TlsIdentity identity = Load(PathOf(file), password, keyPassword);
+        Assert.Equal(("CN=localhost", true), (identity.Certificate.Subject, identity.Certificate.HasPrivateKey));
+    }
+
+    [Theory]
+    [InlineData("trust.jks", "store-secret")]
+    [InlineData("trust.jks", "")]
+    [InlineData("trust.p12", "store-secret")]
+    [InlineData("trust.der", "")]
+    public void Trust_store_is_read(string file, string password)
+    {
+        TlsTrust trust = TlsTrust.Load(TlsBench.Settings(new() { [TlsSettings.TrustStore] = PathOf(file), [TlsSettings.TrustStorePassword] = password }));
+        Assert.Null(trust.FaultOf(Load(PathOf("pkcs1.pem")), TlsRole.Server));
+    }
+
+    [Theory]
+    [InlineData("keytool.jks", "wrong-secret", "", "ssl.keystore.password is not the password")]
+    [InlineData("keytool.jks", "store-secret", "", "set ssl.key.password")]
+    [InlineData("keytool.p12", "wrong-secret", "", "ssl.keystore.password is not the password")]
+    [InlineData("keytool.p12", "", "", "set ssl.keystore.password")]
+    [InlineData("encrypted.pem", "", "wrong-secret", "ssl.key.password is not the password")]
+    [InlineData("encrypted.pem", "", "", "set ssl.key.password")]
+    [InlineData("trust.jks", "store-secret", "", "has no private key")]
+    [InlineData("make.sh", "", "", "neither PEM, PKCS12 nor JKS")]
+    [InlineData("missing", "", "", "there is no such file")]
+    public void Mistake_names_key_and_file_but_no_secret(string file, string password, string keyPassword, string reason)
+    {
+        string message = Assert.Throws<SettingException>(() => Load(PathOf(file), password, keyPassword)).Message;
+        Assert.Contains($"ssl.keystore.location={PathOf(file)}", message);
+        Assert.Contains(reason, message);
+        Assert.DoesNotContain("-secret", message);
+    }
+
+    [Theory]
+    [InlineData("keytool.jks")]
+    [InlineData("keytool.p12")]
+    [InlineData("pkcs1.pem")]
+    public void Store_that_is_cut_short_is_a_mistake_like_others(string file)
+    {
+        byte[] whole = File.ReadAllBytes(PathOf(file));
+        for (int length = 0; length < whole.Length - 30; length += 23)
+        {
+            File.WriteAllBytes(_scratch, whole[..length]);
+            Assert.Throws<SettingException>(() => Load(_scratch, "store-secret", "key-secret"));
+        }
+    }
+
+    [Theory]
+    [InlineData("", "utf-8")]
+    [InlineData(" ", "utf-8")]
+    [InlineData(@"\n", "utf-8")]
+    [InlineData("\r\n", "utf-16")]
+    public void Pem_is_read_whatever_became_of_its_line_breaks(string lineBreak, string encoding)
+    {
+        File.WriteAllText(_scratch, File.ReadAllText(PathOf("pkcs1.pem")).ReplaceLineEndings(lineBreak), Encoding.GetEncoding(encoding));
+        Assert.True(Load(_scratch).Certificate.HasPrivateKey);
+    }
+
+    [Fact]
+    public void Key_of_another_certificate_is_named_as_such()
+    {
+        var authority = new TestAuthority();
+        var settings = TlsBench.Settings(new() { [TlsSettings.KeyPem] = TestAuthority.PemOf(authority.Issue("a")), [TlsSettings.ChainPem] = authority.Issue("b").ExportCertificatePem() });
+        Assert.Contains("ssl.keystore.key does not belong to the certificate 'CN=b'", Assert.Throws<SettingException>(() => TlsIdentity.Load(settings)).Message);
+    }
+
+    [Fact]
+    public void Key_in_place_of_a_path_is_not_printed() =>
+        Assert.DoesNotContain("PRIVATE", Assert.Throws<SettingException>(() => Load(File.ReadAllText(PathOf("pkcs1.pem")))).Message);
+
+    private static string PathOf(string file) => Path.Combine(AppContext.BaseDirectory, "Tls", "Stores", file);
+
+    private static TlsIdentity Load(string path, string password = "", string keyPassword = "") =>
+        TlsIdentity.Load(TlsBench.Settings(new() { [TlsSettings.KeyStore] = path, [TlsSettings.KeyStorePassword] = password, [TlsSettings.KeyPassword] = keyPassword }))!;
+}

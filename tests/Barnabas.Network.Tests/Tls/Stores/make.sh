@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# Makes the stores of this folder again: one throwaway key with a self-signed certificate, in every form that operators have.
+set -euo pipefail
+cd "$(dirname "$0")"
+rm -f ./*.jks ./*.p12 ./*.pem ./*.der
+keytool -genkeypair -keystore keytool.p12 -storepass store-secret -alias node -keyalg RSA -dname CN=localhost -ext san=dns:localhost,ip:127.0.0.1 \
+    -startdate 2020/01/01 -validity 36500
+keytool -importkeystore -srckeystore keytool.p12 -srcstorepass store-secret -srcalias node -destkeystore keytool.jks -deststoretype JKS \
+    -deststorepass store-secret -destkeypass key-secret
+openssl pkcs12 -in keytool.p12 -passin pass:store-secret -passout pass:key-secret -out encrypted.pem
+{ openssl rsa -in encrypted.pem -passin pass:key-secret -traditional; openssl x509 -in encrypted.pem; } >pkcs1.pem
+openssl pkcs12 -export -legacy -in pkcs1.pem -passout pass:store-secret -out legacy.p12
+openssl x509 -in pkcs1.pem -outform DER -out trust.der
+keytool -importcert -noprompt -file trust.der -keystore trust.jks -storetype JKS -storepass store-secret
+keytool -importcert -noprompt -file trust.der -keystore trust.p12 -storepass store-secret
