@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Barnabas.Client;
-using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Testing;
@@ -24,21 +22,19 @@ public sealed class LostDiskTests
             InMemoryConnections = true,
             Configuration = new Dictionary<string, string> { ["log.dirs"] = $"/disks/1,{Disk}" },
         });
-        (await kafka.Admin.CreateTopicsAsync(
-            [new NewTopic(Topic, Partitions) { Configs = ImmutableDictionary<string, string>.Empty.Add("internal.segment.bytes", "1000") }])).EnsureSuccess();
+        await kafka.CreateTopicAsync(Topic, Partitions, ("internal.segment.bytes", "1000"));
         await using var producer = kafka.CreateProducer<int, int>(new() { Acks = Acks.All, LingerMs = 0 });
-        List<Task<RecordMetadata>> sent = [];
+        int[] sent = new int[Partitions];
         using var enough = new CancellationTokenSource();
-        var sending = Task.Run(async () =>
+        var sending = Task.WhenAll(Enumerable.Range(0, Partitions).Select(async partition =>
         {
-            while (!enough.IsCancellationRequested)
+            // One record at a time, because a batch that is larger than these small segments would be refused.
+            for (; !enough.IsCancellationRequested; sent[partition]++)
             {
-                sent.Add(producer.SendAsync(new ProducerRecord<int, int>(Topic, sent.Count % Partitions, null, sent.Count, sent.Count)));
-
-                // The partitions of the disk have no leader for a while; the others set the pace then.
-                await Task.WhenAny(sent.TakeLast(Partitions));
+                await producer.SendAsync(new ProducerRecord<int, int>(Topic, partition, null, 0, sent[partition]));
             }
-        });
+        }));
+        await GoOnAsync();
 
         // The next segment cannot be made.
         var disk = kafka.Node(Unlucky).Disk;
@@ -51,17 +47,15 @@ public sealed class LostDiskTests
                 ? partition.Leader != Unlucky && partition.InSync.Length == 2 && !partition.InSync.Contains(Unlucky)
                 : partition.InSync.Length == 3),
             "others lead the partitions of the disk, and only those");
-        int before = sent.Count;
-        await kafka.UntilAsync(_ => Task.FromResult(sent.Count > before + Partitions), "producing goes on");
+        await GoOnAsync();
 
         await enough.CancelAsync();
-        await sending;
-        await Task.WhenAll(sent).WaitAsync(TimeSpan.FromSeconds(60));
+        await sending.WaitAsync(TimeSpan.FromSeconds(60));
         await using var consumer = kafka.CreateConsumer<int, int>();
         consumer.Assign([.. Enumerable.Range(0, Partitions).Select(static partition => new TopicPartition(Topic, partition))]);
         List<int>[] read = [.. Enumerable.Range(0, Partitions).Select(static _ => new List<int>())];
         using var bound = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (read.Sum(static values => values.Count) < sent.Count)
+        while (read.Sum(static values => values.Count) < sent.Sum())
         {
             foreach (var record in await consumer.PollAsync(TimeSpan.FromSeconds(60), bound.Token))
             {
@@ -69,7 +63,13 @@ public sealed class LostDiskTests
             }
         }
 
-        Assert.All(read, (values, partition) => Assert.Equal(Enumerable.Range(0, sent.Count).Where(value => value % Partitions == partition), values));
+        Assert.All(read, (values, partition) => Assert.Equal(Enumerable.Range(0, sent[partition]), values));
+
+        Task GoOnAsync()
+        {
+            int[] before = [.. sent];
+            return kafka.UntilAsync(_ => Task.FromResult(sent.Zip(before).All(static counts => counts.First > counts.Second)), "every partition takes records");
+        }
 
         async Task<(int Partition, int? Leader, int[] InSync)[]> LeadersAsync() =>
         [
