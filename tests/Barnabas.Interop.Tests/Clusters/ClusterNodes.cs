@@ -9,6 +9,8 @@ internal static class ClusterNodes
     public static void Join(this BrokerProcess node, int id, IEnumerable<BrokerProcess> controllers)
     {
         node.Set("node.id", $"{id}");
-        node.Set("controller.quorum.voters", string.Join(',', controllers.Select(static (controller, index) => $"{index + 1}@127.0.0.1:{controller.ControllerPort}")));
+        node.Set("controller.quorum.voters", string.Join(',', controllers.Select(static (controller, index) => $"{index + 1}@{HostOf(controller, index + 1)}:{controller.ControllerPort}")));
     }
+
+    private static string HostOf(BrokerProcess node, int id) => node.Network is null ? "127.0.0.1" : ClusterNetwork.Address(id);
 }

@@ -1,4 +1,5 @@
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Loads;
 using Barnabas.Interop.Tests.Processes;
@@ -14,7 +15,7 @@ internal sealed class LoadedCluster : IAsyncDisposable
 
     private static readonly (string Key, string Value)[] Settings =
     [
-        .. BrokerProcess.ShortSessions, ("default.replication.factor", "3"), ("offsets.topic.replication.factor", "3"), ("offsets.topic.num.partitions", "3"),
+        .. ReplicationTests.IsStorm ? [] : BrokerProcess.ShortSessions, ("default.replication.factor", "3"), ("offsets.topic.replication.factor", "3"), ("offsets.topic.num.partitions", "3"),
         ("min.insync.replicas", "2"),
     ];
 
@@ -22,9 +23,15 @@ internal sealed class LoadedCluster : IAsyncDisposable
     private readonly string _bootstrap;
     private readonly List<Load> _loads = [];
 
-    private LoadedCluster(BrokerKind[] kinds)
+    private LoadedCluster(BrokerKind[] kinds, ClusterNetwork? network)
     {
-        Nodes = [.. kinds.Select(static kind => new BrokerProcess(kind, null, Settings))];
+        Nodes = [.. kinds.Select((kind, index) => new BrokerProcess(kind, null, Settings) { Network = network?[index + 1] })];
+        for (int id = 1; id <= Nodes.Length; id++)
+        {
+            Nodes[id - 1].Join(id, Nodes);
+            network?.Attach(Nodes[id - 1], id);
+        }
+
         _bootstrap = string.Join(',', Nodes.Select(static node => node.Bootstrap));
         _admin = new(new AdminOptions { BootstrapServers = _bootstrap });
     }
@@ -34,9 +41,9 @@ internal sealed class LoadedCluster : IAsyncDisposable
     /// <summary>How many records all producers together have been told are written.</summary>
     public long Acknowledged => _loads.Sum(static load => load.Acknowledged);
 
-    public static async Task<LoadedCluster> StartAsync(params BrokerKind[] kinds)
+    public static async Task<LoadedCluster> StartAsync(BrokerKind[] kinds, ClusterNetwork? network = null)
     {
-        LoadedCluster cluster = new(kinds);
+        LoadedCluster cluster = new(kinds, network);
         try
         {
             await cluster.StartAsync();
@@ -63,8 +70,11 @@ internal sealed class LoadedCluster : IAsyncDisposable
             .All(topic => topic.Partitions.All(partition => partition.InSyncReplicas.Length == Nodes.Length));
     });
 
+    /// <summary>Gives each node its partitions back, so that it has some to lose.</summary>
+    public Task BalanceAsync() => _admin.ElectLeadersAsync(ElectionType.Preferred, null);
+
     /// <summary>Kills a node. Meanwhile new members take over the groups, so their offsets are asked for.</summary>
-    public async Task<TimeSpan> KillAsync(BrokerProcess node)
+    public async Task<Pauses> KillAsync(BrokerProcess node)
     {
         await node.KillAsync();
         foreach (Load load in _loads)
@@ -77,7 +87,11 @@ internal sealed class LoadedCluster : IAsyncDisposable
 
     /// <summary>Until all clients have written and read records that are newer than this call.</summary>
     /// <returns>How long the producers took.</returns>
-    public async Task<TimeSpan> GoOnAsync() => (await Task.WhenAll(_loads.Select(static load => load.GoOnAsync()))).Max();
+    public async Task<Pauses> GoOnAsync()
+    {
+        TimeSpan[] pauses = await Task.WhenAll(_loads.Select(static load => load.GoOnAsync()));
+        return new(pauses[0], pauses[1]);
+    }
 
     /// <summary>For what must not even lead to errors after which a client tries again by itself.</summary>
     public async Task WithoutAnyErrorAsync(Func<Task> happens)
@@ -112,11 +126,6 @@ internal sealed class LoadedCluster : IAsyncDisposable
 
     private async Task StartAsync()
     {
-        for (int i = 0; i < Nodes.Length; i++)
-        {
-            Nodes[i].Join(i + 1, Nodes);
-        }
-
         await Task.WhenAll(Nodes.Select(static node => node.FormatAsync()));
         await Task.WhenAll(Nodes.Select(static node => node.StartAsync()));
         (await _admin.CreateTopicsAsync([new("ours", Partitions, 3), new("theirs", Partitions, 3)])).EnsureSuccess();

@@ -5,24 +5,33 @@ namespace Barnabas.Interop.Tests.Clusters;
 
 /// <summary>
 /// Three nodes, of which one at a time is taken away, and clients that do not notice: no record that was acknowledged is lost, doubled or out of order, groups go on from their
-/// committed offsets, and no call or callback has an error. With BARNABAS_STORM=1 each test goes on until its clients have written a million records.
+/// committed offsets, and no call or callback has an error. With BARNABAS_STORM=1 nodes are killed until the clients have written a million records,
+/// and sessions have their default length.
 /// </summary>
 public sealed class ReplicationTests(ITestOutputHelper output)
 {
-    private static long Records => Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1" ? 1_000_000 : 0;
+    private static readonly BrokerKind[] Ours = [BrokerKind.Barnabas, BrokerKind.Barnabas, BrokerKind.Barnabas];
+
+    internal static bool IsStorm => Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1";
+
+    private static long Records => IsStorm ? 1_000_000 : 0;
 
     [Fact]
     public async Task Clients_do_not_notice_that_each_node_is_killed_frozen_restarted_or_wiped()
     {
-        await using LoadedCluster cluster = await LoadedCluster.StartAsync(BrokerKind.Barnabas, BrokerKind.Barnabas, BrokerKind.Barnabas);
+        await using LoadedCluster cluster = await LoadedCluster.StartAsync(Ours);
         BrokerProcess[] nodes = cluster.Nodes;
         TimeSpan shortest = await KillAsync(cluster, nodes);
         Assert.True(shortest.TotalMilliseconds < BrokerProcess.ShortSessionMs, $"No death was noticed before the session's end: the shortest pause was {shortest}.");
 
-        await nodes[0].FreezeAsync();
-        output.WriteLine($"Node 1 frozen: pause of {(await cluster.GoOnAsync()).TotalSeconds:F1} s");
-        await nodes[0].WakeAsync();
-        await cluster.AwaitInSyncAsync();
+        foreach (BrokerProcess node in nodes.Take(IsStorm ? 3 : 1))
+        {
+            await cluster.BalanceAsync();
+            await node.FreezeAsync();
+            output.WriteLine($"A node frozen: {await cluster.GoOnAsync()}");
+            await node.WakeAsync();
+            await cluster.AwaitInSyncAsync();
+        }
 
         await cluster.WithoutAnyErrorAsync(async () =>
         {
@@ -40,6 +49,31 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         await cluster.ReturnAsync(nodes[2]);
 
         await cluster.FinishAsync();
+    }
+
+    /// <summary>Clients still reach the node, which goes on believing that it leads.</summary>
+    [Fact]
+    public async Task A_node_that_is_cut_off_is_replaced_and_catches_up()
+    {
+        using ClusterNetwork network = await ClusterNetwork.CreateAsync(3);
+        await using LoadedCluster cluster = await LoadedCluster.StartAsync(Ours, network);
+
+        await CutAsync(1, network.SilenceAsync, network.DeafenAsync);
+        await CutAsync(2, network.SilenceAsync);
+        if (IsStorm)
+        {
+            await CutAsync(3, network.DeafenAsync);
+        }
+
+        await cluster.FinishAsync();
+
+        async Task CutAsync(int node, params Func<int, Task>[] cuts)
+        {
+            await Task.WhenAll(cuts.Select(cut => cut(node)));
+            output.WriteLine($"Node {node} cut off: {await cluster.GoOnAsync()}");
+            await network.HealAsync();
+            await cluster.AwaitInSyncAsync();
+        }
     }
 
     [Theory]
@@ -63,10 +97,10 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         {
             foreach (BrokerProcess node in nodes)
             {
-                TimeSpan pause = await cluster.KillAsync(node);
+                Pauses pauses = await cluster.KillAsync(node);
                 await cluster.ReturnAsync(node);
-                output.WriteLine($"{node.Kind} node {Array.IndexOf(cluster.Nodes, node) + 1} killed: pause of {pause.TotalSeconds:F1} s; {cluster.Acknowledged} records so far");
-                shortest = pause < shortest ? pause : shortest;
+                output.WriteLine($"{node.Kind} node {Array.IndexOf(cluster.Nodes, node) + 1} killed: {pauses}; {cluster.Acknowledged} records so far");
+                shortest = pauses.Longest < shortest ? pauses.Longest : shortest;
             }
         }
         while (cluster.Acknowledged < Records);

@@ -13,7 +13,7 @@ internal sealed class Load : IAsyncDisposable
     public const int RequestTimeoutMs = 5000;
 
     /// <summary>How many records may wait for their acknowledgement. They are topped up every few milliseconds, so brokers that are busy get fewer.</summary>
-    private const int InFlight = 50;
+    private static readonly int InFlight = Clusters.ReplicationTests.IsStorm ? 400 : 50;
 
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
