@@ -36,12 +36,15 @@ is_there() {
         libzstd1) ldconfig -p | grep 'libzstd\.so\.1' ;;
         gcc) command -v gcc ;;
         iproute2) command -v ip || [ -x /usr/sbin/ip ] ;;
+        krb5-kdc) [ -x /usr/sbin/krb5kdc ] ;;
+        krb5-admin-server) [ -x /usr/sbin/kadmin.local ] ;;
+        libsasl2-modules-gssapi-mit) compgen -G "/usr/lib*/*/sasl2/libgssapiv2.so*" ;;
     esac >/dev/null 2>&1
 }
 
 missing_tools() {
     local package
-    for package in kcat python3-kafka python3-confluent-kafka openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2; do
+    for package in kcat python3-kafka python3-confluent-kafka openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit; do
         is_there "$package" || echo "$package"
     done
 }
