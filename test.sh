@@ -34,7 +34,7 @@ is_there() {
         # Without -q: grep would stop reading, and ldconfig fail for it.
         liblz4-1) ldconfig -p | grep 'liblz4\.so\.1' ;;
         libzstd1) ldconfig -p | grep 'libzstd\.so\.1' ;;
-        gcc) command -v gcc ;;
+        gcc | openssl) command -v "$1" ;;
         iproute2) command -v ip || [ -x /usr/sbin/ip ] ;;
         krb5-kdc) [ -x /usr/sbin/krb5kdc ] ;;
         krb5-admin-server) [ -x /usr/sbin/kadmin.local ] ;;
@@ -44,7 +44,7 @@ is_there() {
 
 missing_tools() {
     local package
-    for package in kcat python3-kafka python3-confluent-kafka openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit; do
+    for package in kcat python3-kafka python3-confluent-kafka openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit; do
         is_there "$package" || echo "$package"
     done
 }

@@ -87,9 +87,9 @@ internal sealed class LoadedCluster : IAsyncDisposable
 
     /// <summary>Until all clients have written and read records that are newer than this call.</summary>
     /// <returns>How long the producers took.</returns>
-    public async Task<Pauses> GoOnAsync()
+    public async Task<Pauses> GoOnAsync(bool withGroups = true)
     {
-        TimeSpan[] pauses = await Task.WhenAll(_loads.Select(static load => load.GoOnAsync()));
+        TimeSpan[] pauses = await Task.WhenAll(_loads.Select(load => load.GoOnAsync(withGroups)));
         return new(pauses[0], pauses[1]);
     }
 

@@ -51,7 +51,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         await cluster.FinishAsync();
     }
 
-    /// <summary>Clients still reach the node, which goes on believing that it leads.</summary>
+    /// <summary>Clients still reach the node, which goes on believing that it leads. Its consumers get no error, so they stay with it until it is back.</summary>
     [Fact]
     public async Task A_node_that_is_cut_off_is_replaced_and_catches_up()
     {
@@ -70,8 +70,9 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         async Task CutAsync(int node, params Func<int, Task>[] cuts)
         {
             await Task.WhenAll(cuts.Select(cut => cut(node)));
-            output.WriteLine($"Node {node} cut off: {await cluster.GoOnAsync()}");
+            output.WriteLine($"Node {node} cut off: {await cluster.GoOnAsync(withGroups: false)}");
             await network.HealAsync();
+            await cluster.GoOnAsync();
             await cluster.AwaitInSyncAsync();
         }
     }

@@ -15,7 +15,7 @@ internal sealed class Load : IAsyncDisposable
     /// <summary>How many records may wait for their acknowledgement. They are topped up every few milliseconds, so brokers that are busy get fewer.</summary>
     private static readonly int InFlight = Clusters.ReplicationTests.IsStorm ? 400 : 50;
 
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(Clusters.ReplicationTests.IsStorm ? 10 : 50);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
     private readonly ILoadClient _client;
@@ -41,14 +41,15 @@ internal sealed class Load : IAsyncDisposable
     public Failures Failures => _records.Failures;
 
     /// <summary>Until every partition has acknowledged a record that is sent from now on, and every group has read up to there.</summary>
+    /// <param name="withGroups">False to wait for the producer only.</param>
     /// <returns>How long the slowest partition took.</returns>
-    public async Task<TimeSpan> GoOnAsync()
+    public async Task<TimeSpan> GoOnAsync(bool withGroups)
     {
         long started = Stopwatch.GetTimestamp();
         long[] marks = _records.Ends;
         await UntilAsync("every partition acknowledges records", () => _records.IsBeyond(marks));
         TimeSpan pause = Stopwatch.GetElapsedTime(started);
-        await UntilAsync("every group reads on", () => _groups.All(group => group.HasReached(marks)));
+        await UntilAsync("every group reads on", () => !withGroups || _groups.All(group => group.HasReached(marks)));
         return pause;
     }
 
