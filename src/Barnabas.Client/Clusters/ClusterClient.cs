@@ -43,6 +43,13 @@ public sealed class ClusterClient : IAsyncDisposable
         remove => _metadata.Updated -= value;
     }
 
+    /// <inheritdoc cref="MetadataLoop.Refused"/>
+    internal event Action? Refused
+    {
+        add => _metadata.Refused += value;
+        remove => _metadata.Refused -= value;
+    }
+
     /// <summary>The current view of the cluster; empty before the first metadata response.</summary>
     public ClusterView View => _metadata.View;
 
@@ -51,6 +58,9 @@ public sealed class ClusterClient : IAsyncDisposable
 
     /// <summary>Whether the view's nodes are controllers, not brokers (<c>bootstrap.controllers</c>).</summary>
     public bool AsksControllers { get; }
+
+    /// <inheritdoc cref="MetadataLoop.TakeRefusal"/>
+    internal KafkaException? TakeRefusal() => _metadata.TakeRefusal();
 
     /// <summary>Requests a metadata refresh soon, because the caller found the metadata to be out of date.</summary>
     public void RequestUpdate() => _metadata.RequestUpdate();

@@ -29,10 +29,14 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
     private bool _silenceIsReported;
     private volatile ClusterView _view = ClusterView.Empty;
     private volatile string? _trouble;
+    private KafkaException? _refusal;
     private int? _suspect;
 
     /// <summary>Raised by the loop after a metadata response has produced a newer view.</summary>
     public event Action? Updated;
+
+    /// <summary>Raised by the loop when there is something for <see cref="TakeRefusal"/>.</summary>
+    public event Action? Refused;
 
     /// <summary>The current view of the cluster; empty before the first metadata response.</summary>
     public ClusterView View => _view;
@@ -41,6 +45,9 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
     public string? Trouble => _trouble;
 
     private long Now => options.Time.MonotonicMs;
+
+    /// <summary>Returns, once, why the last request failed in a way that retrying does not cure; null if it did not.</summary>
+    public KafkaException? TakeRefusal() => _refusal is null ? null : Interlocked.Exchange(ref _refusal, null);
 
     /// <summary>Requests a metadata refresh soon, because the caller found the metadata to be out of date.</summary>
     public void RequestUpdate()
@@ -316,6 +323,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
 
             _view = view;
             _trouble = null;
+            _refusal = null;
             _silenceIsReported = false;
             waiting = _nextView;
             _nextView = NewView();
@@ -325,11 +333,12 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
         Updated?.Invoke();
     }
 
-    /// <summary>Fails the callers that wait for metadata if the node is of the wrong kind or too old, because retrying would not help.</summary>
+    /// <summary>Fails the callers that wait for metadata if the node refuses the client, is of the wrong kind or too old, because retrying would not help.</summary>
     /// <returns>Whether the failure is of this kind.</returns>
     private bool Refuse(Exception failure)
     {
-        if (failure is not KafkaException { Code: ErrorCode.UnsupportedVersion or ErrorCode.MismatchedEndpointType or ErrorCode.UnsupportedEndpointType })
+        if (failure is not (KafkaAuthenticationException
+            or KafkaException { Code: ErrorCode.UnsupportedVersion or ErrorCode.MismatchedEndpointType or ErrorCode.UnsupportedEndpointType or ErrorCode.ClusterAuthorizationFailed }))
         {
             return false;
         }
@@ -344,6 +353,8 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
         waiting.TrySetException(failure);
         // Marks the exception as observed, in case no caller is waiting.
         _ = waiting.Task.Exception;
+        _refusal = (KafkaException)failure;
+        Refused?.Invoke();
         return true;
     }
 

@@ -180,14 +180,9 @@ internal sealed class ConsumerLoop(
         if (!topics.AsSpan().SequenceEqual(_topics))
         {
             _topics = topics;
-            Track(RequireAsync(topics));
+            // The loop wakes when the metadata arrives, and asks again while a partition has no leader.
+            cluster.AddTopics(topics);
         }
-    }
-
-    private async Task RequireAsync(string[] topics)
-    {
-        await cluster.RequireTopicsAsync(topics, _closing.Token).ConfigureAwait(false);
-        _wake.Signal();
     }
 
     private void Track(Task task)

@@ -60,6 +60,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _wakeups = new(options, _poll, _cluster);
         // New metadata may have topics that match a subscribed pattern, or errors that a poll has to throw.
         _cluster.Updated += _poll.Signal;
+        _cluster.Refused += _poll.Signal;
         _fetches = new(_assignment, options);
         _positions = new(_assignment, options);
         var backoff = new Backoff(options.RetryBackoffMs, options.RetryBackoffMaxMs, new Random(random.Next()));
@@ -343,7 +344,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         KafkaException? failure;
         lock (_assignment.Gate)
         {
-            failure = _positions.TakeFailure() ?? _fetches.TakeFailure();
+            failure = _positions.TakeFailure() ?? _fetches.TakeFailure() ?? _cluster.TakeRefusal();
         }
 
         if (failure is not null)

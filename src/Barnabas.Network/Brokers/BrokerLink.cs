@@ -1,14 +1,15 @@
+using System.Security.Authentication;
 using Barnabas.Client.Clusters;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Network.Brokers;
 
 /// <summary>
-/// Manages the connection to one broker: connects on the first request, negotiates API versions, and reconnects after a back-off if the connection is lost.
+/// Manages the connection to one broker: connects on the first request, logs in, and reconnects after a back-off if the connection is lost.
 /// Holds one connection at a time, and sends requests in the order of the calls. Thread-safe.
 /// </summary>
 internal sealed class BrokerLink : IAsyncDisposable
@@ -23,7 +24,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     private readonly Turn _turn;
 
     // Guarded by _gate.
-    private Task<Connected>? _connecting;
+    private Task<BrokerSession>? _connecting;
     private KafkaConnection? _connection;
     private int _failures;
     private long _notBeforeMs = long.MinValue;
@@ -33,6 +34,13 @@ internal sealed class BrokerLink : IAsyncDisposable
 
     private int _inFlight;
     private int _held;
+
+    /// <summary>Why the last attempt to connect was refused; null if it was not.</summary>
+    private AuthenticationException? _refusal;
+
+    // A listener that hangs up and has never answered may want a login.
+    private volatile bool _hasHungUp;
+    private volatile bool _hasAnswered;
 
     /// <param name="node">The broker's address.</param>
     /// <param name="options">The settings, which links to other brokers may share.</param>
@@ -118,7 +126,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     /// <exception cref="BrokerLinkException"><see cref="ErrorCode.UnsupportedVersion"/></exception>
     public bool TrySend(ApiKey key, IVersionedRequest request, int sizeHint, IResponseReceiver receiver)
     {
-        Connected connected;
+        BrokerSession session;
         lock (_gate)
         {
             PauseIfFailed();
@@ -129,11 +137,11 @@ internal sealed class BrokerLink : IAsyncDisposable
             }
 
             _lastUsedMs = Now;
-            connected = connecting.Result;
+            session = connecting.Result;
         }
 
-        short version = Choose(connected, key, request.HighestVersion);
-        connected.Connection.Send(Encode(request.In(version), version, sizeHint), receiver);
+        short version = Choose(session, key, request.HighestVersion);
+        session.Send(Encode(request.In(version), version, sizeHint), receiver);
         return true;
     }
 
@@ -144,9 +152,9 @@ internal sealed class BrokerLink : IAsyncDisposable
         await _turn.TakeAsync(cancellation).ConfigureAwait(false);
         try
         {
-            Connected connected = await ReadyAsync(cancellation).ConfigureAwait(false);
-            short version = Choose(connected, key);
-            sending = connected.Connection.SendWithoutResponseAsync(Encode(request(version), version), cancellation);
+            BrokerSession session = await ReadyAsync(cancellation).ConfigureAwait(false);
+            short version = Choose(session, key);
+            sending = session.SendWithoutResponseAsync(Encode(request(version), version), cancellation);
         }
         finally
         {
@@ -165,7 +173,7 @@ internal sealed class BrokerLink : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        Task<Connected>? connecting;
+        Task<BrokerSession>? connecting;
         lock (_gate)
         {
             if (_closed)
@@ -197,18 +205,18 @@ internal sealed class BrokerLink : IAsyncDisposable
         await _turn.TakeAsync(cancellation).ConfigureAwait(false);
         try
         {
-            Connected connected = await ReadyAsync(cancellation).ConfigureAwait(false);
-            version = Choose(connected, key, highestVersion);
+            BrokerSession session = await ReadyAsync(cancellation).ConfigureAwait(false);
+            version = Choose(session, key, highestVersion);
             MessageWriter frame = Encode(request(version), version);
             if (isDirect)
             {
                 var direct = new DirectAnswer(_options.Connection.Threads);
-                connected.Connection.Send(frame, direct);
+                session.Send(frame, direct);
                 sending = direct.WaitAsync(cancellation);
             }
             else
             {
-                sending = connected.Connection.SendAsync(frame, timeout, cancellation);
+                sending = session.SendAsync(frame, timeout, cancellation);
             }
         }
         finally
@@ -229,11 +237,11 @@ internal sealed class BrokerLink : IAsyncDisposable
     }
 
     /// <summary>Waits until the broker is connected and its throttle time is over.</summary>
-    private async ValueTask<Connected> ReadyAsync(CancellationToken cancellation)
+    private async ValueTask<BrokerSession> ReadyAsync(CancellationToken cancellation)
     {
         while (true)
         {
-            Connected connected = await ConnectedAsync(cancellation).ConfigureAwait(false);
+            BrokerSession session = await ConnectedAsync(cancellation).ConfigureAwait(false);
             long pause;
             lock (_gate)
             {
@@ -243,7 +251,7 @@ internal sealed class BrokerLink : IAsyncDisposable
 
             if (pause <= 0)
             {
-                return connected;
+                return session;
             }
 
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _closing.Token);
@@ -258,9 +266,9 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
     }
 
-    private Task<Connected> ConnectedAsync(CancellationToken cancellation)
+    private Task<BrokerSession> ConnectedAsync(CancellationToken cancellation)
     {
-        Task<Connected> connecting;
+        Task<BrokerSession> connecting;
         lock (_gate)
         {
             if (_closed)
@@ -276,7 +284,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             {
                 if (_notBeforeMs > now)
                 {
-                    throw Failure($"The connection to {Node} failed a moment ago; the next attempt is in {_notBeforeMs - now} ms.");
+                    throw Failure(_refusal?.Message ?? $"The connection to {Node} failed a moment ago; the next attempt is in {_notBeforeMs - now} ms.", _refusal);
                 }
 
                 _connecting = ConnectAsync();
@@ -288,41 +296,37 @@ internal sealed class BrokerLink : IAsyncDisposable
         return connecting.IsCompletedSuccessfully ? connecting : connecting.WaitAsync(cancellation);
     }
 
-    private async Task<Connected> ConnectAsync()
+    private async Task<BrokerSession> ConnectAsync()
     {
         // The caller holds _gate, and none of the code below may run under it.
         await _options.Connection.Threads.Yield().ConfigureAwait(false);
-        KafkaConnection? connection = null;
         try
         {
             // The timeout grows with each attempt, in case the network is only slow (KIP-601).
             TimeSpan connectTime = TimeSpan.FromMilliseconds(_connectTimes.After(Volatile.Read(ref _failures) + 1));
-            connection = await _options.Dialer.ConnectAsync(Node.Host, Node.Port, _options.Connection with { ConnectTimeout = connectTime }, _closing.Token).ConfigureAwait(false);
-            var versions = await VersionNegotiation.RunAsync(connection, _options.ClientId, _closing.Token).ConfigureAwait(false);
+            var session = await BrokerSession.OpenAsync(Node, _options, connectTime, suspectsSasl: _hasHungUp && !_hasAnswered, _closing.Token).ConfigureAwait(false);
             lock (_gate)
             {
-                _connection = connection;
+                _connection = session.Connection;
                 _failures = 0;
+                _refusal = null;
             }
 
-            _ = ForgetWhenEndedAsync(connection);
-            return new(connection, versions);
+            _ = ForgetWhenEndedAsync(session.Connection);
+            return session;
         }
         catch (Exception e)
         {
-            if (connection is not null)
-            {
-                await connection.DisposeAsync().ConfigureAwait(false);
-            }
-
+            AuthenticationException? refusal = AuthenticationFailure.In(e);
+            bool isNews = Interlocked.Exchange(ref _refusal, refusal)?.Message != refusal?.Message;
             Pause();
             if (_closing.IsCancellationRequested)
             {
                 throw Closed();
             }
 
-            BrokerLinkLog.CannotConnect(_options.Logger, _options.FailureLevel, Node, e.Message);
-            throw Failure($"No connection to {Node}: {e.Message}", e);
+            BrokerLinkLog.CannotConnect(_options.Logger, refusal is null ? _options.FailureLevel : isNews ? _options.RefusalLevel : LogLevel.Debug, Node, (refusal ?? e).Message);
+            throw Failure(refusal?.Message ?? $"No connection to {Node}: {e.Message}", e);
         }
     }
 
@@ -383,10 +387,12 @@ internal sealed class BrokerLink : IAsyncDisposable
         try
         {
             frame = await sending.ConfigureAwait(false);
+            _hasAnswered = true;
             BrokerLinkLog.Answered(_options.Logger, key, version, Node, Now - sentMs);
         }
         catch (IOException e)
         {
+            _hasHungUp = true;
             BrokerLinkLog.NotAnswered(_options.Logger, key, version, Node, Now - sentMs, e.Message);
             throw Lost(e);
         }
@@ -397,10 +403,7 @@ internal sealed class BrokerLink : IAsyncDisposable
 
         try
         {
-            var reader = new MessageReader(frame.Bytes);
-            var header = new ResponseHeader();
-            header.Decode(ref reader, HeaderVersions.OfResponse(key, version));
-            return new(TResponse.Decode(frame.Bytes[reader.Position..], version), version, frame);
+            return new(ResponseBody.Decode<TResponse>(frame.Bytes, key, version), version, frame);
         }
         catch (Exception e)
         {
@@ -409,7 +412,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
     }
 
-    private short Choose(Connected connected, ApiKey key, short highest = short.MaxValue) => connected.Versions.Choose(key, highest, _options.Failure);
+    private short Choose(BrokerSession session, ApiKey key, short highest = short.MaxValue) => session.Versions.Choose(key, highest, _options.Failure);
 
     private MessageWriter Encode(IRequest request, short version, int sizeHint = RequestFrame.UsualSize)
     {
@@ -429,6 +432,4 @@ internal sealed class BrokerLink : IAsyncDisposable
     private Exception Lost(IOException e) => Failure($"The connection to {Node} was lost before the answer: {e.Message}", e);
 
     private Exception Failure(string message, Exception? cause = null) => _options.Failure(ErrorCode.NetworkException, message, cause);
-
-    private sealed record Connected(KafkaConnection Connection, SupportedVersions Versions);
 }

@@ -15,4 +15,7 @@ internal static partial class BrokerLinkLog
 
     [LoggerMessage(6, LogLevel.Debug, "{Request} version {Version} to broker {Node}: no answer within {Ms} ms: {Reason}")]
     public static partial void NotAnswered(ILogger logger, ApiKey request, short version, BrokerNode node, long ms, string reason);
+
+    [LoggerMessage(20, LogLevel.Information, "The SASL session with broker {Node} was not renewed, so the connection is closed: {Reason}")]
+    public static partial void NotRenewed(ILogger logger, BrokerNode node, string reason);
 }

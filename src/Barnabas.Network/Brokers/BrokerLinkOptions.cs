@@ -1,5 +1,6 @@
 using Barnabas.Client.Clusters;
 using Barnabas.Network.Connecting;
+using Barnabas.Network.Sasl;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
 
@@ -16,10 +17,16 @@ internal sealed record BrokerLinkOptions
     /// <summary>Opens the connections. All links of an owner share it.</summary>
     public required IBrokerDialer Dialer { get; init; }
 
+    /// <summary>Logs in on each connection; null without SASL.</summary>
+    public SaslLogin? Login { get; init; }
+
     public required ILogger Logger { get; init; }
 
     /// <summary>The level at which the log has each failed attempt to connect. An owner that reports in its own way whom it cannot reach chooses a low one.</summary>
     public LogLevel FailureLevel { get; init; } = LogLevel.Warning;
+
+    /// <summary>The level at which the log has a refused login or TLS handshake, once until the reason changes.</summary>
+    public LogLevel RefusalLevel { get; init; } = LogLevel.Warning;
 
     /// <summary>
     /// The limits of each connection. Its <see cref="KafkaConnectionOptions.ConnectTimeout"/> doubles after each failure, up to <see cref="ConnectTimeoutMaxMs"/>.

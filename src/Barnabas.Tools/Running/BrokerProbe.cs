@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Net.Sockets;
+using Barnabas.Client;
 using Barnabas.Client.Clusters;
+using Barnabas.Network.Serving;
 
 namespace Barnabas.Tools.Running;
 
@@ -10,6 +12,8 @@ namespace Barnabas.Tools.Running;
 /// </summary>
 internal static class BrokerProbe
 {
+    private const byte TlsAlert = 0x15;
+
     private static readonly byte[] CorrelationId = "tool"u8.ToArray();
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -23,34 +27,40 @@ internal static class BrokerProbe
     /// </summary>
     private static readonly byte[] Question = [0, 0, 0, 10, 0, 18, 0, 0, .. CorrelationId, 0xFF, 0xFF];
 
+    /// <summary>Checks the addresses of a client: its controllers if there are any, else its brokers.</summary>
+    /// <exception cref="ToolException">Nobody answers at any of the addresses.</exception>
+    public static Task RequireAsync(ClientOptions client, string controllers, CancellationToken cancellation) => controllers.Length > 0
+        ? RequireControllerAsync(controllers, client.Time, cancellation, client.SecurityProtocol.HasTls)
+        : RequireAsync(client.BootstrapServers, client.Time, cancellation, client.SecurityProtocol.HasTls);
+
     /// <param name="servers">The addresses in the form of <c>bootstrap.servers</c>.</param>
     /// <param name="time">The clock for pauses.</param>
     /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="hasTls">Whether to connect without asking, because the broker would take the question for a failed handshake.</param>
     /// <exception cref="ToolException">No broker answers at any of the addresses.</exception>
-    public static async Task RequireAsync(string servers, TimeProvider time, CancellationToken cancellation)
+    public static async Task RequireAsync(string servers, TimeProvider time, CancellationToken cancellation, bool hasTls = false)
     {
-        if (await ReasonOfSilenceAsync(BootstrapAddresses.Parse(servers), time, cancellation).ConfigureAwait(false) is { } reason)
+        if (await ReasonOfSilenceAsync(BootstrapAddresses.Parse(servers), hasTls, time, cancellation).ConfigureAwait(false) is { } reason)
         {
             throw new ToolException(
                 $"No broker answers at {servers} ({reason}): start one, for example with bin/kafka-server-start.sh config/server.properties, or name another one with --bootstrap-server.");
         }
     }
 
-    /// <inheritdoc cref="RequireAsync"/>
-    public static async Task RequireControllerAsync(string controllers, TimeProvider time, CancellationToken cancellation)
+    public static async Task RequireControllerAsync(string controllers, TimeProvider time, CancellationToken cancellation, bool hasTls = false)
     {
-        if (await ReasonOfSilenceAsync(BootstrapAddresses.Parse(controllers, "bootstrap.controllers"), time, cancellation).ConfigureAwait(false) is { } reason)
+        if (await ReasonOfSilenceAsync(BootstrapAddresses.Parse(controllers, "bootstrap.controllers"), hasTls, time, cancellation).ConfigureAwait(false) is { } reason)
         {
             throw new ToolException($"No controller answers at {controllers} ({reason}): name another one with --bootstrap-controller, by an address of its controller.listener.names.");
         }
     }
 
     /// <returns>Why nobody answers, or null if a broker does at one of the addresses.</returns>
-    private static async Task<string?> ReasonOfSilenceAsync(ImmutableArray<BrokerNode> addresses, TimeProvider time, CancellationToken cancellation)
+    private static async Task<string?> ReasonOfSilenceAsync(ImmutableArray<BrokerNode> addresses, bool hasTls, TimeProvider time, CancellationToken cancellation)
     {
         // All addresses are tried at once, because a machine that is down does not even refuse the connection.
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        List<Task<string?>> asked = [.. addresses.Select(address => ReasonOfSilenceAsync(address, time, enough.Token))];
+        List<Task<string?>> asked = [.. addresses.Select(address => ReasonOfSilenceAsync(address, hasTls, time, enough.Token))];
         string? reason = null;
         while (asked.Count > 0)
         {
@@ -69,7 +79,7 @@ internal static class BrokerProbe
         return reason;
     }
 
-    private static async Task<string?> ReasonOfSilenceAsync(BrokerNode address, TimeProvider time, CancellationToken cancellation)
+    private static async Task<string?> ReasonOfSilenceAsync(BrokerNode address, bool hasTls, TimeProvider time, CancellationToken cancellation)
     {
         using var patience = new CancellationTokenSource(Patience, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
@@ -82,12 +92,18 @@ internal static class BrokerProbe
                 {
                     using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
                     await socket.ConnectAsync(address.Host, address.Port, either.Token).ConfigureAwait(false);
+                    if (hasTls)
+                    {
+                        return null;
+                    }
+
                     reason = $"{address} takes connections, but does not answer";
                     byte[]? answer = await AskAsync(socket, time, cancellation).ConfigureAwait(false);
                     reason = $"{address} is another service, or wants TLS";
                     if (answer is not null)
                     {
-                        return answer.AsSpan(sizeof(int)).SequenceEqual(CorrelationId) ? null : reason;
+                        // The client explains a TLS alert, with the key to set.
+                        return answer is [TlsAlert, 3, ..] || answer.AsSpan(sizeof(int)).SequenceEqual(CorrelationId) ? null : reason;
                     }
 
                     // The other side closed the connection, as a proxy does while the broker behind it is starting.
@@ -122,7 +138,8 @@ internal static class BrokerProbe
         }
         catch (Exception e) when (e is SocketException or IOException)
         {
-            return null;
+            // An alert is shorter than the start of a response.
+            return answer[0] == TlsAlert ? answer : null;
         }
 
         return answer;

@@ -9,33 +9,33 @@ internal static class SaslConfigs
 {
     public static IReadOnlyList<ConfigDefinition> All { get; } =
     [
-        List("sasl.enabled.mechanisms", Medium, PerBroker).Default("GSSAPI").DistinctNonEmpty()
+        List("sasl.enabled.mechanisms", Medium, PerBroker).Default("GSSAPI").DistinctNonEmpty().ActedOn()
             .Doc("SASL mechanisms offered to clients."),
-        String("sasl.mechanism.inter.broker.protocol", Medium, PerBroker).Default("GSSAPI")
+        String("sasl.mechanism.inter.broker.protocol", Medium, PerBroker).Default("GSSAPI").ActedOn()
             .Doc("SASL mechanism for connections between brokers."),
-        String("sasl.mechanism.controller.protocol", High).Default("GSSAPI")
+        String("sasl.mechanism.controller.protocol", High).Default("GSSAPI").ActedOn()
             .Doc("SASL mechanism for connections to controllers."),
-        Password("sasl.jaas.config", Medium, PerBroker)
+        Password("sasl.jaas.config", Medium, PerBroker).ActedOn()
             .Doc("Login modules and their options, in JAAS syntax."),
-        Int("sasl.server.max.receive.size", Medium).Default(524_288)
+        Int("sasl.server.max.receive.size", Medium).Default(524_288).ActedOn()
             .Doc("Largest SASL message accepted before authentication."),
-        Class("sasl.server.callback.handler.class", Medium)
+        Class("sasl.server.callback.handler.class", Medium).ActedOn()
             .Doc("Class that checks credentials."),
-        Class("sasl.client.callback.handler.class", Medium)
+        Class("sasl.client.callback.handler.class", Medium).ActedOn()
             .Doc("Class that supplies credentials to a SASL mechanism."),
-        Class("sasl.login.callback.handler.class", Medium)
+        Class("sasl.login.callback.handler.class", Medium).ActedOn()
             .Doc("Class that supplies credentials to a login."),
-        Class("sasl.login.class", Medium)
+        Class("sasl.login.class", Medium).ActedOn()
             .Doc("Class that performs the login."),
-        Int("sasl.login.connect.timeout.ms", Low)
+        Int("sasl.login.connect.timeout.ms", Low).ActedOn()
             .Doc("Time limit for connecting to the identity provider."),
-        Int("sasl.login.read.timeout.ms", Low)
+        Int("sasl.login.read.timeout.ms", Low).ActedOn()
             .Doc("Time limit for a response from the identity provider."),
         Long("sasl.login.retry.backoff.ms", Low).Default(100)
             .Doc("Initial back-off before a failed login is retried."),
         Long("sasl.login.retry.backoff.max.ms", Low).Default(10_000)
             .Doc("Longest back-off before a failed login is retried."),
-        Double("sasl.login.refresh.window.factor", Medium, PerBroker).Default(0.8)
+        Double("sasl.login.refresh.window.factor", Medium, PerBroker).Default(0.8).ActedOn()
             .Doc("Share of a credential's lifetime after which it is refreshed."),
         Double("sasl.login.refresh.window.jitter", Medium, PerBroker).Default(0.05)
             .Doc("Largest random share of the lifetime that is added to the refresh time."),
@@ -43,7 +43,7 @@ internal static class SaslConfigs
             .Doc("Shortest time before a credential is refreshed."),
         Short("sasl.login.refresh.buffer.seconds", Medium, PerBroker).Default(300)
             .Doc("Time before expiry that is reserved for refreshing a credential."),
-        String("sasl.kerberos.service.name", Medium, PerBroker)
+        String("sasl.kerberos.service.name", Medium, PerBroker).ActedOn()
             .Doc("Kerberos principal that the brokers run as."),
         String("sasl.kerberos.kinit.cmd", Medium, PerBroker).Default("/usr/bin/kinit")
             .Doc("Path of kinit."),
@@ -53,37 +53,37 @@ internal static class SaslConfigs
             .Doc("Share of a ticket's lifetime after which it is renewed."),
         Double("sasl.kerberos.ticket.renew.jitter", Medium, PerBroker).Default(0.05)
             .Doc("Largest random share that is added to the renewal time."),
-        List("sasl.kerberos.principal.to.local.rules", Medium, PerBroker).Default("DEFAULT").DistinctNonEmpty()
+        List("sasl.kerberos.principal.to.local.rules", Medium, PerBroker).Default("DEFAULT").DistinctNonEmpty().ActedOn()
             .Doc("Rules that map Kerberos principals to short names."),
-        String("sasl.oauthbearer.token.endpoint.url", Medium)
+        String("sasl.oauthbearer.token.endpoint.url", Medium).ActedOn()
             .Doc("URL that issues tokens."),
-        String("sasl.oauthbearer.scope", Medium)
+        String("sasl.oauthbearer.scope", Medium).ActedOn()
             .Doc("Scope to request with a token."),
         String("sasl.oauthbearer.scope.claim.name", Low).Default("scope")
             .Doc("Name of the claim with the scope."),
-        String("sasl.oauthbearer.sub.claim.name", Low).Default("sub")
+        String("sasl.oauthbearer.sub.claim.name", Low).Default("sub").ActedOn()
             .Doc("Name of the claim with the subject."),
-        List("sasl.oauthbearer.expected.audience", Low).Default("").Distinct()
+        List("sasl.oauthbearer.expected.audience", Low).Default("").Distinct().ActedOn()
             .Doc("Accepted audiences; a token must name one of them."),
-        String("sasl.oauthbearer.expected.issuer", Low)
+        String("sasl.oauthbearer.expected.issuer", Low).ActedOn()
             .Doc("Issuer that a token must name."),
-        Int("sasl.oauthbearer.clock.skew.seconds", Low).Default(30)
+        Int("sasl.oauthbearer.clock.skew.seconds", Low).Default(30).ActedOn()
             .Doc("Accepted difference between the clocks of issuer and broker."),
-        String("sasl.oauthbearer.jwks.endpoint.url", Medium)
+        String("sasl.oauthbearer.jwks.endpoint.url", Medium).ActedOn()
             .Doc("URL of the issuer's public keys."),
-        Long("sasl.oauthbearer.jwks.endpoint.refresh.ms", Low).Default(3_600_000)
+        Long("sasl.oauthbearer.jwks.endpoint.refresh.ms", Low).Default(3_600_000).ActedOn()
             .Doc("Interval between fetches of the issuer's keys."),
         Long("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", Low).Default(100)
             .Doc("Initial back-off before a failed fetch of keys is retried."),
-        Long("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", Low).Default(10_000)
+        Long("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", Low).Default(10_000).ActedOn()
             .Doc("Longest back-off before a failed fetch of keys is retried."),
-        Class("sasl.oauthbearer.jwt.retriever.class", Medium).Default("org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever")
+        Class("sasl.oauthbearer.jwt.retriever.class", Medium).Default("org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever").ActedOn()
             .Doc("Class that fetches tokens."),
-        Class("sasl.oauthbearer.jwt.validator.class", Medium).Default("org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator")
+        Class("sasl.oauthbearer.jwt.validator.class", Medium).Default("org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator").ActedOn()
             .Doc("Class that validates tokens."),
-        String("sasl.oauthbearer.client.credentials.client.id", Medium)
+        String("sasl.oauthbearer.client.credentials.client.id", Medium).ActedOn()
             .Doc("Client id for the client-credentials grant."),
-        Password("sasl.oauthbearer.client.credentials.client.secret", Medium)
+        Password("sasl.oauthbearer.client.credentials.client.secret", Medium).ActedOn()
             .Doc("Client secret for the client-credentials grant."),
         String("sasl.oauthbearer.assertion.algorithm", Medium).Default("RS256").OneOfIgnoringCase("ES256", "RS256")
             .Doc("Algorithm that signs assertions."),

@@ -103,7 +103,7 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
                 static answer => new TopicPartition(answer.Name, answer.partition.PartitionIndex),
                 static answer => Read(answer.partition));
         }
-        catch (KafkaException e)
+        catch (KafkaException e) when (e is not KafkaAuthenticationException)
         {
             return Failed(asked, e.Code);
         }
@@ -140,7 +140,7 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
                 static end => new TopicPartition(end.Topic, end.partition.Partition),
                 static end => new FoundOffset(end.partition.ErrorCode, end.partition.EndOffset, -1, end.partition.LeaderEpoch >= 0 ? end.partition.LeaderEpoch : null));
         }
-        catch (KafkaException e)
+        catch (KafkaException e) when (e is not KafkaAuthenticationException)
         {
             return Failed(asked, e.Code);
         }

@@ -174,6 +174,7 @@ internal sealed class ProducerLoop : IDisposable
             case LoopEventKind.ConnectFailed:
                 _actions.RefreshMetadata = true;
                 _machine.OnConnectFailed(happened.Broker, _nowMs());
+                FailIfRefused(happened.Broker, happened.Error);
                 break;
             case LoopEventKind.GotProducerId:
                 ProducerLog.GotProducerId(_logger, happened.Identity.Id, happened.Identity.Epoch);
@@ -185,6 +186,7 @@ internal sealed class ProducerLoop : IDisposable
                 break;
             case LoopEventKind.RefreshedMetadata:
                 _isRefreshing = false;
+                FailIfRefused(-1, happened.Error);
                 break;
             case LoopEventKind.Flush:
                 _machine.Flush(happened.Flush!);
@@ -200,6 +202,14 @@ internal sealed class ProducerLoop : IDisposable
                 _machine.Abort(happened.Error!, _actions);
                 _idleWaits.Add(happened.Idle!);
                 break;
+        }
+    }
+
+    private void FailIfRefused(int broker, KafkaException? error)
+    {
+        if (error is KafkaAuthenticationException)
+        {
+            _machine.OnRefused(broker, error, _actions);
         }
     }
 
@@ -329,10 +339,10 @@ internal sealed class ProducerLoop : IDisposable
             await _cluster.VersionsAsync(broker, _stopping.Token).ConfigureAwait(false);
             Post(new(LoopEventKind.Connected) { Broker = broker });
         }
-        catch (Exception)
+        catch (Exception e)
         {
             // Catch everything, here and in the other tasks beside the loop: nothing is sent to the broker until the outcome is known.
-            Post(new(LoopEventKind.ConnectFailed) { Broker = broker });
+            Post(new(LoopEventKind.ConnectFailed) { Broker = broker, Error = e as KafkaException });
         }
     }
 
@@ -425,6 +435,11 @@ internal sealed class ProducerLoop : IDisposable
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
             // The producer has been closed.
+            return;
+        }
+        catch (KafkaException e)
+        {
+            Post(new(LoopEventKind.RefreshedMetadata) { Error = e });
             return;
         }
 

@@ -93,6 +93,21 @@ internal sealed class SenderMachine
         sender.NotBeforeMs = Math.Max(sender.NotBeforeMs, nowMs + _backoff.After(1));
     }
 
+    /// <summary>Fails the batches for a broker that refuses the client, instead of letting them time out.</summary>
+    /// <param name="broker">Its id; -1 for the partitions without a known leader, if the request for metadata was refused.</param>
+    /// <param name="refusal">The error of the batches.</param>
+    /// <param name="actions">Receives the batches.</param>
+    public void OnRefused(int broker, KafkaException refusal, SenderActions actions)
+    {
+        foreach (PartitionSender partition in _partitions)
+        {
+            while (partition.Leader == broker && partition.TakeExpired(long.MaxValue, out _) is { } batch)
+            {
+                BatchOutcomes.Fail(batch, refusal, actions);
+            }
+        }
+    }
+
     public void OnProducerId(ProducerIdentity identity) => _identity.OnAnswer(identity);
 
     /// <summary>Continues with the id and epoch of the next transaction. The last one has ended, and nothing of it is left.</summary>

@@ -1,0 +1,26 @@
+using Barnabas.Network.Security;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Authentication;
+
+/// <summary>Log messages about SASL. A failed login is logged by the listener, as the reason for closing its connection.</summary>
+internal static partial class AuthenticationLog
+{
+    [LoggerMessage(1, LogLevel.Debug, "{Principal} has logged in with {Mechanism} on connection {Connection}")]
+    public static partial void LoggedIn(ILogger logger, KafkaPrincipal principal, string mechanism, string connection);
+
+    [LoggerMessage(2, LogLevel.Warning, "Listener {Listener} accepts UNSIGNED OAUTHBEARER tokens: ANYBODY CAN LOG IN AS ANY USER. Outside development, set sasl.oauthbearer.jwks.endpoint.url")]
+    public static partial void UnsignedTokens(ILogger logger, string listener);
+
+    [LoggerMessage(3, LogLevel.Warning, "Listener {Listener} may accept tokens that were issued for other services: set {Key}")]
+    public static partial void UncheckedClaim(ILogger logger, string listener, string key);
+
+    [LoggerMessage(4, LogLevel.Error, "The keys that verify OAUTHBEARER tokens were not fetched: {Reason}")]
+    public static partial void NoSigningKeys(ILogger logger, string reason);
+
+    [LoggerMessage(5, LogLevel.Warning, "{Given} is ignored, because a broker needs the listener and the mechanism in the key: rename it to {Key}")]
+    public static partial void JaasWithoutPrefix(ILogger logger, string given, string key);
+
+    [LoggerMessage(6, LogLevel.Error, "The login on connection {Connection} could not be checked")]
+    public static partial void LoginBroke(ILogger logger, Exception failure, string connection);
+}

@@ -1,0 +1,84 @@
+using System.Buffers;
+using System.Net.Security;
+using System.Text;
+using Barnabas.Network.Sasl;
+using Barnabas.Network.Sasl.Kerberos;
+using Barnabas.Network.Security;
+using Barnabas.Threading;
+
+namespace Barnabas.Broker.Authentication.Kerberos;
+
+/// <summary>The broker's side of a GSSAPI login (RFC 4752): it accepts the client's ticket, then both agree on having no security layer. Used once.</summary>
+/// <param name="names">Maps Kerberos principals to users.</param>
+/// <param name="threads">The broker's threads.</param>
+/// <param name="pool">Runs the steps, which read the keytab and write the replay cache.</param>
+internal sealed class KerberosExchange(KerberosNames names, Threads threads, Action<Action> pool) : ILoginExchange, IDisposable
+{
+    private const string Package = "Kerberos";
+
+    private NegotiateAuthentication? _context;
+    private bool _hasOffered;
+
+    public ValueTask<LoginStep> AnswerAsync(byte[] message)
+    {
+        Completion<LoginStep> step = new(threads);
+        pool(() =>
+        {
+            try
+            {
+                _context ??= new(new NegotiateAuthenticationServerOptions { Package = Package });
+                step.Complete(!_context.IsAuthenticated ? Accept(_context, message) : !_hasOffered ? Offer(_context) : Conclude(_context, message));
+            }
+            catch (Exception e)
+            {
+                step.Fail(e);
+            }
+        });
+        return new(step.Task);
+    }
+
+    public void Dispose() => _context?.Dispose();
+
+    private static LoginStep.Refused Refuse(string detail) => LoginStep.Refused.Discreetly(SaslMechanisms.Gssapi, detail);
+
+    private LoginStep Accept(NegotiateAuthentication context, byte[] message)
+    {
+        byte[]? reply = context.GetOutgoingBlob(message, out NegotiateAuthenticationStatusCode status);
+        // Kerberos needs one message. Whatever needs more is an error token, or another mechanism such as NTLM.
+        if (status != NegotiateAuthenticationStatusCode.Completed)
+        {
+            return Refuse($"the ticket is not accepted ({status}); check that the keyTab has the current key for the host name that the client used, and that the clocks agree");
+        }
+
+        return reply is { Length: > 0 } ? new LoginStep.Challenge(reply) : Offer(context);
+    }
+
+    private LoginStep Offer(NegotiateAuthentication context)
+    {
+        _hasOffered = true;
+        ArrayBufferWriter<byte> offer = new();
+        return context.Wrap([KerberosSetup.NoSecurityLayer, 0, 0, 0], offer, requestEncryption: false, out _) == NegotiateAuthenticationStatusCode.Completed
+            ? new LoginStep.Challenge(offer.WrittenSpan.ToArray())
+            : Refuse("the client's ticket cannot sign messages");
+    }
+
+    private LoginStep Conclude(NegotiateAuthentication context, byte[] message)
+    {
+        ArrayBufferWriter<byte> choice = new();
+        if (context.Unwrap(message, choice, out _) != NegotiateAuthenticationStatusCode.Completed || choice.WrittenSpan is not [KerberosSetup.NoSecurityLayer, _, _, _, .. var asked])
+        {
+            return Refuse("the last message is malformed, or asks for a security layer");
+        }
+
+        string principal = context.RemoteIdentity.Name ?? "";
+        string role = Encoding.UTF8.GetString(asked);
+        if (role.Length > 0 && role != principal && !principal.StartsWith($"{role}@", StringComparison.Ordinal))
+        {
+            return LoginStep.Refused.Openly($"{principal} requested an authorization id that is different from its name");
+        }
+
+        return names.UserOf(principal) is { } user
+            ? new LoginStep.Accepted([], KafkaPrincipal.User(user))
+            : LoginStep.Refused.Openly($"no rule in the broker's {KerberosNames.RulesKey} gives {principal} a user name");
+    }
+}

@@ -1,0 +1,68 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Network.Sasl;
+using Barnabas.Network.Sasl.Jaas;
+using Barnabas.Network.Security;
+using Barnabas.Network.Serving;
+
+namespace Barnabas.Broker.Authentication;
+
+/// <summary>Reads the SASL settings under one listener name: for this node's own listener, and for its logins to that of other nodes. Immutable.</summary>
+internal sealed class ListenerSasl(BrokerOptions options, string name)
+{
+    private const string EnabledKey = "sasl.enabled.mechanisms";
+    private const string PlainJaasKey = "sasl.jaas.config";
+
+    private readonly BrokerConfiguration _configuration = options.Configuration;
+    private readonly ListenerSettings _settings = options.Configuration.OfListener(name);
+    private readonly SystemProperties _properties = new(options.SystemProperties);
+
+    public string Name => name;
+
+    public bool IsOfControllers => _configuration.ControllerListenerNames.Contains(name);
+
+    public string[] Enabled => [.. ConfigValue.ParseList(_settings.Text(EnabledKey)!).Select(mechanism => SaslMechanisms.Require(_settings.NameOf(EnabledKey), mechanism)).Distinct()];
+
+    /// <summary>A JAAS key that is set without the prefix of a mechanism, and so has no effect; null if there is none.</summary>
+    public string? IgnoredJaasKey => _settings.Text(PlainJaasKey) is null ? null : _settings.NameOf(PlainJaasKey);
+
+    public string JaasKey(string mechanism) => ConfigTable.OfListener(name, $"{mechanism.ToLowerInvariant()}.{PlainJaasKey}");
+
+    public JaasEntry? FindJaas(string mechanism) =>
+        JaasLookup.Find(mechanism, JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, $"{name.ToLowerInvariant()}.KafkaServer", "KafkaServer");
+
+    public SaslSettings SettingsOf(string mechanism, string mechanismKey = EnabledKey) => new()
+    {
+        Mechanism = mechanism,
+        MechanismKey = _settings.NameOf(mechanismKey),
+        Jaas = FindJaas(mechanism) ?? JaasEntry.Empty(mechanism, JaasKey(mechanism)),
+        Values = key => ConfigTable.Broker.TryFind(key, out _) ? _settings.Text(key, mechanism) : null,
+        Properties = _properties,
+        Time = options.Time,
+        Threads = options.Threads,
+    };
+
+    /// <summary>Returns this node's login to the listener on other nodes; null if it needs none.</summary>
+    /// <exception cref="ConfigurationException">The settings are incomplete.</exception>
+    public SaslLogin? CreateLogin()
+    {
+        if (!_settings.Protocol.HasSasl || !(IsOfControllers || _configuration.IsBroker))
+        {
+            return null;
+        }
+
+        string key = IsOfControllers ? "sasl.mechanism.controller.protocol" : "sasl.mechanism.inter.broker.protocol";
+        try
+        {
+            string mechanism = SaslMechanisms.Require(key, _settings.Text(key)!);
+            return Enabled.Contains(mechanism) || !_configuration.Listeners.Any(listener => listener.Name == name)
+                ? SaslLogin.Of(SettingsOf(mechanism, key))
+                : throw new SettingException($"{key} is {mechanism}, which is not in {_settings.NameOf(EnabledKey)}: set it to {string.Join(" or ", Enabled)}.");
+        }
+        catch (SettingException e)
+        {
+            // A node that runs alone has nobody to log in to.
+            return _configuration.IsSingleNode ? null : throw new ConfigurationException(e.Message);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using System.Text;
+using System.Text.Json;
+using Barnabas.Network.Brokers;
+using Barnabas.Network.Sasl;
+using Barnabas.Network.Sasl.OAuth;
+using Microsoft.Extensions.Logging;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Barnabas.Broker.Authentication.OAuth;
+
+/// <summary>
+/// The public keys of an identity provider (JWKS). They are fetched at the start, and again when a login finds them old or names an unknown key. While the
+/// provider is down, the last keys stay in use. Thread-safe.
+/// </summary>
+internal sealed class SigningKeys
+{
+    public const string UrlKey = "sasl.oauthbearer.jwks.endpoint.url";
+
+    private readonly SaslSettings _settings;
+    private readonly ProviderEndpoint _endpoint;
+    private readonly ILogger _logger;
+    private readonly CancellationToken _stopping;
+    private readonly double _refreshMs;
+
+    /// <summary>The shortest time between two fetches, so that tokens with made-up key ids cannot flood the provider.</summary>
+    private readonly double _pauseMs;
+    private readonly Lock _gate = new();
+
+    // Guarded by _gate.
+    private SecurityKey[] _keys = [];
+    private Task _fetching;
+    private long _attemptedMs;
+    private long _fetchedMs;
+    private bool _isFailing;
+
+    public SigningKeys(SaslSettings settings, ILogger logger, CancellationToken stopping)
+    {
+        (_settings, _logger, _stopping) = (settings, logger, stopping);
+        _endpoint = new(settings, UrlKey);
+        _refreshMs = settings.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms") ?? 0;
+        _pauseMs = settings.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms") ?? 0;
+        _fetching = settings.Threads.Run(FetchAsync);
+    }
+
+    /// <summary>Returns the keys to check a token with.</summary>
+    /// <param name="id">The key that the token names, if any.</param>
+    /// <exception cref="IOException">No fetch has succeeded yet.</exception>
+    public async ValueTask<SecurityKey[]> GetAsync(string? id)
+    {
+        Task fetching;
+        lock (_gate)
+        {
+            long now = _settings.Time.MonotonicMs;
+            bool isKnown = Array.Exists(_keys, key => id is null || key.KeyId == id);
+            bool isFresh = now - _fetchedMs < _refreshMs;
+            if (!(isKnown && isFresh) && _fetching.IsCompleted && now - _attemptedMs >= _pauseMs)
+            {
+                _fetching = _settings.Threads.Run(FetchAsync);
+            }
+
+            if (isKnown && (isFresh || _isFailing))
+            {
+                return _keys;
+            }
+
+            fetching = _fetching;
+        }
+
+        await _settings.Threads.Share(fetching).ConfigureAwait(false);
+        lock (_gate)
+        {
+            return _keys.Length > 0 ? _keys : throw new IOException($"there are no keys from {_endpoint} yet");
+        }
+    }
+
+    private async Task FetchAsync()
+    {
+        SecurityKey[]? keys = null;
+        try
+        {
+            keys = Parse(await _endpoint.GetAsync(_stopping).ConfigureAwait(false));
+        }
+        catch (IOException e)
+        {
+            AuthenticationLog.NoSigningKeys(_logger, e.Message);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _attemptedMs = _settings.Time.MonotonicMs;
+                _isFailing = keys is null;
+                if (keys is not null)
+                {
+                    (_keys, _fetchedMs) = (keys, _attemptedMs);
+                }
+            }
+        }
+    }
+
+    private SecurityKey[] Parse(byte[] json)
+    {
+        string problem = $"{_endpoint} holds no signing keys: set it to the provider's jwks_uri.";
+        try
+        {
+            return new JsonWebKeySet(Encoding.UTF8.GetString(json).TrimStart('\uFEFF')).GetSigningKeys() is { Count: > 0 } keys ? [.. keys] : throw new IOException(problem);
+        }
+        catch (Exception e) when (e is ArgumentException or JsonException)
+        {
+            throw new IOException(problem, e);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using System.Security.Cryptography;
+using System.Text;
+using Barnabas.Network.Sasl;
+using Barnabas.Network.Sasl.Jaas;
+using Barnabas.Network.Security;
+
+namespace Barnabas.Broker.Authentication;
+
+/// <summary>Checks PLAIN logins (RFC 4616) against the <c>user_NAME="password"</c> options of a listener's JAAS entry. Immutable.</summary>
+internal sealed class PlainUsers : ILoginExchange
+{
+    /// <summary>Passwords are compared by their hashes, so that the time does not tell their length.</summary>
+    private readonly Dictionary<string, byte[]> _hashes;
+    private readonly byte[] _nobody = new byte[SHA256.HashSizeInBytes];
+    private readonly string _source;
+
+    public PlainUsers(JaasEntry jaas)
+    {
+        _source = jaas.Source;
+        _hashes = jaas.WithPrefix("user_").ToDictionary(static user => user.Key, static user => Hash(user.Value), StringComparer.Ordinal);
+        if (_hashes.Count == 0)
+        {
+            throw new SettingException($"PLAIN is enabled, but {_source} has no users: set it to {JaasEntry.Format(SaslMechanisms.Plain, ("user_NAME", "PASSWORD"))}");
+        }
+    }
+
+    public ValueTask<LoginStep> AnswerAsync(byte[] message) => new(Encoding.UTF8.GetString(message).Split('\0', 4) switch
+    {
+        [_, "", _] => LoginStep.Refused.Openly("username not specified"),
+        [_, _, ""] => LoginStep.Refused.Openly("password not specified"),
+        [var role, var user, _] when role.Length > 0 && role != user => LoginStep.Refused.Openly("Client requested an authorization id that is different from username"),
+        [_, var user, var password] => Check(user, password),
+        _ => LoginStep.Refused.Openly("the message is not one of PLAIN"),
+    });
+
+    private static byte[] Hash(string password) => SHA256.HashData(Encoding.UTF8.GetBytes(password));
+
+    // An unknown name is not logged, because it may be a password that was typed into the wrong field.
+    private LoginStep Check(string user, string password) => CryptographicOperations.FixedTimeEquals(Hash(password), _hashes.GetValueOrDefault(user, _nobody))
+        ? new LoginStep.Accepted([], KafkaPrincipal.User(user))
+        : new LoginStep.Refused("Authentication failed: Invalid username or password", _hashes.ContainsKey(user) ? $"wrong password of {user}" : $"the user is not in {_source}");
+}

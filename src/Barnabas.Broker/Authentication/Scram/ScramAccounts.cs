@@ -1,0 +1,75 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+using Barnabas.Metadata.Images;
+using Barnabas.Network.Sasl.Scram;
+using Barnabas.Network.Security;
+using Barnabas.Protocol.MetadataRecords;
+
+namespace Barnabas.Broker.Authentication.Scram;
+
+/// <summary>Finds the users and delegation tokens of one SCRAM mechanism in the metadata. Thread-safe.</summary>
+internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, TimeProvider time)
+{
+    /// <summary>Salts that are made up here look like those of Kafka's tools.</summary>
+    private const string SaltAlphabet = "0123456789abcdefghijklmnopqrstuvwxyz";
+    private const int SaltLength = 25;
+
+    private readonly byte[] _saltKey = RandomNumberGenerator.GetBytes(32);
+
+    /// <summary>Accounts whose keys had to be derived from a password, for as long as their metadata record lives.</summary>
+    private readonly ConditionalWeakTable<object, ScramAccount> _derived = [];
+
+    public ScramHash Hash => hash;
+
+    /// <summary><c>delegation.token.secret.key</c>; null if tokens are disabled.</summary>
+    public string? TokenSecret { private get; init; }
+
+    /// <summary>
+    /// The credentials with which this controller logs in to the others, and which it accepts from them. Controllers cannot depend on the metadata for that,
+    /// because they have none until they have elected a leader.
+    /// </summary>
+    public (string User, string Password)? Own { private get; init; }
+
+    public ScramAccount OfUser(string name)
+    {
+        UserScramCredentialRecord? record = image().Scram.Credentials.GetValueOrDefault((name, hash.Code));
+        ScramAccount account = record is null ? Decoy(name) : new(KafkaPrincipal.User(name), record.Salt, record.Iterations, (record.StoredKey, record.ServerKey));
+        return Own is var (user, password) && user == name
+            ? _derived.GetValue(record ?? (object)this, _ => Accepting(account, password, KafkaPrincipal.User(name)))
+            : account;
+    }
+
+    public ScramAccount OfToken(string id)
+    {
+        // A token must not share its salt with a user of the same name: comparing the two would tell whether that user exists.
+        ScramAccount decoy = Decoy(id, "token");
+        if (TokenSecret is null
+            || !image().DelegationTokens.Tokens.TryGetValue(id, out DelegationTokenRecord? token)
+            || token.ExpirationTimestamp <= time.GetUtcNow().ToUnixTimeMilliseconds()
+            || token.Owner.Split(':', 2) is not [var type, var owner])
+        {
+            return decoy;
+        }
+
+        return _derived.GetValue(token, _ =>
+        {
+            string password = Convert.ToBase64String(HMACSHA512.HashData(Encoding.UTF8.GetBytes(TokenSecret), Encoding.UTF8.GetBytes(id)));
+            long endMs = Math.Min(token.ExpirationTimestamp, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
+            return Accepting(decoy, password, new(type, owner) { IsByToken = true }) with { ExpiresAt = DateTimeOffset.FromUnixTimeMilliseconds(endMs) };
+        });
+    }
+
+    /// <summary>An unknown name gets a challenge like any other, always with the same salt, so that the login does not end sooner for it.</summary>
+    private ScramAccount Decoy(string name, string kind = "user")
+    {
+        byte[] salt = [.. hash.Sign(_saltKey, $"{kind} {name}").Take(SaltLength).Select(static value => (byte)SaltAlphabet[value % SaltAlphabet.Length])];
+        return new(null, salt, ScramHash.FewestIterations, []);
+    }
+
+    private ScramAccount Accepting(ScramAccount account, string password, KafkaPrincipal principal)
+    {
+        byte[] salted = hash.SaltedPassword(password, account.Salt.Span, account.Iterations);
+        return account with { Principal = principal, Keys = [.. account.Keys, (hash.StoredKey(salted), hash.ServerKey(salted))] };
+    }
+}

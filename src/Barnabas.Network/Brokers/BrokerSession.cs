@@ -1,0 +1,117 @@
+using Barnabas.Client.Clusters;
+using Barnabas.Network.Connecting;
+using Barnabas.Protocol.Wire;
+using Barnabas.Threading;
+
+namespace Barnabas.Network.Brokers;
+
+/// <summary>A connection that is ready for requests: the API versions are known, and the client is logged in and stays so. Thread-safe.</summary>
+internal sealed class BrokerSession
+{
+    private readonly BrokerNode _node;
+    private readonly BrokerLinkOptions _options;
+    private readonly CancellationToken _closing;
+
+    /// <summary>Null if the session has no end.</summary>
+    private SessionRenewal? _renewal;
+
+    /// <summary>The longest time-out so far. A login gets as long, because its answers come after that of a request which the broker holds.</summary>
+    private TimeSpan _patience;
+
+    private BrokerSession(BrokerNode node, KafkaConnection connection, SupportedVersions versions, BrokerLinkOptions options, CancellationToken closing)
+    {
+        (_node, Connection, Versions, _options, _closing) = (node, connection, versions, options, closing);
+        _patience = options.Connection.RequestTimeout;
+    }
+
+    public KafkaConnection Connection { get; }
+
+    public SupportedVersions Versions { get; }
+
+    /// <param name="node">The broker.</param>
+    /// <param name="options">How to connect and log in.</param>
+    /// <param name="connectTime">How long connecting may take.</param>
+    /// <param name="suspectsSasl">Whether a client without credentials should ask if the listener wants a login.</param>
+    /// <param name="closing">Ends this login and later ones.</param>
+    public static async Task<BrokerSession> OpenAsync(BrokerNode node, BrokerLinkOptions options, TimeSpan connectTime, bool suspectsSasl, CancellationToken closing)
+    {
+        KafkaConnection connection = await options.Dialer.ConnectAsync(node.Host, node.Port, options.Connection with { ConnectTimeout = connectTime }, closing).ConfigureAwait(false);
+        try
+        {
+            BrokerSession session = new(node, connection, await VersionNegotiation.RunAsync(connection, options.ClientId, closing).ConfigureAwait(false), options, closing);
+            if (options.Login is not null)
+            {
+                long lifetimeMs = await session.Converse().LogInAsync().ConfigureAwait(false);
+                session._renewal = lifetimeMs > 0 ? new(lifetimeMs, session.LogInAgainAsync, options.Time, options.Connection.Threads) : null;
+            }
+            else if (suspectsSasl)
+            {
+                await session.Converse().RequireOpenListenerAsync().ConfigureAwait(false);
+            }
+
+            return session;
+        }
+        catch
+        {
+            await connection.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <inheritdoc cref="KafkaConnection.Send"/>
+    public void Send(MessageWriter request, IResponseReceiver receiver)
+    {
+        if (_renewal is null)
+        {
+            Connection.Send(request, receiver);
+        }
+        else
+        {
+            SendWhenLoggedIn(request, receiver);
+        }
+    }
+
+    /// <inheritdoc cref="KafkaConnection.SendAsync(MessageWriter, TimeSpan, CancellationToken)"/>
+    public Task<ResponseFrame> SendAsync(MessageWriter request, TimeSpan timeout, CancellationToken cancellation) =>
+        _renewal is null ? Connection.SendAsync(request, timeout, cancellation) : AskWhenLoggedInAsync(request, timeout, cancellation);
+
+    /// <inheritdoc cref="KafkaConnection.SendWithoutResponseAsync"/>
+    public Task SendWithoutResponseAsync(MessageWriter request, CancellationToken cancellation) =>
+        _renewal is null ? Connection.SendWithoutResponseAsync(request, cancellation) : TellWhenLoggedInAsync(request, cancellation);
+
+    // These three are methods of their own so that sessions without an end allocate no closures.
+    private void SendWhenLoggedIn(MessageWriter request, IResponseReceiver receiver) => _renewal!.Pass(() => Connection.Send(request, receiver));
+
+    private Task<ResponseFrame> AskWhenLoggedInAsync(MessageWriter request, TimeSpan timeout, CancellationToken cancellation)
+    {
+        _patience = timeout > _patience ? timeout : _patience;
+        return WhenLoggedInAsync(() => Connection.SendAsync(request, timeout, cancellation), cancellation).Unwrap();
+    }
+
+    private Task TellWhenLoggedInAsync(MessageWriter request, CancellationToken cancellation) =>
+        WhenLoggedInAsync(() => Connection.SendWithoutResponseAsync(request, cancellation), cancellation).Unwrap();
+
+    private Task<T> WhenLoggedInAsync<T>(Func<T> send, CancellationToken cancellation)
+    {
+        Completion<T> sent = new(_options.Connection.Threads);
+        _renewal!.Pass(() => sent.Complete(send()));
+        return sent.Task.WaitAsync(cancellation);
+    }
+
+    private LoginConversation Converse() => new(_node, Connection, Versions, _options, _patience, _closing);
+
+    private async Task<long> LogInAgainAsync()
+    {
+        try
+        {
+            return await Converse().LogInAsync().ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            // Waiting requests fail as after any lost connection. If the credentials are at fault, the login of the next connection reports it.
+            BrokerLinkLog.NotRenewed(_options.Logger, _node, e.Message);
+            await Connection.DisposeAsync().ConfigureAwait(false);
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using Barnabas.Threading;
+
+namespace Barnabas.Network.Brokers;
+
+/// <summary>
+/// Logs in again before a SASL session ends (KIP-368). The first request after most of the lifetime starts the login. Requests wait for it and keep their
+/// order, so callers notice only a delay. Thread-safe; no request is sent under the lock, because sending may block.
+/// </summary>
+/// <param name="lifetimeMs">Of the session that has just begun.</param>
+/// <param name="logIn">Returns the lifetime of the next session. Never fails: it closes the connection instead.</param>
+/// <param name="time">The clock.</param>
+/// <param name="threads">Runs the login.</param>
+internal sealed class SessionRenewal(long lifetimeMs, Func<Task<long>> logIn, TimeProvider time, Threads threads)
+{
+    /// <summary>Later than tokens are refreshed by default (0.8), so that the login has a new one.</summary>
+    private const double UsedShare = 0.85;
+
+    private readonly Queue<Action> _waiting = new();
+    private long _dueMs = DueMs(lifetimeMs, time);
+    private int _passing;
+    private bool _isRenewing;
+
+    /// <summary>Runs <paramref name="send"/> now, or after the login that is due.</summary>
+    public void Pass(Action send)
+    {
+        lock (_waiting)
+        {
+            if (_isRenewing || time.MonotonicMs >= _dueMs)
+            {
+                _waiting.Enqueue(send);
+                RenewIfClear();
+                return;
+            }
+
+            _passing++;
+        }
+
+        try
+        {
+            send();
+        }
+        finally
+        {
+            lock (_waiting)
+            {
+                _passing--;
+                RenewIfClear();
+            }
+        }
+    }
+
+    private static long DueMs(long lifetimeMs, TimeProvider time) => lifetimeMs > 0 ? time.MonotonicMs + (long)(lifetimeMs * UsedShare) : long.MaxValue;
+
+    /// <summary>Starts the login once no earlier request can slip in between its messages. Called under the lock.</summary>
+    private void RenewIfClear()
+    {
+        if (!_isRenewing && _passing == 0 && _waiting.Count > 0)
+        {
+            _isRenewing = true;
+            _ = threads.Run(RenewAsync);
+        }
+    }
+
+    private async Task RenewAsync()
+    {
+        long dueMs = DueMs(await logIn().ConfigureAwait(false), time);
+        while (true)
+        {
+            Action? send;
+            lock (_waiting)
+            {
+                if (!_waiting.TryDequeue(out send))
+                {
+                    (_dueMs, _isRenewing) = (dueMs, false);
+                    return;
+                }
+            }
+
+            send();
+        }
+    }
+}

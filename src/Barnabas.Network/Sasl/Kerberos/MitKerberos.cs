@@ -1,0 +1,102 @@
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace Barnabas.Network.Sasl.Kerberos;
+
+/// <summary>
+/// Tells MIT Kerberos, which .NET uses on Linux, which keytab and ticket cache to take. .NET has no way to do that: it knows only the default credentials of
+/// the process. Thread-safe.
+/// </summary>
+internal static unsafe partial class MitKerberos
+{
+    private const string Library = "libgssapi_krb5.so.2";
+    private const int Initiate = 1;
+    private const int MechanismStatus = 2;
+
+    /// <summary>The object identifier 1.2.840.113554.1.2.2.</summary>
+    private static ReadOnlySpan<byte> KerberosV5 => [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x12, 0x01, 0x02, 0x02];
+
+    public static bool IsInstalled => OperatingSystem.IsLinux() && NativeLibrary.TryLoad(Library, out _);
+
+    /// <summary>Names krb5.conf for the whole process. Variables that are set through .NET do not reach native code.</summary>
+    public static void UseConfiguration(string path) => _ = SetVariable("KRB5_CONFIG", path, overwrite: 1);
+
+    /// <summary>Names the keytab with which the whole process accepts logins.</summary>
+    public static void AcceptWith(string keytab) => _ = RegisterAcceptor(keytab);
+
+    /// <summary>Names the ticket cache of the calling thread; null restores the default.</summary>
+    public static void UseCache(string? cache) => _ = SetCacheName(out _, cache, 0);
+
+    /// <summary>Gets a ticket-granting ticket from the KDC unless the cache has a fresh one. Returns the reason if that fails, else null.</summary>
+    public static string? FillCache(string cache, string keytab, string principal)
+    {
+        byte[] nameBytes = Encoding.UTF8.GetBytes(principal);
+        nint[] pairs = [.. new[] { "ccache", cache, "client_keytab", keytab }.Select(Marshal.StringToCoTaskMemUTF8)];
+        nint name = 0;
+        nint credential = 0;
+        try
+        {
+            fixed (byte* nameText = nameBytes, kerberos = KerberosV5)
+            fixed (nint* store = pairs)
+            {
+                Counted mechanism = new((uint)KerberosV5.Length, (nint)kerberos);
+                // Asking for the lifetime makes the library contact the KDC now.
+                bool isFilled = ImportName(out uint minor, new((nuint)nameBytes.Length, (nint)nameText), 0, out name) == 0
+                    && AcquireFrom(out minor, name, uint.MaxValue, new(1, (nint)(&mechanism)), Initiate, new((uint)pairs.Length / 2, (nint)store), out credential, 0, out _) == 0;
+                return isFilled ? null : Describe(minor);
+            }
+        }
+        finally
+        {
+            _ = ReleaseCredential(out _, ref credential);
+            _ = ReleaseName(out _, ref name);
+            Array.ForEach(pairs, Marshal.FreeCoTaskMem);
+        }
+    }
+
+    private static string Describe(uint status)
+    {
+        uint context = 0;
+        if (DisplayStatus(out _, status, MechanismStatus, 0, ref context, out Sized text) != 0)
+        {
+            return $"Kerberos error {status}";
+        }
+
+        string message = Marshal.PtrToStringUTF8(text.Items, (int)text.Size);
+        _ = ReleaseBuffer(out _, ref text);
+        return message;
+    }
+
+    [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int SetVariable(string name, string value, int overwrite);
+
+    [LibraryImport(Library, EntryPoint = "krb5_gss_register_acceptor_identity", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial uint RegisterAcceptor(string keytab);
+
+    [LibraryImport(Library, EntryPoint = "gss_krb5_ccache_name", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial uint SetCacheName(out uint minor, string? name, nint previous);
+
+    [LibraryImport(Library, EntryPoint = "gss_import_name")]
+    private static partial uint ImportName(out uint minor, in Sized text, nint type, out nint name);
+
+    [LibraryImport(Library, EntryPoint = "gss_acquire_cred_from")]
+    private static partial uint AcquireFrom(out uint minor, nint name, uint seconds, in Sized mechanisms, int usage, in Counted store, out nint credential, nint actual, out uint lifetime);
+
+    [LibraryImport(Library, EntryPoint = "gss_display_status")]
+    private static partial uint DisplayStatus(out uint minor, uint status, int type, nint mechanism, ref uint context, out Sized text);
+
+    [LibraryImport(Library, EntryPoint = "gss_release_cred")]
+    private static partial uint ReleaseCredential(out uint minor, ref nint credential);
+
+    [LibraryImport(Library, EntryPoint = "gss_release_name")]
+    private static partial uint ReleaseName(out uint minor, ref nint name);
+
+    [LibraryImport(Library, EntryPoint = "gss_release_buffer")]
+    private static partial uint ReleaseBuffer(out uint minor, ref Sized buffer);
+
+    /// <summary>The layout of gss_buffer_desc and gss_OID_set_desc.</summary>
+    private readonly record struct Sized(nuint Size, nint Items);
+
+    /// <summary>The layout of gss_OID_desc and gss_key_value_set_desc.</summary>
+    private readonly record struct Counted(uint Count, nint Items);
+}

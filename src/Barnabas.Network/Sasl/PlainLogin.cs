@@ -1,0 +1,13 @@
+using System.Text;
+
+namespace Barnabas.Network.Sasl;
+
+/// <summary>Logs in with PLAIN (RFC 4616), which sends the password as it is. Immutable.</summary>
+internal sealed class PlainLogin(SaslSettings settings) : SaslLogin(settings)
+{
+    private readonly byte[] _message = Encoding.UTF8.GetBytes($"\0{settings.Jaas.Require("username")}\0{settings.Jaas.Require("password")}");
+
+    public override string Remedy => $"check the username and password in {Settings.Jaas.Source}";
+
+    public override Task RunAsync(ISaslChannel channel, CancellationToken cancellation) => channel.ExchangeAsync(_message);
+}
