@@ -27,6 +27,9 @@ public abstract record ClientOptions
     /// <summary>The <c>ssl.*</c> keys. The defaults suit brokers whose certificates the system trusts.</summary>
     public TlsOptions Tls { get; init; } = new();
 
+    /// <summary>The <c>sasl.*</c> keys: the mechanism and credentials, for a <see cref="SecurityProtocol"/> with SASL.</summary>
+    public SaslOptions? Sasl { get; init; }
+
     /// <summary><c>client.rack</c>: lets a consumer fetch from a replica in the same rack.</summary>
     public string ClientRack { get; init; } = "";
 
@@ -92,9 +95,7 @@ public abstract record ClientOptions
     internal virtual bool IsBusy => true;
 
     /// <summary>Creates what opens this client's connections.</summary>
-    internal IBrokerDialer CreateDialer() => !SecurityProtocol.HasSasl
-        ? ClientTls.Protect(Dialer ?? new SocketDialer(Time), this)
-        : throw new Errors.ClientConfigurationException("security.protocol: TLS and SASL are not supported yet.");
+    internal IBrokerDialer CreateDialer() => ClientTls.Protect(Dialer ?? new SocketDialer(Time), this);
 
     /// <summary>Writes the properties that <c>ToString</c> shows: enough to identify the client, and nothing that could be a secret.</summary>
     protected virtual bool PrintMembers(StringBuilder builder)

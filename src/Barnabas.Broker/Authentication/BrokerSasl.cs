@@ -3,6 +3,7 @@ using Barnabas.Broker.Authentication.Kerberos;
 using Barnabas.Broker.Authentication.OAuth;
 using Barnabas.Broker.Authentication.Scram;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Credentials;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Sasl;
@@ -15,7 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Authentication;
 
 /// <summary>The mechanisms of a node's SASL listeners, set up once from its configuration file. Thread-safe.</summary>
-internal sealed class BrokerSasl : IDisposable
+internal sealed class BrokerSasl : IAsyncDisposable
 {
     private const string HandlerKey = "sasl.server.callback.handler.class";
     private const string SignedHandler = "OAuthBearerValidatorCallbackHandler";
@@ -45,7 +46,7 @@ internal sealed class BrokerSasl : IDisposable
         }
         catch (SettingException e)
         {
-            Dispose();
+            Stop();
             throw new ConfigurationException(e.Message);
         }
     }
@@ -56,7 +57,13 @@ internal sealed class BrokerSasl : IDisposable
     /// <summary>Returns a processor that lets a request of a SASL listener reach the dispatcher only after a login.</summary>
     public IRequestProcessor Guard(IRequestProcessor dispatcher) => _listeners.Count == 0 ? dispatcher : new SaslGate(_listeners, dispatcher);
 
-    public void Dispose()
+    public ValueTask DisposeAsync()
+    {
+        Stop();
+        return ValueTask.CompletedTask;
+    }
+
+    private void Stop()
     {
         _stopping.Cancel();
         _meter?.Dispose();
@@ -99,7 +106,7 @@ internal sealed class BrokerSasl : IDisposable
     {
         ScramAccounts accounts = new(ScramHash.Of(settings.Mechanism), () => Image(), _options.Time)
         {
-            TokenSecret = settings["delegation.token.secret.key"] ?? settings["delegation.token.master.key"],
+            Tokens = _options.Configuration.TokenSettings,
             Own = listener.IsOfControllers && (settings.Jaas["username"], settings.Jaas["password"]) is ({ } user, { Length: > 0 } password) ? (user, password) : null,
         };
         return () => new ScramExchange(accounts, ScramHash.NewNonce());

@@ -11,14 +11,15 @@ internal static class LoginFrames
     /// <summary>Returns the API that a frame claims to be of; null if it is too short.</summary>
     public static ApiKey? KeyOf(ReadOnlySpan<byte> frame) => frame.Length < 2 * sizeof(short) ? null : (ApiKey)BinaryPrimitives.ReadInt16BigEndian(frame);
 
-    /// <exception cref="ProtocolException">The request is malformed, or its version is unknown.</exception>
+    /// <exception cref="ProtocolException">The request is malformed.</exception>
+    /// <exception cref="InvalidDataException">Its version is unknown.</exception>
     public static (RequestHeader Header, TRequest Body) Decode<TRequest>(ReadOnlyMemory<byte> frame)
         where TRequest : class, IRequest, IMessageType<TRequest>, new()
     {
         short version = BinaryPrimitives.ReadInt16BigEndian(frame.Span[sizeof(short)..]);
         if (version < TRequest.LowestVersion || version > TRequest.HighestVersion)
         {
-            throw new ProtocolException($"version {version} is not supported");
+            throw new InvalidDataException($"version {version} is not supported");
         }
 
         var reader = new MessageReader(frame);

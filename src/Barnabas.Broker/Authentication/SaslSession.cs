@@ -96,7 +96,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
                 _ => FailAsync(request, null, $"request {key} came in the middle of the login"),
             }).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is ProtocolException or IOException or OperationCanceledException)
+        catch (Exception e) when (e is ProtocolException or InvalidDataException or IOException or OperationCanceledException)
         {
             // Without an answer the client tries again, which is right if the identity provider is only down.
             await FailAsync(request, null, e.Message).ConfigureAwait(false);

@@ -14,9 +14,6 @@ internal static partial class BrokerLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {NodeId} has stopped cleanly")]
     public static partial void Stopped(ILogger logger, int nodeId);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The SCRAM credentials of {Users} are kept in the metadata and have no effect: SASL is not supported yet, so every client can connect")]
-    public static partial void CredentialsWithoutEffect(ILogger logger, string users);
-
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "This process may have {Limit} files and connections open: at most {Share} clients can connect at a time. For more, raise the limit (ulimit -Hn, LimitNOFILE of a systemd service, --ulimit nofile of a container)")]

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
@@ -37,6 +38,7 @@ internal sealed class BrokerParts
     private readonly BrokerMembership? _membership;
     private readonly GroupCoordinator _groups;
     private readonly TransactionParts _transactions;
+    private readonly BrokerSasl _sasl;
     private readonly SocketServer? _clientServer;
     private readonly SocketServer? _controllerServer;
     private readonly StorageLoop _storageLoop;
@@ -52,6 +54,7 @@ internal sealed class BrokerParts
         BrokerMembership? membership,
         GroupCoordinator groups,
         TransactionParts transactions,
+        BrokerSasl sasl,
         SocketServer? clientServer,
         SocketServer? controllerServer,
         StorageLoop storageLoop,
@@ -67,6 +70,7 @@ internal sealed class BrokerParts
         _membership = membership;
         _groups = groups;
         _transactions = transactions;
+        _sasl = sasl;
         _clientServer = clientServer;
         _controllerServer = controllerServer;
         _storageLoop = storageLoop;
@@ -98,11 +102,6 @@ internal sealed class BrokerParts
         // Refuses an authorizer that cannot work, before anything is written.
         _ = AuthorizerSettings.Of(configuration);
 
-        if (configuration.Listeners.Any(static listener => listener.SecurityProtocol.HasSasl))
-        {
-            throw new BrokerStartException("Listeners with SASL are not supported yet.");
-        }
-
         ConfigurationLog.WarnOfKeysWithoutEffect(logger, configuration);
         if (OpenFileLimit.OfProcess < FewOpenFiles)
         {
@@ -131,6 +130,8 @@ internal sealed class BrokerParts
         var undo = new Stack<Func<ValueTask>>();
         try
         {
+            var sasl = new BrokerSasl(options);
+            undo.Push(sasl.DisposeAsync);
             BrokerMembership? membership = null;
             var logs = OpenLogs(configuration, storage, failed, () => membership?.ReportLostDirectory());
             undo.Push(() => Ended(logs));
@@ -144,6 +145,7 @@ internal sealed class BrokerParts
             var partitions = new PartitionTable();
             var metadata = new MetadataParts(options, links, identity, directoryId, preparation.IsAlone, bootstrap, storage, new Random(random.Next()));
             ControllerLoop controller = metadata.Loop;
+            sasl.Image = () => controller.Image;
             controller.Subscribe(current);
             var addresses = new AddressQuotas();
             controller.Subscribe(addresses);
@@ -174,7 +176,7 @@ internal sealed class BrokerParts
 
             var handlers = new BrokerHandlers(identity, current, partitions, logs, replication, metadata, groups, transactions, options, new Random(random.Next()));
             SocketServer? BindControllers() =>
-                Bind(options, current, tls, null, storage.Threads, handlers.Controller, listener => configuration.ControllerListenerNames.Contains(listener.Name));
+                Bind(options, current, tls, sasl, null, storage.Threads, handlers.Controller, listener => configuration.ControllerListenerNames.Contains(listener.Name));
             SocketServer? controllerServer = null;
             undo.Push(() => controllerServer?.DisposeAsync() ?? ValueTask.CompletedTask);
             if (!preparation.IsAlone)
@@ -189,7 +191,7 @@ internal sealed class BrokerParts
             _ = PassOnFailureAsync(controller.Completion, failed);
 
             SocketServer? clientServer = configuration.IsBroker
-                ? Bind(options, current, tls, addresses, storage.Threads, handlers.Broker, listener => !configuration.ControllerListenerNames.Contains(listener.Name))
+                ? Bind(options, current, tls, sasl, addresses, storage.Threads, handlers.Broker, listener => !configuration.ControllerListenerNames.Contains(listener.Name))
                 : null;
             undo.Push(() => clientServer?.DisposeAsync() ?? ValueTask.CompletedTask);
             bool listensAlready = controllerServer is not null;
@@ -219,11 +221,6 @@ internal sealed class BrokerParts
                 await membership.UnfenceAsync().ConfigureAwait(false);
             }
 
-            if (controller.Image.Scram.Credentials is { IsEmpty: false } credentials)
-            {
-                BrokerLog.CredentialsWithoutEffect(logger, string.Join(", ", credentials.Keys.Select(static key => key.User).Distinct().Order(StringComparer.Ordinal)));
-            }
-
             clientServer?.Start();
             if (!listensAlready)
             {
@@ -244,7 +241,7 @@ internal sealed class BrokerParts
                 cleaner.Start();
             }
 
-            return new(identity, handlers, logs, metadata, replication, membership, groups, transactions, clientServer, controllerServer, storageLoop, cleaner, failed, logger);
+            return new(identity, handlers, logs, metadata, replication, membership, groups, transactions, sasl, clientServer, controllerServer, storageLoop, cleaner, failed, logger);
         }
         catch (Exception failure)
         {
@@ -287,6 +284,7 @@ internal sealed class BrokerParts
         await StopAsync(_controllerServer, patience).ConfigureAwait(false);
         await _metadata.DisposeAsync().ConfigureAwait(false);
         await _replication.DisposeAsync().ConfigureAwait(false);
+        await _sasl.DisposeAsync().ConfigureAwait(false);
         _logs.Shutdown(_membership?.BrokerEpoch ?? -1);
     }
 
@@ -301,6 +299,7 @@ internal sealed class BrokerParts
         _membership?.Dispose();
         await _metadata.DisposeAsync().ConfigureAwait(false);
         await _replication.DisposeAsync().ConfigureAwait(false);
+        await _sasl.DisposeAsync().ConfigureAwait(false);
         _logs.Dispose();
     }
 
@@ -386,7 +385,7 @@ internal sealed class BrokerParts
 
     /// <summary>Binds the listeners of one kind; returns null if there are none.</summary>
     private static SocketServer? Bind(
-        BrokerOptions options, CurrentConfiguration current, NodeTls tls, AddressQuotas? addresses, DiskThreads threads, HandlerTable handlers, Func<ListenerEndpoint, bool> isOurs)
+        BrokerOptions options, CurrentConfiguration current, NodeTls tls, BrokerSasl sasl, AddressQuotas? addresses, DiskThreads threads, HandlerTable handlers, Func<ListenerEndpoint, bool> isOurs)
     {
         var configuration = options.Configuration;
         ListenerEndpoint[] endpoints = [.. configuration.Listeners.Where(isOurs)];
@@ -397,7 +396,7 @@ internal sealed class BrokerParts
 
         var server = new SocketServer(
             ListenerLimits.Of(configuration, addresses) with { Threads = options.Threads, Bind = options.Bind, Tls = name => tls.Of(name).Server! },
-            new RequestDispatcher(handlers, options.Logging.CreateLogger<RequestDispatcher>()) { Threads = threads },
+            sasl.Guard(new RequestDispatcher(handlers, options.Logging.CreateLogger<RequestDispatcher>()) { Threads = threads }),
             options.Time,
             options.Logging.CreateLogger<SocketServer>());
         current.Changed += changed => server.ChangeConnectionLimits(ListenerLimits.Of(changed, addresses));

@@ -1,6 +1,8 @@
+using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Listeners;
 using Barnabas.Client.Clusters;
 using Barnabas.Network.Brokers;
+using Barnabas.Network.Sasl;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tls;
 using Microsoft.Extensions.Logging;
@@ -10,6 +12,10 @@ namespace Barnabas.Broker.Lifecycle;
 /// <summary>How this node connects to other nodes: with the security that their listener of a name asks for. Thread-safe.</summary>
 internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
 {
+    /// <summary>By listener name. Created first, so that incomplete settings stop the node before it opens a log.</summary>
+    private readonly Dictionary<string, SaslLogin?> _logins = options.Configuration.ControllerListenerNames.Take(1).Append(options.Configuration.InterBrokerListenerName)
+        .Distinct().ToDictionary(static name => name, name => new ListenerSasl(options, name).CreateLogin());
+
     /// <summary>Opens bare connections, which are enough to see whether a process is there.</summary>
     public IBrokerDialer Dialer { get; } = options.Dialer ?? new SocketDialer(options.Time);
 
@@ -19,6 +25,7 @@ internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
         ClientId = clientId,
         Time = options.Time,
         Dialer = options.Configuration.OfListener(listenerName).Protocol.HasTls ? WithTls(listenerName) : Dialer,
+        Login = _logins[listenerName],
         Logger = logger,
     };
 

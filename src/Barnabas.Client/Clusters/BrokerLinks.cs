@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Security;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
@@ -17,7 +18,10 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
         ClientId = options.ClientId,
         Time = options.Time,
         Dialer = options.CreateDialer(),
+        Login = ClientLogin.Of(options),
         Logger = logger,
+        // The application gets a refusal as an exception.
+        RefusalLevel = LogLevel.Information,
         Connection = new()
         {
             MaxInFlight = maxInFlight,
@@ -40,7 +44,8 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     private bool _closed;
 
     /// <summary>Creates the exception that a failure of a link is to the client's callers.</summary>
-    public static Func<ErrorCode, string, Exception?, Exception> Failure { get; } = static (code, message, cause) => new KafkaException(code, message, cause);
+    public static Func<ErrorCode, string, Exception?, Exception> Failure { get; } = static (code, message, cause) =>
+        AuthenticationFailure.In(cause) is { } refusal ? KafkaAuthenticationException.Of(refusal) : new KafkaException(code, message, cause);
 
     /// <summary>Returns the link to a broker, and replaces it if the broker's address has changed.</summary>
     /// <exception cref="KafkaException"><see cref="ErrorCode.NetworkException"/>: the current metadata does not name the broker.</exception>

@@ -14,6 +14,7 @@ internal static class CommonBindings
         where TOptions : ClientOptions =>
     [
         .. TlsBindings.Of<TOptions>(),
+        .. SaslBindings.Of<TOptions>(),
         Bind<TOptions>.Text("bootstrap.servers", static options => options.BootstrapServers, static (options, value) => As<TOptions>(options with { BootstrapServers = value })),
         Bind<TOptions>.Text("client.id", static options => options.ClientId, static (options, value) => As<TOptions>(options with { ClientId = value })),
         Bind<TOptions>.Name(SecuritySettings.ProtocolKey, Protocols, static options => options.SecurityProtocol, static (options, value) => As<TOptions>(options with { SecurityProtocol = value })),

@@ -51,6 +51,7 @@ internal sealed class OptionTable<TOptions>
         var providers = new ConfigProviders(key => all.FindLast(setting => setting.Name == key)?.Value);
         List<Setting> given = [.. all.Where(static setting => !ConfigProviders.Owns(setting.Name)).Select(setting => setting with { Value = providers.Resolve(setting.Given, setting.Value).Trim() })];
         List<string> idle = SecuritySettings.RemoveUncalled(_client, given);
+        new LibrdkafkaSasl(given).Translate();
         LibrdkafkaSettings librdkafka = new(_client, given);
         List<Setting> settings = librdkafka.Read();
         idle.AddRange(librdkafka.Idle);

@@ -75,9 +75,7 @@ internal sealed class Connection
         where T : Client.ClientOptions
     {
         options = options with { Time = context.Time };
-        await (controllers.Length > 0
-            ? BrokerProbe.RequireControllerAsync(controllers, context.Time, cancellation)
-            : BrokerProbe.RequireAsync(options.BootstrapServers, context.Time, cancellation)).ConfigureAwait(false);
+        await BrokerProbe.RequireAsync(options, controllers, cancellation).ConfigureAwait(false);
         return options;
     }
 

@@ -47,7 +47,7 @@ internal static class BrokerProbe
         }
     }
 
-    public static async Task RequireControllerAsync(string controllers, TimeProvider time, CancellationToken cancellation, bool hasTls = false)
+    private static async Task RequireControllerAsync(string controllers, TimeProvider time, CancellationToken cancellation, bool hasTls)
     {
         if (await ReasonOfSilenceAsync(BootstrapAddresses.Parse(controllers, "bootstrap.controllers"), hasTls, time, cancellation).ConfigureAwait(false) is { } reason)
         {

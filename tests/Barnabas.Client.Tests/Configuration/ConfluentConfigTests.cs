@@ -118,9 +118,10 @@ public sealed class ConfluentConfigTests
     public void Secrets_without_a_protocol_that_needs_them_have_no_effect()
     {
         ClientConfig config = new() { SecurityProtocol = SecurityProtocol.Plaintext, SaslMechanism = SaslMechanism.Plain, SaslUsername = "alice", SaslPassword = "hunter2" };
-        AdminOptions.FromProperties(config);
+        Assert.Null(AdminOptions.FromProperties(config).Sasl);
         config.SecurityProtocol = SecurityProtocol.SaslSsl;
-        Assert.DoesNotContain("hunter2", Assert.Throws<ClientConfigurationException>(() => AdminOptions.FromProperties(config)).Message);
+        Assert.Equal(Client.Security.SaslOptions.Plain("alice", "hunter2"), AdminOptions.FromProperties(config).Sasl);
+        Assert.DoesNotContain("hunter2", AdminOptions.FromProperties(config).ToString());
     }
 
     [Fact]

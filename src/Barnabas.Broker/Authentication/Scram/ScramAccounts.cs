@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using System.Text;
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Security;
 using Barnabas.Network.Sasl.Scram;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.MetadataRecords;
@@ -22,8 +22,8 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
 
     public ScramHash Hash => hash;
 
-    /// <summary><c>delegation.token.secret.key</c>; null if tokens are disabled.</summary>
-    public string? TokenSecret { private get; init; }
+    /// <summary>Derives the passwords of delegation tokens.</summary>
+    public TokenSettings? Tokens { private get; init; }
 
     /// <summary>
     /// The credentials with which this controller logs in to the others, and which it accepts from them. Controllers cannot depend on the metadata for that,
@@ -44,7 +44,7 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     {
         // A token must not share its salt with a user of the same name: comparing the two would tell whether that user exists.
         ScramAccount decoy = Decoy(id, "token");
-        if (TokenSecret is null
+        if (Tokens is not { IsEnabled: true }
             || !image().DelegationTokens.Tokens.TryGetValue(id, out DelegationTokenRecord? token)
             || token.ExpirationTimestamp <= time.GetUtcNow().ToUnixTimeMilliseconds()
             || token.Owner.Split(':', 2) is not [var type, var owner])
@@ -54,7 +54,7 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
 
         return _derived.GetValue(token, _ =>
         {
-            string password = Convert.ToBase64String(HMACSHA512.HashData(Encoding.UTF8.GetBytes(TokenSecret), Encoding.UTF8.GetBytes(id)));
+            string password = Convert.ToBase64String(Tokens.Sign(id));
             long endMs = Math.Min(token.ExpirationTimestamp, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
             return Accepting(decoy, password, new(type, owner) { IsByToken = true }) with { ExpiresAt = DateTimeOffset.FromUnixTimeMilliseconds(endMs) };
         });

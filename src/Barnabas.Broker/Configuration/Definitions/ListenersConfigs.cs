@@ -54,9 +54,9 @@ internal static class ListenersConfigs
             .Doc("Most new connections accepted per second."),
         Long("connections.max.idle.ms", Medium).Default(600_000).ActedOn()
             .Doc("Close a connection that has been idle for this long."),
-        Long("connections.max.reauth.ms", Medium).Default(0)
+        Long("connections.max.reauth.ms", Medium).Default(0).ActedOn()
             .Doc("How long a SASL session lasts before it must authenticate again; 0 means no limit."),
-        Int("connection.failed.authentication.delay.ms", Low).Default(100).AtLeast(0)
+        Int("connection.failed.authentication.delay.ms", Low).Default(100).AtLeast(0).ActedOn()
             .Doc("Delay before a connection is closed after failed authentication."),
     ];
 }
