@@ -195,7 +195,7 @@ public sealed class ClusterClient : IAsyncDisposable
         int node;
         using (var answer = await AskAnyAsync(ApiKey.FindCoordinator, version => CoordinatorCache.RequestFor(type, key, version), cancellation).ConfigureAwait(false))
         {
-            node = CoordinatorCache.Read(answer.Response, answer.Version);
+            node = CoordinatorCache.Read(answer.Response, answer.Version, key);
         }
 
         if (!View.Brokers.ContainsKey(node))

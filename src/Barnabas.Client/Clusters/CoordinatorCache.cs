@@ -43,11 +43,13 @@ internal sealed class CoordinatorCache
 
     /// <summary>Returns the broker's id from the answer to a request for one key.</summary>
     /// <exception cref="KafkaException">The broker's error, for example COORDINATOR_NOT_AVAILABLE.</exception>
-    public static int Read(FindCoordinatorResponse response, short version)
+    public static int Read(FindCoordinatorResponse response, short version, string key)
     {
         var (error, message, node) = version >= FirstVersionOfMany && response.Coordinators is [var only, ..]
             ? (only.ErrorCode, only.ErrorMessage, only.NodeId)
             : (response.ErrorCode, response.ErrorMessage, response.NodeId);
-        return error == ErrorCode.None ? node : throw new KafkaException(error, string.IsNullOrEmpty(message) ? null : message);
+        return error == ErrorCode.None ? node : throw new KafkaException(error, error is ErrorCode.GroupAuthorizationFailed or ErrorCode.TransactionalIdAuthorizationFailed
+            ? $"{key}: {error.Facts.Message}"
+            : string.IsNullOrEmpty(message) ? null : message);
     }
 }

@@ -132,13 +132,18 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
                     complete &= !metadata.Add(topic) && _view.FindTopic(topic) is { Error.IsRetriable: false };
                 }
 
+                // A forbidden topic is asked for again, so that an ACL that was added counts before metadata.max.age.ms is over.
+                if (!complete || topics.Any(topic => _view.FindTopic(topic) is { Error: ErrorCode.TopicAuthorizationFailed }))
+                {
+                    metadata.RequestUpdate();
+                    Wake();
+                }
+
                 if (complete)
                 {
                     return _view;
                 }
 
-                metadata.RequestUpdate();
-                Wake();
                 next = _nextView.Task;
             }
 

@@ -27,6 +27,12 @@ internal sealed class TopicErrors(ClusterClient cluster, Func<IEnumerable<string
         foreach (string topic in wanted().Distinct().Order(StringComparer.Ordinal))
         {
             ErrorCode error = view.FindTopic(topic)?.Error ?? ErrorCode.None;
+            if (error == ErrorCode.TopicAuthorizationFailed)
+            {
+                // An ACL may be added at any time.
+                cluster.RequestUpdate();
+            }
+
             if (error != ErrorCode.None && !error.IsRetriable)
             {
                 throw new KafkaException(error, $"{topic}: {error.Facts.Message}");

@@ -10,6 +10,9 @@ namespace Barnabas.Client.Errors;
 /// </summary>
 public sealed class KafkaAuthenticationException(ErrorCode code, string message, Exception? innerException = null) : KafkaException(code, message, innerException)
 {
+    /// <summary>False: the client keeps connecting, and works again once the brokers accept it.</summary>
+    public override bool IsFatal => false;
+
     internal static KafkaAuthenticationException Of(AuthenticationException refusal) =>
         new((refusal as SaslException)?.Code ?? ErrorCode.SaslAuthenticationFailed, refusal.Message, refusal);
 

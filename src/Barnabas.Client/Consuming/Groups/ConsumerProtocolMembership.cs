@@ -79,7 +79,7 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
     public bool AwaitsInstance => _heldSinceMs is not null;
 
     /// <summary>
-    /// A failure that is not retriable is permanent, because the coordinator would only repeat it: every poll throws it until the subscription ends.
+    /// Every poll throws a permanent failure until the subscription ends, because the coordinator would only repeat it. Any other is thrown once.
     /// </summary>
     public KafkaException? TakeFailure()
     {
@@ -143,7 +143,7 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
                 Retry(nowMs);
                 break;
             default:
-                Fail(FailureOf(heartbeat));
+                Fail(FailureOf(heartbeat), nowMs);
                 break;
         }
     }
@@ -162,7 +162,7 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
         }
         else
         {
-            Fail(failure);
+            Fail(failure, nowMs);
         }
     }
 
@@ -369,9 +369,19 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
     private KafkaException FailureOf(ConsumerGroupHeartbeatResponse heartbeat) =>
         new(heartbeat.ErrorCode, $"Group {options.GroupId}: {heartbeat.ErrorMessage ?? heartbeat.ErrorCode.Facts.Message}");
 
-    /// <summary>A permanent failure: the member drops out of the group, so that others get its partitions.</summary>
-    private void Fail(KafkaException failure)
+    /// <summary>
+    /// A failure is permanent unless an operator can cure it with a credential or an ACL. After a permanent one the member drops out of the group, so that
+    /// others get its partitions.
+    /// </summary>
+    private void Fail(KafkaException failure, long nowMs)
     {
+        if (failure is KafkaAuthenticationException or { Code: ErrorCode.GroupAuthorizationFailed or ErrorCode.TopicAuthorizationFailed })
+        {
+            _complaint = failure;
+            Retry(nowMs);
+            return;
+        }
+
         _failure = failure;
         if (_partitions.All.Count > 0 || Pending is not null)
         {
