@@ -34,8 +34,9 @@ internal static class QuorumEndpoints
         .Select(static (server, index) => (Id: FirstContact - index, Address: new NodeAddress(server.Host, server.Port)))
         .ToDictionary(static contact => contact.Id, static contact => contact.Address);
 
+    /// <summary>controller.quorum.voters has the address of the first listener only.</summary>
     private static NodeAddress AddressOf(ListenerEndpoint listener, BrokerConfiguration configuration) =>
-        configuration.QuorumVoters.FirstOrDefault(voter => voter.Id == configuration.NodeId) is { } self
+        listener.Name == configuration.ControllerListenerNames[0] && configuration.QuorumVoters.FirstOrDefault(voter => voter.Id == configuration.NodeId) is { } self
             ? new NodeAddress(self.Host, self.Port)
             : new NodeAddress(listener.Host.Length == 0 || listener.Host == "0.0.0.0" ? Dns.GetHostName() : listener.Host, listener.Port);
 }

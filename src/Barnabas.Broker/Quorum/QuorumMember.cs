@@ -68,6 +68,7 @@ internal sealed class QuorumMember : IAsyncDisposable
                 Voters = [.. configuration.QuorumVoters.Select(static voter => voter.Id)],
                 Network = new QuorumNetwork(_quorumLinks, self, _news),
                 Addresses = configuration.QuorumVoters.Select(static voter => KeyValuePair.Create(voter.Id, new NodeAddress(voter.Host, voter.Port))).Concat(contacts).ToDictionary(),
+                ListenerNames = configuration.ControllerListenerNames,
                 Threads = options.Threads,
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,

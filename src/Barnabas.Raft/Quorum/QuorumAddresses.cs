@@ -6,7 +6,8 @@ namespace Barnabas.Raft.Quorum;
 /// <summary>Where the nodes of the quorum are reached. Changed by the quorum's loop; reading is thread-safe.</summary>
 /// <param name="self">This node.</param>
 /// <param name="configured">The addresses in the configuration.</param>
-internal sealed class QuorumAddresses(Voter self, IReadOnlyDictionary<int, NodeAddress> configured)
+/// <param name="listenerNames">Those of the controllers; this node connects to the first.</param>
+internal sealed class QuorumAddresses(Voter self, IReadOnlyDictionary<int, NodeAddress> configured, IReadOnlyList<string> listenerNames)
 {
     private volatile VoterHistory? _voters;
     private volatile Learned? _leader;
@@ -23,6 +24,21 @@ internal sealed class QuorumAddresses(Voter self, IReadOnlyDictionary<int, NodeA
         }
     }
 
+    /// <summary>
+    /// Like <see cref="Learn"/>, but an answer has the address of the listener that its sender prefers. While a cluster moves from one listener to another, that
+    /// may be the wrong one for this node, and have another security protocol.
+    /// </summary>
+    public void LearnFromAnswer(int leaderId, NodeAddress? address)
+    {
+        bool mayBeOfOtherListener = listenerNames.Count > 1 && (_voters?.Current.Voters.Find(leaderId) is { Endpoints.Count: > 0 } leader
+            ? leader.Endpoints.Any(endpoint => endpoint.Address == address && endpoint.Listener != listenerNames[0])
+            : configured.ContainsKey(leaderId));
+        if (!mayBeOfOtherListener)
+        {
+            Learn(leaderId, address);
+        }
+    }
+
     public NodeAddress? Find(int id) =>
         id == self.Id && self.Endpoints is [var own, ..] ? own.Address
         : _leader is { } leader && leader.Id == id ? leader.Address
@@ -31,7 +47,10 @@ internal sealed class QuorumAddresses(Voter self, IReadOnlyDictionary<int, NodeA
     /// <summary>The address that belongs to the listener which the quorum uses, the first of this node's own.</summary>
     public NodeAddress? AddressOf(Voter? voter)
     {
-        string? listener = self.Endpoints is [var own, ..] ? own.Listener : null;
+        // A broker has no such listener of its own, and may know it by another name than the controllers do.
+        string? listener = self.Endpoints is [var own, ..] ? own.Listener
+            : listenerNames is [var first, ..] && voter?.Endpoints.Any(endpoint => endpoint.Listener == first) == true ? first
+            : null;
         foreach (VoterEndpoint endpoint in voter?.Endpoints ?? [])
         {
             if (listener is null || endpoint.Listener == listener)

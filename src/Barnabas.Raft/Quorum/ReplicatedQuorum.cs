@@ -51,7 +51,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _post = post;
         _stateFile = new QuorumStateFile(logOptions.Storage.Disk, log.Directory);
         _transfer = new SnapshotTransfer(logOptions.Storage.Disk, log.Directory);
-        _addresses = new QuorumAddresses(options.Node.Self, options.Addresses);
+        _addresses = new QuorumAddresses(options.Node.Self, options.Addresses, options.ListenerNames);
         _timer = _time.CreateTimer(_ => _post(() => Drive((machine, now) => machine.Tick(now))), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _description = new QuorumDescription(new LeaderAndEpoch(-1, log.LastEpoch), 0, [], []);
     }
@@ -292,7 +292,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             QuorumResponse response = await _options.Network.SendAsync(send.NodeId, address, send.Request).ConfigureAwait(false);
             _post(() =>
             {
-                _addresses.Learn(response.Leader.LeaderId, response.LeaderAddress);
+                _addresses.LearnFromAnswer(response.Leader.LeaderId, response.LeaderAddress);
                 Drive((machine, now) => machine.OnResponse(now, send.NodeId, send.RequestId, response));
             });
         }

@@ -19,6 +19,9 @@ internal sealed record ReplicatedQuorumOptions
     /// <summary>Where the configured voters and <see cref="QuorumNode.Contacts"/> are reached.</summary>
     public IReadOnlyDictionary<int, NodeAddress> Addresses { get; init; } = new Dictionary<int, NodeAddress>();
 
+    /// <summary>controller.listener.names: this node reaches the others by the first.</summary>
+    public IReadOnlyList<string> ListenerNames { get; init; } = [];
+
     /// <summary>Spreads the elections; each node needs a seed of its own.</summary>
     public required Random Random { get; init; }
 
