@@ -11,10 +11,12 @@ using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Metadata.Images;
+using Barnabas.Network.Serving;
 using Barnabas.Protocol.Wire;
 using Barnabas.Testing.Clusters;
 using Barnabas.Testing.Disks;
 using Barnabas.Testing.Fakes;
+using Barnabas.Testing.Security;
 using Barnabas.Testing.Time;
 
 namespace Barnabas.Testing;
@@ -31,16 +33,18 @@ public sealed class KafkaCluster : IAsyncDisposable
     private readonly Lazy<AdminClient> _admin;
     private readonly IBrokerDialer? _dialer;
     private readonly ClusterWatch _watch;
+    private readonly ClusterSecurity? _security;
 
     private KafkaCluster(KafkaClusterOptions options)
     {
         _options = options;
+        _security = ClusterSecurity.Of(options);
         Time = new(options.Time);
         _directory = options.InMemoryDisk ? Path.Combine(Path.GetTempPath(), "barnabas-in-memory") : Directory.CreateTempSubdirectory("barnabas-").FullName;
         var network = new MemoryNetwork(Time);
         var progress = new ClusterProgress();
         string? clusterId = options.Brokers == 1 ? null : KafkaUuid.ToText(KafkaUuid.Create(new Random(options.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue))));
-        Nodes = [.. Enumerable.Range(1, options.Brokers).Select(id => new KafkaNode(id, options, clusterId, _directory, network, new(id, Replies, progress, Time), Time))];
+        Nodes = [.. Enumerable.Range(1, options.Brokers).Select(id => new KafkaNode(id, options, clusterId, _directory, network, new(id, Replies, progress, Time), Time) { Security = _security })];
         _dialer = options.InMemoryConnections ? new MemoryDialer(port => Nodes.FirstOrDefault(node => node.Port == port)?.BrokerIfRunning, Time) : null;
         _admin = new(() => CreateAdmin());
         _watch = new(() => Admin, progress);
@@ -93,6 +97,13 @@ public sealed class KafkaCluster : IAsyncDisposable
     public static Task<KafkaCluster> StartAsync(int brokers, params (string Key, string Value)[] configuration) =>
         StartAsync(new KafkaClusterOptions { Brokers = brokers, Configuration = configuration.ToDictionary(static pair => pair.Key, static pair => pair.Value) });
 
+    /// <summary>
+    /// Starts a broker with TLS, SASL and ACLs: <c>StartSecureAsync(new TestUser("alice").Writes("orders"))</c>. <see cref="KafkaClusterOptions"/> has the other
+    /// protocols, and more brokers.
+    /// </summary>
+    public static Task<KafkaCluster> StartSecureAsync(params TestUser[] users) =>
+        StartAsync(new KafkaClusterOptions { SecurityProtocol = SecurityProtocol.SaslSsl, Users = users });
+
     /// <summary>Starts a cluster. Clients can connect once this completes.</summary>
     /// <exception cref="ConfigurationException">The configuration is invalid. The message names the key.</exception>
     /// <exception cref="BrokerStartException">The broker cannot start with this configuration.</exception>
@@ -104,6 +115,11 @@ public sealed class KafkaCluster : IAsyncDisposable
         try
         {
             await cluster.StartAgainAsync(cancellation).ConfigureAwait(false);
+            if (cluster._security is { } security)
+            {
+                await new StillClock(options.Time, cluster.Time).PassAsync(security.InstallAsync(cluster, cancellation)).ConfigureAwait(false);
+            }
+
             return cluster;
         }
         catch
@@ -163,15 +179,29 @@ public sealed class KafkaCluster : IAsyncDisposable
         (await Admin.CreateTopicsAsync([topic]).ConfigureAwait(false)).EnsureSuccess();
     }
 
+    /// <summary>Returns options with the address of this secure cluster, its authority's certificate and the credentials of a user.</summary>
+    /// <exception cref="ArgumentException">The cluster has no such user.</exception>
+    /// <exception cref="InvalidOperationException">The cluster is not secure.</exception>
+    public TOptions As<TOptions>(string user, TOptions options)
+        where TOptions : ClientOptions =>
+        (_security ?? throw new InvalidOperationException("This cluster has no users: start it with StartSecureAsync.")).As(user, options with { BootstrapServers = BootstrapServers });
+
+    /// <summary>Everything that a client needs to connect as a user, by the names that Confluent.Kafka, kcat and Barnabas' own clients know.</summary>
+    /// <exception cref="ArgumentException">The cluster is secure, and has no such user.</exception>
+    public Dictionary<string, string> ClientProperties(string user = TestUser.Admin) => (_security?.PropertiesOf(user) ?? [])
+        .Append((Key: "bootstrap.servers", Value: BootstrapServers))
+        .Where(static property => property.Value is not null)
+        .ToDictionary(static property => property.Key, static property => property.Value!);
+
     /// <summary>Creates a producer for this cluster. The caller disposes it.</summary>
     /// <param name="options">The producer's options. Addresses, time and logging are replaced by the cluster's.</param>
     public KafkaProducer<TKey, TValue> CreateProducer<TKey, TValue>(ProducerOptions? options = null) =>
-        new((options ?? new()) with { BootstrapServers = BootstrapServers, Dialer = _dialer, Time = Time, Logging = _options.Logging });
+        new(ForThis(options ?? new()));
 
     /// <summary>Creates a consumer for this cluster. The caller disposes it. Without options it reads from the beginning and has no group.</summary>
     /// <param name="options">The consumer's options. Addresses, time and logging are replaced by the cluster's.</param>
     public KafkaConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(ConsumerOptions? options = null) =>
-        new((options ?? new() { AutoOffsetReset = AutoOffsetReset.Earliest }) with { BootstrapServers = BootstrapServers, Dialer = _dialer, Time = Time, Logging = _options.Logging });
+        new(ForThis(options ?? new() { AutoOffsetReset = AutoOffsetReset.Earliest }));
 
     /// <summary>Creates a consumer in a group. It starts at the beginning unless the group has committed offsets. The caller disposes it.</summary>
     public KafkaConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(string groupId) =>
@@ -180,7 +210,7 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// <summary>Creates a separate admin client. In most cases <see cref="Admin"/> is enough.</summary>
     /// <param name="options">The client's options. Addresses, time and logging are replaced by the cluster's.</param>
     public AdminClient CreateAdmin(AdminOptions? options = null) =>
-        new((options ?? new()) with { BootstrapServers = BootstrapServers, Dialer = _dialer, Time = Time, Logging = _options.Logging });
+        new(ForThis(options ?? new()));
 
     /// <summary>
     /// Makes the brokers hang: they accept requests of clients without answering them. <see cref="Resume"/> then processes them in the order in which they
@@ -251,6 +281,13 @@ public sealed class KafkaCluster : IAsyncDisposable
         {
             Directory.Delete(_directory, recursive: true);
         }
+    }
+
+    private TOptions ForThis<TOptions>(TOptions options)
+        where TOptions : ClientOptions
+    {
+        options = _security is not null && options.SecurityProtocol == SecurityProtocol.Plaintext ? _security.As(TestUser.Admin, options) : options;
+        return options with { BootstrapServers = BootstrapServers, Dialer = _dialer, Time = Time, Logging = _options.Logging };
     }
 
     private Dictionary<int, MetadataImage> Views()

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Network.Serving;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -22,6 +23,15 @@ public sealed record KafkaClusterOptions
     /// <c>min.insync.replicas</c> is 2.
     /// </summary>
     public IReadOnlyDictionary<string, string> Configuration { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>
+    /// How clients connect. With any protocol but plaintext, ACLs apply. Users log in by PLAIN or SCRAM or, with <see cref="SecurityProtocol.Ssl"/>, by a
+    /// certificate. The cluster makes all certificates itself.
+    /// </summary>
+    public SecurityProtocol SecurityProtocol { get; init; }
+
+    /// <summary>The users of a secure cluster, besides <see cref="TestUser.Admin"/>.</summary>
+    public IReadOnlyList<TestUser> Users { get; init; } = [];
 
     /// <summary>Receives the log of the broker and of the clients that the cluster creates.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;

@@ -5,6 +5,7 @@ using Barnabas.Network.Serving;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing.Clusters;
 using Barnabas.Testing.Disks;
+using Barnabas.Testing.Security;
 using Barnabas.Testing.Time;
 
 namespace Barnabas.Testing;
@@ -63,6 +64,8 @@ public sealed class KafkaNode
     /// <summary>The broker's log directory.</summary>
     public string DataDirectory { get; }
 
+    internal ClusterSecurity? Security { get; init; }
+
     internal int Port => _port;
 
     internal KafkaBroker? BrokerIfRunning => _broker;
@@ -103,7 +106,7 @@ public sealed class KafkaNode
 
         var options = new BrokerOptions
         {
-            Configuration = BrokerConfiguration.Parse(NodeProperties.Of(Id, _options.Brokers, _port, DataDirectory, _options.Configuration)),
+            Configuration = BrokerConfiguration.Parse(NodeProperties.Of(Id, _options.Brokers, _port, DataDirectory, Security, _options.Configuration)),
             Logging = _options.Logging,
             Time = _time,
             Disk = Disk,

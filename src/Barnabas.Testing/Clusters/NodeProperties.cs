@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Testing.Security;
 
 namespace Barnabas.Testing.Clusters;
 
@@ -21,13 +22,15 @@ internal static class NodeProperties
     /// <param name="brokers">The number of brokers in the cluster.</param>
     /// <param name="port">Where clients connect; 0 for any free port.</param>
     /// <param name="dataDirectory">The log directory.</param>
+    /// <param name="security">Null for a plaintext cluster.</param>
     /// <param name="changes">What the test wants to be different. An empty value restores Kafka's default.</param>
-    public static Dictionary<string, string> Of(int brokerId, int brokers, int port, string dataDirectory, IReadOnlyDictionary<string, string> changes)
+    public static Dictionary<string, string> Of(int brokerId, int brokers, int port, string dataDirectory, ClusterSecurity? security, IReadOnlyDictionary<string, string> changes)
     {
+        string listener = security?.Listener ?? "PLAINTEXT";
         var properties = new Dictionary<string, string>(StringComparer.Ordinal)
         {
             ["node.id"] = brokerId.ToString(CultureInfo.InvariantCulture),
-            ["listeners"] = $"PLAINTEXT://127.0.0.1:{port}",
+            ["listeners"] = $"{listener}://127.0.0.1:{port}",
             ["log.dirs"] = dataDirectory,
             ["offsets.topic.replication.factor"] = "1",
             ["offsets.topic.num.partitions"] = "4",
@@ -37,9 +40,10 @@ internal static class NodeProperties
         };
         if (brokers > 1)
         {
-            Join(properties, brokerId, brokers);
+            Join(properties, brokerId, brokers, listener);
         }
 
+        security?.Configure(properties);
         foreach (var (key, value) in changes)
         {
             if (value.Length > 0 || !properties.Remove(key))
@@ -51,7 +55,7 @@ internal static class NodeProperties
         return properties;
     }
 
-    private static void Join(Dictionary<string, string> properties, int brokerId, int brokers)
+    private static void Join(Dictionary<string, string> properties, int brokerId, int brokers, string listener)
     {
         string copies = Math.Min(brokers, 3).ToString(CultureInfo.InvariantCulture);
         // With three copies the cluster can lose a broker, and still has each acknowledged record twice.
@@ -59,7 +63,7 @@ internal static class NodeProperties
         string host = HostOf(brokerId);
         properties["process.roles"] = "broker,controller";
         properties["listeners"] += $",{BetweenBrokers}://{host}:{BrokerPort},{BetweenControllers}://{host}:{ControllerPort}";
-        properties["listener.security.protocol.map"] = $"PLAINTEXT:PLAINTEXT,{BetweenBrokers}:PLAINTEXT,{BetweenControllers}:PLAINTEXT";
+        properties["listener.security.protocol.map"] = $"{listener}:{listener},{BetweenBrokers}:PLAINTEXT,{BetweenControllers}:PLAINTEXT";
         properties["inter.broker.listener.name"] = BetweenBrokers;
         properties["controller.listener.names"] = BetweenControllers;
         properties["controller.quorum.voters"] = string.Join(',', Enumerable.Range(1, brokers).Select(static id => $"{id}@{HostOf(id)}:{ControllerPort}"));
