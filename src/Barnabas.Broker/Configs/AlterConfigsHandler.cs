@@ -27,6 +27,12 @@ public sealed class AlterConfigsHandler(
         init => _check.IsOfController = value;
     }
 
+    /// <inheritdoc cref="CurrentConfiguration.FaultOf"/>
+    internal Func<BrokerConfiguration, string?> FaultOf
+    {
+        init => _check.FaultOf = value;
+    }
+
     /// <summary>Needs ALTER_CONFIGS on each resource, which <see cref="AlterationCheck"/> checks first.</summary>
     private protected override AlterConfigsResponse? Authorize(RequestContext context, AlterConfigsRequest request) => null;
 

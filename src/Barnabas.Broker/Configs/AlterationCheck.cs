@@ -19,6 +19,9 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
     /// <summary>Whether this is the controller's check, which leaves it to each broker whether a value suits it.</summary>
     public bool IsOfController { get; set; }
 
+    /// <inheritdoc cref="CurrentConfiguration.FaultOf"/>
+    public Func<BrokerConfiguration, string?>? FaultOf { get; set; }
+
     /// <summary>Returns an error for each alteration, or <see cref="ApiError.None"/> if the controller should get it.</summary>
     public ApiError[] Check(RequestContext context, IReadOnlyList<ConfigAlteration> alterations)
     {
@@ -124,7 +127,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         var changed = isPerBroker
             ? current.WithDynamic(dynamic.Of(ConfigResource.ClusterDefault), values)
             : current.WithDynamic(values, dynamic.Of(ConfigResource.Broker(identity.NodeId)));
-        return changed.Errors.Except(current.Errors).FirstOrDefault() ?? DynamicBrokerRules.FaultOfThreads(current, changed);
+        return changed.Errors.Except(current.Errors).FirstOrDefault() ?? DynamicBrokerRules.FaultOfThreads(current, changed) ?? (isPerBroker ? FaultOf?.Invoke(changed) : null);
     }
 
     private ApiError CheckBrokerLogger(ConfigAlteration alteration)

@@ -27,6 +27,12 @@ public sealed class IncrementalAlterConfigsHandler(
         init => _check.IsOfController = value;
     }
 
+    /// <inheritdoc cref="CurrentConfiguration.FaultOf"/>
+    internal Func<BrokerConfiguration, string?> FaultOf
+    {
+        init => _check.FaultOf = value;
+    }
+
     /// <summary>Needs ALTER_CONFIGS on each resource, which <see cref="AlterationCheck"/> checks first.</summary>
     private protected override IncrementalAlterConfigsResponse? Authorize(RequestContext context, IncrementalAlterConfigsRequest request) => null;
 

@@ -8,7 +8,6 @@ using Barnabas.Broker.Membership;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
-using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Wire;
@@ -175,14 +174,13 @@ internal sealed class BrokerParts
             controller.Subscribe(metadata.Applied);
 
             var handlers = new BrokerHandlers(identity, current, partitions, logs, replication, metadata, groups, transactions, options, new Random(random.Next()));
-            SocketServer? BindControllers() =>
-                Bind(options, current, tls, sasl, null, storage.Threads, handlers.Controller, listener => configuration.ControllerListenerNames.Contains(listener.Name));
+            var listeners = new NodeListeners(options, current, tls, sasl, storage.Threads);
             SocketServer? controllerServer = null;
             undo.Push(() => controllerServer?.DisposeAsync() ?? ValueTask.CompletedTask);
             if (!preparation.IsAlone)
             {
                 // The voters have to reach each other before any of them can start.
-                controllerServer = BindControllers();
+                controllerServer = listeners.BindController(handlers.Controller);
                 controllerServer?.Start();
             }
 
@@ -190,12 +188,10 @@ internal sealed class BrokerParts
             await controller.StartAsync().WaitAsync(cancellation).ConfigureAwait(false);
             _ = PassOnFailureAsync(controller.Completion, failed);
 
-            SocketServer? clientServer = configuration.IsBroker
-                ? Bind(options, current, tls, sasl, addresses, storage.Threads, handlers.Broker, listener => !configuration.ControllerListenerNames.Contains(listener.Name))
-                : null;
+            SocketServer? clientServer = configuration.IsBroker ? listeners.BindBroker(handlers.Broker, handlers.Quotas, addresses) : null;
             undo.Push(() => clientServer?.DisposeAsync() ?? ValueTask.CompletedTask);
             bool listensAlready = controllerServer is not null;
-            controllerServer ??= BindControllers();
+            controllerServer ??= listeners.BindController(handlers.Controller);
 
             await metadata.RegisterAsync().ConfigureAwait(false);
             undo.Push(() =>
@@ -381,28 +377,6 @@ internal sealed class BrokerParts
         {
             failed.Fail(failure);
         }
-    }
-
-    /// <summary>Binds the listeners of one kind; returns null if there are none.</summary>
-    private static SocketServer? Bind(
-        BrokerOptions options, CurrentConfiguration current, NodeTls tls, BrokerSasl sasl, AddressQuotas? addresses, DiskThreads threads, HandlerTable handlers, Func<ListenerEndpoint, bool> isOurs)
-    {
-        var configuration = options.Configuration;
-        ListenerEndpoint[] endpoints = [.. configuration.Listeners.Where(isOurs)];
-        if (endpoints.Length == 0)
-        {
-            return null;
-        }
-
-        var server = new SocketServer(
-            ListenerLimits.Of(configuration, addresses) with { Threads = options.Threads, Bind = options.Bind, Tls = name => tls.Of(name).Server! },
-            sasl.Guard(new RequestDispatcher(handlers, options.Logging.CreateLogger<RequestDispatcher>()) { Threads = threads }),
-            options.Time,
-            options.Logging.CreateLogger<SocketServer>());
-        current.Changed += changed => server.ChangeConnectionLimits(ListenerLimits.Of(changed, addresses));
-        server.ChangeConnectionLimits(ListenerLimits.Of(current.Value, addresses));
-        server.Bind(endpoints);
-        return server;
     }
 
     /// <summary>

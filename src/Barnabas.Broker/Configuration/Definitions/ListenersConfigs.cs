@@ -16,9 +16,9 @@ internal static class ListenersConfigs
         String("listener.security.protocol.map", Low, PerBroker)
             .Default("SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT").ActedOn()
             .Doc("Security protocol of each listener name, as NAME:PROTOCOL pairs."),
-        String("inter.broker.listener.name", Medium)
+        String("inter.broker.listener.name", Medium).ActedOn()
             .Doc("Listener for connections between brokers."),
-        String("security.inter.broker.protocol", Medium).Default("PLAINTEXT").OneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
+        String("security.inter.broker.protocol", Medium).Default("PLAINTEXT").OneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL").ActedOn()
             .Doc("Security protocol between brokers if inter.broker.listener.name is not set."),
         List("controller.listener.names", High).DistinctNonEmpty().Required().ActedOn()
             .Doc("Listeners of the controller quorum; brokers use the first one."),
