@@ -1,10 +1,13 @@
 #!/usr/bin/env bash
-# Runs simulated quorums, one for each seed, and prints what went wrong: docs/design/simulation.md. With "replication" first, it runs clusters that replicate
-# partitions instead: docs/design/simulated-replication.md.
-# Usage: ./simulate.sh [replication] [--seeds N] [--first SEED] [--trace] [--sabotage MISTAKE]
+# Runs a simulation for each seed, and prints what went wrong.
+# Usage: ./simulate.sh [WHAT] [--seeds N] [--first SEED] [--trace] [--sabotage MISTAKE]
+#   (nothing)       the metadata quorum            docs/design/simulation.md
+#   replication     replicated partitions          docs/design/simulated-replication.md
+#   nodes           whole nodes                    docs/design/simulated-nodes.md
+#   transactions    transactions on whole nodes    docs/design/simulated-transactions.md
 project=tests/Barnabas.Simulation
-if [ "${1:-}" = replication ]; then
-    project=$project.Replication
-    shift
-fi
-cd "$(dirname "${BASH_SOURCE[0]}")" && exec dotnet run --project "$project" --configuration Release -- "$@"
+case ${1:-} in
+    replication) project=$project.Replication ;;
+    nodes | transactions) project=$project.Nodes ;;
+esac
+cd "$(dirname "${BASH_SOURCE[0]}")" && exec dotnet run --project "$project" --configuration "${CONFIGURATION:-Release}" -- "$@"

@@ -39,7 +39,15 @@ internal sealed class Client
 
     public int Nodes => _links.Length;
 
-    public void Start(Func<Task> work) => _process.Post(() => _ = work());
+    /// <summary>Milliseconds since the epoch.</summary>
+    public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Starts work beside the caller. An exception fails the run.</summary>
+    public void Start(Func<Task> work) => _process.Post(() => _ = RunAsync(work));
+
+    public void Log(string what) => _process.World.Trace.Line(_process.World.Now, Name, what);
+
+    public bool Chance(int percent) => Random.Next(100) < percent;
 
     /// <summary>Waits up to the given time.</summary>
     public Task PauseAsync(TimeSpan longest) => Task.Delay(longest * Random.NextDouble(), _time);
@@ -57,6 +65,18 @@ internal sealed class Client
         catch (Exception failure) when (failure is BrokerLinkException or OperationCanceledException)
         {
             return null;
+        }
+    }
+
+    private async Task RunAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (Exception failure)
+        {
+            _process.World.Fail($"{Name} has failed: {failure}");
         }
     }
 }

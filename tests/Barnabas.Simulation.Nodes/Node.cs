@@ -5,6 +5,7 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Raft.Formatting;
 using Barnabas.Storage;
 using Barnabas.Storage.Tests.Support;
@@ -39,12 +40,14 @@ internal sealed class Node : IMetadataPublisher
         (_world, _network, _ledger, _settings, _id, _count, _random) = (world, network, ledger, settings, id, count, random);
         var time = new SimulatedTime(new Process(world, id, Name, random));
         _disk = new PowerCutDisk(time);
+        var features = BootstrapRecords.Create(MetadataVersion.Latest)
+            .Where(record => !settings.HasOldTransactions || record.Message is not FeatureLevelRecord { Name: FeatureName.TransactionVersion });
         new StorageFormatter(new StorageContext(time, random) { Disk = _disk }, random).Format(new()
         {
             LogDirectories = [Directory],
             ClusterId = ClusterId,
             NodeId = id,
-            BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.Latest).Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
+            BootstrapRecords = [.. features.Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
         });
         _disk.Forgets = path => settings.HasForgetfulDisks && path.EndsWith(".log", StringComparison.Ordinal);
     }
@@ -72,6 +75,7 @@ internal sealed class Node : IMetadataPublisher
             Disk = _disk,
             Dialer = new Dialer(_network, _process, time),
             Bind = (endpoint, _) => _network.Bind(process, endpoint),
+            Decorate = handler => _settings.Decorate(process, handler),
             Witness = this,
             Seed = _random.Next(),
         };
@@ -108,6 +112,16 @@ internal sealed class Node : IMetadataPublisher
                     Kill();
                 }
             });
+        }
+    }
+
+    /// <summary>Freezes the process. Its connections stay open.</summary>
+    public void Pause(TimeSpan duration)
+    {
+        if (_process is { IsPaused: false } process)
+        {
+            Log($"pauses for {duration.TotalSeconds:0.000} s");
+            process.PausedUntil = _world.Now + duration.Ticks;
         }
     }
 
@@ -157,7 +171,7 @@ internal sealed class Node : IMetadataPublisher
         }
     }
 
-    private Dictionary<string, string> Properties() => new()
+    private Dictionary<string, string> Properties() => new(_settings.Properties)
     {
         ["node.id"] = $"{_id}",
         ["process.roles"] = "broker,controller",

@@ -1,7 +1,7 @@
 namespace Barnabas.Simulation.Nodes;
 
 /// <summary>How a seed went. The same seed has the same trace hash in every process.</summary>
-internal sealed record Outcome(int Seed, ulong TraceHash, int Topics, int Records, string? Failure)
+internal sealed record Outcome(int Seed, ulong TraceHash, string Work, string? Failure)
 {
-    public override string ToString() => $"seed {Seed} {TraceHash:x16} {Topics} topics {Records} records {Failure ?? "ok"}";
+    public override string ToString() => $"seed {Seed} {TraceHash:x16} {Work} {Failure ?? "ok"}";
 }

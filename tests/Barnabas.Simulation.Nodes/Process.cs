@@ -19,6 +19,11 @@ internal sealed class Process(World world, int number, string name, Random rando
 
     public bool IsOver { get; private set; }
 
+    /// <summary>Until this time none of its code runs, as after SIGSTOP.</summary>
+    public long PausedUntil { get; set; }
+
+    public bool IsPaused => !IsOver && PausedUntil > World.Now;
+
     public override Action<Action> Completions => Post;
 
     public void End() => IsOver = true;

@@ -1,3 +1,5 @@
+using Barnabas.Broker.Requests;
+
 namespace Barnabas.Simulation.Nodes;
 
 /// <summary>The conditions of a run, which its seed chooses.</summary>
@@ -15,4 +17,13 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
 
     /// <summary>Breaks a promise that the nodes rely on, to see that the simulation notices.</summary>
     public bool HasForgetfulDisks { get; init; }
+
+    /// <summary>Whether the cluster has transaction.version 0, like one that was upgraded from Kafka 3.</summary>
+    public bool HasOldTransactions { get; init; }
+
+    /// <summary>Further keys of each node's configuration.</summary>
+    internal Dictionary<string, string> Properties { get; init; } = [];
+
+    /// <summary>Replaces the handlers of a node's process.</summary>
+    internal Func<Process, IApiHandler, IApiHandler> Decorate { get; init; } = static (_, handler) => handler;
 }

@@ -33,8 +33,8 @@ internal sealed class SimulatedTransport : Transport
     public static (SimulatedTransport Client, SimulatedTransport Server) CreatePair(SimulatedNetwork network, Process client, EndPoint near, Process server, EndPoint far)
     {
         var ends = (
-            Client: new SimulatedTransport(client, new Wire(network, client.Name, server.Name), near, far),
-            Server: new SimulatedTransport(server, new Wire(network, server.Name, client.Name), far, near));
+            Client: new SimulatedTransport(client, new Wire(network, client, server), near, far),
+            Server: new SimulatedTransport(server, new Wire(network, server, client), far, near));
         (ends.Client._peer, ends.Server._peer) = (ends.Server, ends.Client);
         return ends;
     }
@@ -158,7 +158,7 @@ internal sealed class SimulatedTransport : Transport
     }
 
     /// <summary>One direction of a connection.</summary>
-    private sealed class Wire(SimulatedNetwork network, string from, string to)
+    private sealed class Wire(SimulatedNetwork network, Process from, Process to)
     {
         private static readonly TimeSpan Retransmission = TimeSpan.FromMilliseconds(100);
 
@@ -175,7 +175,7 @@ internal sealed class SimulatedTransport : Transport
 
         private void Arrive()
         {
-            if (network.IsCut(from, to))
+            if (network.IsCut(from.Name, to.Name) || to.IsPaused)
             {
                 network.In(Retransmission, Arrive);
                 return;

@@ -6,6 +6,8 @@ namespace Barnabas.Simulation.Nodes;
 /// </summary>
 internal sealed class World(Trace trace)
 {
+    private const int StackBytes = 64 << 20;
+
     private readonly PriorityQueue<(Process Process, Action Event), (long Time, long Number)> _events = new();
     private readonly int _thread = Environment.CurrentManagedThreadId;
     private long _planned;
@@ -17,6 +19,16 @@ internal sealed class World(Trace trace)
 
     /// <summary>The first broken promise; null if there is none.</summary>
     public string? Failure { get; private set; }
+
+    /// <summary>Runs a simulation on a thread of its own. A deep stack keeps the runtime from continuing elsewhere.</summary>
+    public static T OnOwnThread<T>(Func<T> simulation)
+    {
+        T? outcome = default;
+        var thread = new Thread(() => outcome = simulation(), StackBytes);
+        thread.Start();
+        thread.Join();
+        return outcome!;
+    }
 
     public void Fail(string reason)
     {
@@ -58,7 +70,11 @@ internal sealed class World(Trace trace)
             }
 
             var (process, @event) = _events.Dequeue();
-            if (!process.IsOver)
+            if (process.PausedUntil > next.Time)
+            {
+                _events.Enqueue((process, @event), (process.PausedUntil, _planned++));
+            }
+            else if (!process.IsOver)
             {
                 Now = next.Time;
                 Trace.Add(Now, process.Number);
