@@ -394,11 +394,11 @@ public sealed class PartitionLog
     /// Returns null if a producer has a transaction open here; its next records need no further check. Otherwise its coordinator has to be asked, and
     /// <see cref="AdmitTransaction"/> takes the ticket with the consent.
     /// </summary>
-    internal long? AskForTransaction(long producerId, short epoch, bool startsAtZero)
+    internal long? AskForTransaction(long producerId, short epoch, int firstSequence)
     {
         lock (_state.AppendLock)
         {
-            return _state.Producers.HasOpenTransaction(producerId, epoch) ? null : _state.Producers.Admissions.Ask(producerId, epoch, startsAtZero, _state.Context.Now);
+            return _state.Producers.AskForTransaction(producerId, epoch, firstSequence, _state.Context.Now);
         }
     }
 

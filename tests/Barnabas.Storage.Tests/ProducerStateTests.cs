@@ -217,7 +217,7 @@ public sealed class ProducerStateTests
     public void A_transaction_begins_only_with_a_consent_that_still_holds()
     {
         using var fixture = new LogFixture();
-        long early = fixture.Log.AskForTransaction(Producer, 0, startsAtZero: false)!.Value;
+        long early = fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0)!.Value;
         Assert.Equal(ErrorCode.InvalidTxnState, Transactional(fixture, Producer, sequence: 0, records: 1).ErrorCode);
 
         // The transaction ends while the consent is on its way.
@@ -225,18 +225,37 @@ public sealed class ProducerStateTests
         Assert.False(fixture.Log.AdmitTransaction(Producer, early));
         Assert.Equal(ErrorCode.InvalidTxnState, Transactional(fixture, Producer, sequence: 0, records: 1).ErrorCode);
 
-        long next = fixture.Log.AskForTransaction(Producer, 0, startsAtZero: false)!.Value;
-        Assert.Equal(next, fixture.Log.AskForTransaction(Producer, 0, startsAtZero: false));
+        long next = fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0)!.Value;
+        Assert.Equal(next, fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0));
         fixture.Log.AdmitTransaction(Producer, next);
         Assert.Equal(ErrorCode.None, Transactional(fixture, Producer, sequence: 0, records: 1).ErrorCode);
-        Assert.Null(fixture.Log.AskForTransaction(Producer, 0, startsAtZero: false));
+        Assert.Null(fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0));
+    }
+
+    [Fact]
+    public void A_batch_that_its_marker_overtakes_opens_no_transaction()
+    {
+        using var fixture = new LogFixture();
+        Transactional(fixture, Producer, sequence: 0, records: 1);
+        Assert.Null(fixture.Log.AskForTransaction(Producer, 0, firstSequence: 1));
+        fixture.Append(Batch.Marker(false, Producer, 0), origin: AppendOrigin.Coordinator);
+        Assert.Equal(ErrorCode.InvalidTxnState, Transactional(fixture, Producer, sequence: 1, records: 1).ErrorCode);
+    }
+
+    [Fact]
+    public void A_request_of_another_epoch_does_not_void_a_consent()
+    {
+        using var fixture = new LogFixture();
+        fixture.Log.AdmitTransaction(Producer, fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0)!.Value);
+        fixture.Log.AskForTransaction(Producer, 7, firstSequence: 0);
+        Assert.Equal(ErrorCode.None, Transactional(fixture, Producer, sequence: 0, records: 1).ErrorCode);
     }
 
     [Fact]
     public void The_first_records_of_a_new_producer_have_the_first_sequence_numbers()
     {
         using var fixture = new LogFixture();
-        fixture.Log.AdmitTransaction(Producer, fixture.Log.AskForTransaction(Producer, 0, startsAtZero: true)!.Value);
+        fixture.Log.AdmitTransaction(Producer, fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0)!.Value);
         Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Transactional(fixture, Producer, sequence: 5, records: 1).ErrorCode);
         Assert.Equal(ErrorCode.None, Transactional(fixture, Producer, sequence: 0, records: 1).ErrorCode);
     }

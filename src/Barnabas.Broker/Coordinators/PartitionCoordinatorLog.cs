@@ -16,7 +16,17 @@ internal sealed class PartitionCoordinatorLog(Partition partition) : ICoordinato
 
     public long EndOffset => partition.Log.LogEndOffset;
 
-    public long CommittedOffset => partition.HighWatermark;
+    /// <summary>
+    /// The partition follows a new leader a moment before its coordinator is unloaded. Its high watermark may then pass the offsets of records that it has just dropped.
+    /// </summary>
+    public long CommittedOffset
+    {
+        get
+        {
+            long highWatermark = partition.HighWatermark;
+            return partition.Role.IsLeader ? highWatermark : -1;
+        }
+    }
 
     public bool MayWaitForDisk => partition.Log.MayWaitToAppend(MostBytesOfADecision);
 

@@ -15,7 +15,9 @@ namespace Barnabas.Broker.Lifecycle;
 /// <summary>What makes transactions work: their coordinators, the markers that end them, and the check of what belongs to them. Owned by <see cref="BrokerParts"/>.</summary>
 internal sealed class TransactionParts : IAsyncDisposable
 {
-    private readonly PeerLinks _peers;
+    private readonly PeerLinks _toLeaders;
+    private readonly PeerLinks _toCoordinators;
+    private readonly TransactionMetrics _metrics;
     private readonly TransactionMarkers _markers;
 
     public TransactionParts(
@@ -25,17 +27,19 @@ internal sealed class TransactionParts : IAsyncDisposable
         var logger = options.Logging.CreateLogger<TransactionParts>();
         MetadataImage Image() => metadata.Loop.Image;
         ProducerIds = new(metadata.ActiveController, identity, Image) { Threads = options.Threads };
-        _peers = new(
-            configuration.InterBrokerListenerName,
-            links.To(configuration.InterBrokerListenerName, $"broker-{identity.NodeId}-transactions", logger) with
-            {
-                Connection = new KafkaConnectionOptions { Threads = options.Threads, RequestTimeout = TimeSpan.FromMilliseconds(configuration.RequestTimeoutMs) },
-            },
-            random);
+        var link = links.To(configuration.InterBrokerListenerName, $"broker-{identity.NodeId}-transactions", logger) with
+        {
+            Connection = new KafkaConnectionOptions { Threads = options.Threads, RequestTimeout = TimeSpan.FromMilliseconds(configuration.RequestTimeoutMs) },
+        };
+
+        // A connection answers in order. On a shared one, a marker that waits for a slow replica would hold up the beginning of every transaction.
+        _toLeaders = new(configuration.InterBrokerListenerName, link, new Random(random.Next()));
+        _toCoordinators = new(configuration.InterBrokerListenerName, link, new Random(random.Next()));
+        _metrics = new(identity.ClusterId, identity.NodeId, partitions, configuration.TransactionMaxTimeoutMs, options.Time);
         var writer = new MarkerWriter(partitions, groups, options.Threads, options.Time);
-        _markers = new(identity.NodeId, writer, _peers, Image, options.Threads, options.Time, logger) { Coordinator = () => Coordinator! };
-        Coordinator = new(identity.NodeId, partitions, current, ProducerIds, _markers.Send, options.Threads, options.Time, options.Logging);
-        Gate = new(identity.NodeId, Coordinator, _peers, Image, () => TransactionGateSettings.Of(current.Value), options.Threads, options.Time);
+        _markers = new(identity.NodeId, writer, _toLeaders, Image, _metrics, options.Threads, options.Time, logger);
+        Coordinator = new(identity.NodeId, partitions, current, ProducerIds, _markers.Send, Image, _metrics, options.Threads, options.Time, options.Logging);
+        Gate = new(identity.NodeId, Coordinator, _toCoordinators, Image, () => TransactionGateSettings.Of(current.Value), _metrics, options.Threads, options.Time);
         Handlers =
         [
             new AddPartitionsToTxnHandler(Coordinator, Image),
@@ -63,6 +67,8 @@ internal sealed class TransactionParts : IAsyncDisposable
     {
         _markers.Dispose();
         await Coordinator.StopAsync().ConfigureAwait(false);
-        await _peers.DisposeAsync().ConfigureAwait(false);
+        await _toLeaders.DisposeAsync().ConfigureAwait(false);
+        await _toCoordinators.DisposeAsync().ConfigureAwait(false);
+        _metrics.Dispose();
     }
 }

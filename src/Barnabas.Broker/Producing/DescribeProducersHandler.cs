@@ -26,7 +26,7 @@ public sealed class DescribeProducersHandler(PartitionTable partitions) : ApiHan
             foreach (int index in topic.PartitionIndexes)
             {
                 Partition? partition = null;
-                var error = refusal == ErrorCode.None ? partitions.Find(topic.Name, index, out partition) : refusal;
+                var error = refusal == ErrorCode.None ? partitions.FindReplica(topic.Name, index, out partition) : refusal;
                 result.Partitions.Add(new()
                 {
                     PartitionIndex = index,

@@ -66,7 +66,8 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
 
     private ValueTask<ProduceResponse?> ProduceAsync(RequestContext context, ProduceRequest request)
     {
-        if (request.TransactionalId is not null && Transactions is not null && BeginsTransaction(context.ApiVersion, request) is { IsEmpty: false } beginning)
+        var beginning = request.TransactionalId is null || Transactions is null ? null : BeginsTransaction(context.ApiVersion, request);
+        if (beginning is { NeedsConsent: true })
         {
             var appending = AppendFirstAsync(context, request, beginning);
             context.HoldNextUntil(appending);
@@ -75,10 +76,10 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
 
         if (TakesLong(context.ApiVersion, request))
         {
-            return AnswerAfterAsync(context, request, context.RunAside(() => Append(context, request, mayWait: true)));
+            return AnswerAfterAsync(context, request, context.RunAside(() => Append(context, request, mayWait: true, beginning)));
         }
 
-        var appended = Append(context, request, mayWait: false);
+        var appended = Append(context, request, mayWait: false, beginning);
         return appended.IsComplete ? new(Answer(request, appended.Response)) : AnswerAfterAsync(context, request, Task.FromResult(appended));
     }
 
@@ -108,14 +109,14 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     /// <summary>Finds the partitions in which a transaction is not open yet.</summary>
     private ProducedTransaction BeginsTransaction(short version, ProduceRequest request)
     {
-        var beginning = new ProducedTransaction(request.TransactionalId!, version);
+        var beginning = new ProducedTransaction(request.TransactionalId!, TransactionalProduce.Adds(version));
         foreach (var topic in request.TopicData)
         {
             foreach (var data in topic.PartitionData)
             {
                 if (TransactionalBatch(data) is { } batch && Find(version, topic, data, out var partition) == ErrorCode.None)
                 {
-                    beginning.Add(partition!, batch.ProducerId, batch.ProducerEpoch);
+                    beginning.Add(partition!, batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence);
                 }
             }
         }
@@ -147,7 +148,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     /// Appends to each partition in turn. If an append has to wait for the disk and this thread must not, the partition's result is filled in when its task
     /// ends.
     /// </summary>
-    private ProducedBatches Append(RequestContext context, ProduceRequest request, bool mayWait, ProducedTransaction? beginning = null)
+    private ProducedBatches Append(RequestContext context, ProduceRequest request, bool mayWait, ProducedTransaction? beginning)
     {
         var produced = new ProducedBatches();
         var transaction = CheckTransaction(request);
@@ -194,7 +195,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     private static bool IsTransactional(ProduceRequest request) =>
         request.TopicData.Exists(static topic => topic.PartitionData.Exists(static data => TransactionalBatch(data) is not null));
 
-    private static (long ProducerId, short ProducerEpoch)? TransactionalBatch(ProduceRequest.PartitionProduceData data)
+    private static (long ProducerId, short ProducerEpoch, int BaseSequence)? TransactionalBatch(ProduceRequest.PartitionProduceData data)
     {
         var records = data.Records.IsNull ? default : data.Records.Memory.Span;
         if (records.Length < RecordBatchHeader.Size)
@@ -203,7 +204,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
         }
 
         var batch = new RecordBatchHeader(records);
-        return batch.Magic == RecordBatchHeader.CurrentMagic && batch.Attributes.IsTransactional ? (batch.ProducerId, batch.ProducerEpoch) : null;
+        return batch.Magic == RecordBatchHeader.CurrentMagic && batch.Attributes.IsTransactional ? (batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence) : null;
     }
 
     private ProduceResponse.PartitionProduceResponse Append(
@@ -239,9 +240,9 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
             return Refused(data.Index, ErrorCode.InvalidTopicException, $"Cannot append to internal topic {partition.Id.Topic}");
         }
 
-        if (beginning?.ErrorOf(partition) is { } unwanted and not ErrorCode.None)
+        if (beginning?.ErrorOf(partition) is { } unwanted and not ErrorCode.None && TransactionalBatch(data) is not null)
         {
-            return Refused(data.Index, unwanted);
+            return Refused(data.Index, TransactionalProduce.ToClient(version, unwanted));
         }
 
         if (request.Acks == AcksAll && !partition.HasEnoughInSyncReplicas)

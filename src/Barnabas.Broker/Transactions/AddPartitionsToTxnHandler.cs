@@ -95,18 +95,8 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
             return Answer(topics, static _ => ErrorCode.InvalidRequest);
         }
 
-        var answer = await coordinator.AskAsync<PartitionsAnswer>(request.TransactionalId, (shard, decision, reply) =>
-        {
-            if (verifyOnly)
-            {
-                shard.Verify(decision, request, reply);
-            }
-            else
-            {
-                shard.Enlist(decision, request, reply);
-            }
-        }).ConfigureAwait(false);
-        return Answer(topics, partition => answer.Response?.ErrorOf(partition) ?? answer.Error);
+        var answer = await coordinator.EnlistAsync(request, adds: !verifyOnly).ConfigureAwait(false);
+        return Answer(topics, answer.ErrorOf);
     }
 
     private static ImmutableHashSet<TransactionPartition> PartitionsOf(List<Topic> topics) =>

@@ -24,7 +24,7 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
             return new() { ErrorCode = ErrorCode.InvalidRegularExpression };
         }
 
-        var response = new ListTransactionsResponse { UnknownStateFilters = request.StateFilters.FindAll(static name => StateOf(name) is null) };
+        var response = new ListTransactionsResponse { UnknownStateFilters = request.StateFilters.FindAll(IsUnknown) };
         var states = request.StateFilters.Select(StateOf).OfType<TransactionStatus>().ToHashSet();
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
         if (request.StateFilters.Count > 0 && states.Count == 0)
@@ -60,6 +60,9 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
             && pattern?.Matches(transaction.Id) != false;
     }
 
+    /// <summary>Kafka has two more states, which it keeps in memory for a moment and never lists.</summary>
+    private static bool IsUnknown(string state) => StateOf(state) is null && state is not ("Dead" or "PrepareEpochFence");
+
     private static TransactionStatus? StateOf(string name) =>
-        Enum.TryParse<TransactionStatus>(name, out var state) && state.ToString() == name ? state : null;
+        Enum.TryParse<TransactionStatus>(name, out var state) && Enum.GetName(state) == name ? state : null;
 }

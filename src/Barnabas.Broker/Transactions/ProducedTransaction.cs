@@ -5,79 +5,76 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Broker.Transactions;
 
 /// <summary>
-/// The partitions of a produce request that get the first records of a transaction. The gate asks the transaction's coordinator about them; what it refuses must not be
-/// appended. Owned by the request.
+/// The partitions to which one request writes records or offsets of a transaction. The coordinator is asked about those in which the transaction is not open yet; what it
+/// refuses must not be appended. Owned by the request.
 /// </summary>
-internal sealed class ProducedTransaction(string transactionalId, short produceVersion)
+/// <param name="transactionalId">Names the coordinator.</param>
+/// <param name="adds">Whether the client leaves it to the broker to add its partitions (transaction.version 2).</param>
+internal sealed class ProducedTransaction(string transactionalId, bool adds)
 {
-    /// <summary>The first version of Produce whose clients leave it to the broker to add partitions to a transaction.</summary>
-    private const short FirstVersionThatAdds = 12;
+    /// <summary>How often to ask. A consent is void if a marker was written meanwhile, and that is often the one of the transaction before.</summary>
+    private const int MostAttempts = 3;
 
-    /// <summary>The first version of Produce that has TRANSACTION_ABORTABLE.</summary>
-    private const short FirstVersionWithAbortable = 11;
+    private readonly List<(Partition Partition, int FirstSequence, long Ticket)> _asked = [];
+    private readonly Dictionary<Partition, ErrorCode> _errors = [];
+    private (long Id, short Epoch) _producer;
 
-    private readonly List<(Partition Partition, long Ticket)> _asked = [];
-    private readonly Dictionary<Partition, ErrorCode> _refused = [];
-    private long _producerId = Transaction.NoProducerId;
-    private short _producerEpoch = Transaction.NoEpoch;
+    /// <summary>Whether <see cref="AskAsync"/> has to come before the append.</summary>
+    public bool NeedsConsent => _asked.Count > 0;
 
-    public bool IsEmpty => _asked.Count == 0;
-
-    /// <summary>Whether the client leaves it to the broker to add its partitions.</summary>
-    public bool Adds => produceVersion >= FirstVersionThatAdds;
-
-    /// <summary>Notes a transactional batch, unless its partition has the transaction open already.</summary>
-    public void Add(Partition partition, long producerId, short producerEpoch)
+    /// <summary>Notes a transactional batch.</summary>
+    public void Add(Partition partition, long producerId, short producerEpoch, int firstSequence)
     {
-        if (partition.Log.AskForTransaction(producerId, producerEpoch, startsAtZero: Adds) is { } ticket)
+        if (_errors.Count > 0 && _producer != (producerId, producerEpoch))
         {
-            (_producerId, _producerEpoch) = (producerId, producerEpoch);
-            _asked.Add((partition, ticket));
+            // A consent is for one id and epoch.
+            _errors[partition] = _producer.Id == producerId ? ErrorCode.ProducerFenced : ErrorCode.InvalidProducerIdMapping;
+        }
+        else if (_errors.TryAdd(partition, ErrorCode.None))
+        {
+            _producer = (producerId, producerEpoch);
+
+            // With an epoch for each transaction, the sequence numbers begin at 0.
+            TakeTicket(partition, adds ? 0 : firstSequence);
         }
     }
 
     /// <summary>Asks the coordinator. Afterwards the logs take the records of the partitions that it consents to.</summary>
     public async Task AskAsync(TransactionGate gate)
     {
-        for (int attempt = 0; attempt < TransactionGate.MostAttempts && _asked.Count > 0; attempt++)
+        for (int attempt = 0; attempt < MostAttempts && NeedsConsent; attempt++)
         {
-            var answer = Adds || !gate.IsOpen ? await gate.AskAsync(Request(), Adds).ConfigureAwait(false) : PartitionsAnswer.Fine;
-            var late = new List<Partition>();
-            foreach (var (partition, ticket) in _asked)
+            var asked = _asked.ToArray();
+            _asked.Clear();
+            var request = new EnlistRequest(
+                transactionalId, _producer.Id, _producer.Epoch, [.. asked.Select(static one => NameOf(one.Partition))], adds ? Transaction.VersionWithEpochs : (short)0);
+            var answer = await gate.AskAsync(request, adds).ConfigureAwait(false);
+            foreach (var (partition, firstSequence, ticket) in asked)
             {
-                var error = answer.ErrorOf(new(partition.Id.Topic, partition.Id.Partition));
-                if (error != ErrorCode.None)
+                if (answer.ErrorOf(NameOf(partition)) is not ErrorCode.None and var error)
                 {
-                    _refused[partition] = ToClient(error);
+                    _errors[partition] = error;
                 }
-                else if (!partition.Log.AdmitTransaction(_producerId, ticket))
+                else if (!partition.Log.AdmitTransaction(_producer.Id, ticket))
                 {
-                    late.Add(partition);
+                    TakeTicket(partition, firstSequence);
                 }
             }
-
-            _asked.Clear();
-            late.ForEach(partition => Add(partition, _producerId, _producerEpoch));
         }
+
+        _asked.ForEach(unanswered => _errors[unanswered.Partition] = ErrorCode.CoordinatorLoadInProgress);
     }
 
-    public ErrorCode ErrorOf(Partition partition) => _refused.GetValueOrDefault(partition);
+    /// <summary>Why a partition must not take the records. Nobody was asked about one that this broker has come to lead since the request arrived.</summary>
+    public ErrorCode ErrorOf(Partition partition) => _errors.GetValueOrDefault(partition, ErrorCode.NotLeaderOrFollower);
 
-    private EnlistRequest Request() => new(
-        transactionalId,
-        _producerId,
-        _producerEpoch,
-        [.. _asked.Select(static asked => new TransactionPartition(asked.Partition.Id.Topic, asked.Partition.Id.Partition))],
-        Version: Adds ? (short)2 : (short)0);
+    private static TransactionPartition NameOf(Partition partition) => new(partition.Id.Topic, partition.Id.Partition);
 
-    /// <summary>Producers know a few errors only, and old ones retry only NOT_ENOUGH_REPLICAS without new metadata.</summary>
-    private ErrorCode ToClient(ErrorCode error) => error switch
+    private void TakeTicket(Partition partition, int firstSequence)
     {
-        ErrorCode.ProducerFenced => ErrorCode.InvalidProducerEpoch,
-        ErrorCode.TransactionAbortable when produceVersion < FirstVersionWithAbortable => ErrorCode.InvalidTxnState,
-        ErrorCode.ConcurrentTransactions when Adds => error,
-        ErrorCode.ConcurrentTransactions or ErrorCode.NetworkException or ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator
-            or ErrorCode.RequestTimedOut => ErrorCode.NotEnoughReplicas,
-        _ => error,
-    };
+        if (partition.Log.AskForTransaction(_producer.Id, _producer.Epoch, firstSequence) is { } ticket)
+        {
+            _asked.Add((partition, firstSequence, ticket));
+        }
+    }
 }

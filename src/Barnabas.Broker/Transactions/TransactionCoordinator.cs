@@ -24,6 +24,7 @@ internal sealed class TransactionCoordinator : IMetadataPublisher
     private readonly int _brokerId;
     private readonly PartitionTable _partitions;
     private readonly CurrentConfiguration _configuration;
+    private readonly Func<MetadataImage> _image;
     private readonly CoordinatorRuntime<TransactionShard> _runtime;
     private volatile int _partitionCount;
     private volatile TransactionSettings _settings = new();
@@ -33,6 +34,8 @@ internal sealed class TransactionCoordinator : IMetadataPublisher
     /// <param name="configuration">Its settings.</param>
     /// <param name="ids">New producer ids.</param>
     /// <param name="sendMarkers">Starts to write the markers of a transaction that a partition's coordinator has ended.</param>
+    /// <param name="image">The metadata by which the markers are sent.</param>
+    /// <param name="metrics">Hears of loads.</param>
     /// <param name="threads">Runs loads and long queues.</param>
     /// <param name="time">For time-outs.</param>
     /// <param name="logging">For the coordinators' log.</param>
@@ -41,7 +44,9 @@ internal sealed class TransactionCoordinator : IMetadataPublisher
         PartitionTable partitions,
         CurrentConfiguration configuration,
         ProducerIdAllocator ids,
-        Action<int, TransactionEnd> sendMarkers,
+        Action<MarkerDuty> sendMarkers,
+        Func<MetadataImage> image,
+        TransactionMetrics metrics,
         Threads threads,
         TimeProvider time,
         ILoggerFactory logging)
@@ -49,14 +54,16 @@ internal sealed class TransactionCoordinator : IMetadataPublisher
         _brokerId = brokerId;
         _partitions = partitions;
         _configuration = configuration;
+        _image = image;
         _runtime = new(
-            partition => new(() => _settings, ids.TryTake, end => sendMarkers(partition, end)),
+            partition => new(() => _settings, ids.TryTake, (shard, prepared) => sendMarkers(new(_runtime!, partition, shard, prepared))),
             TransactionRecordTypes.Codec,
             new()
             {
                 LoadBufferSize = configuration.Value.TransactionStateLogLoadBufferSize,
                 RunElsewhere = threads.Pool("transaction coordinator", () => configuration.Value.GroupCoordinatorThreads),
                 Answers = threads,
+                Loaded = metrics.OnLoaded,
             },
             time,
             logging.CreateLogger<TransactionCoordinator>());
@@ -69,16 +76,25 @@ internal sealed class TransactionCoordinator : IMetadataPublisher
     public int PartitionOf(string transactionalId) =>
         CoordinatorPartition.Of(transactionalId, _partitionCount > 0 ? _partitionCount : _configuration.Value.TransactionStateLogNumPartitions);
 
-    /// <summary>Returns the epoch of a partition's coordinator, or null if it is not on this broker.</summary>
-    public int? EpochOf(int partition) => _runtime.EpochOf(partition);
-
     /// <summary>Sends a request to the coordinator of a transactional id.</summary>
     public Task<CoordinatorAnswer<TResponse>> AskAsync<TResponse>(string transactionalId, Action<TransactionShard, Decision, PendingReply<TResponse>> request)
         where TResponse : class => _runtime.AskAsync(PartitionOf(transactionalId), request);
 
-    /// <summary>Sends a request to the coordinator of a partition.</summary>
-    public Task<CoordinatorAnswer<TResponse>> AskAsync<TResponse>(int partition, Action<TransactionShard, Decision, PendingReply<TResponse>> request)
-        where TResponse : class => _runtime.AskAsync(partition, request);
+    /// <summary>Adds partitions to a transaction, or only asks whether they were added.</summary>
+    public async Task<PartitionsAnswer> EnlistAsync(EnlistRequest request, bool adds)
+    {
+        // A topic that this broker has not heard of yet would pass for deleted, and get no marker.
+        var topics = _image().Topics;
+        if (request.Partitions.Any(partition => topics.Partition(partition.Topic, partition.Index) is null))
+        {
+            return PartitionsAnswer.Refused(ErrorCode.UnknownTopicOrPartition);
+        }
+
+        var answer = await AskAsync<PartitionsAnswer>(
+            request.TransactionalId,
+            adds ? (shard, decision, reply) => shard.Enlist(decision, request, reply) : (shard, decision, reply) => shard.Verify(decision, request, reply)).ConfigureAwait(false);
+        return answer.Response ?? PartitionsAnswer.Refused(answer.Error);
+    }
 
     /// <summary>Sends a request to all coordinators of this broker, and skips those that have been unloaded in the meantime.</summary>
     public async Task<IReadOnlyList<CoordinatorAnswer<TResponse>>> AskAllAsync<TResponse>(Action<TransactionShard, Decision, PendingReply<TResponse>> request)
@@ -97,6 +113,7 @@ internal sealed class TransactionCoordinator : IMetadataPublisher
             TimeoutCheckMs = settings.TransactionTimeoutCheckIntervalMs,
             ExpirationMs = settings.TransactionalIdExpirationMs,
             ExpirationCheckMs = settings.TransactionalIdExpirationCheckIntervalMs,
+            MarkerWaitMs = settings.AddPartitionsToTxnRetryBackoffMaxMs,
         };
         if (change.Delta.Topics is { } topics)
         {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Barnabas.Broker.Coordinators;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Metadata;
@@ -16,29 +15,34 @@ namespace Barnabas.Broker.Transactions;
 /// transaction.version 2 do not announce their partitions, so for them they are added at the same time. Thread-safe.
 /// </summary>
 internal sealed class TransactionGate(
-    int brokerId, TransactionCoordinator coordinator, PeerLinks peers, Func<MetadataImage> image, Func<TransactionGateSettings> settings, Threads threads, TimeProvider time)
+    int brokerId,
+    TransactionCoordinator coordinator,
+    PeerLinks peers,
+    Func<MetadataImage> image,
+    Func<TransactionGateSettings> settings,
+    TransactionMetrics metrics,
+    Threads threads,
+    TimeProvider time)
 {
-    /// <summary>
-    /// How often to ask for the same records. A consent is void if a marker was written meanwhile, and that is often the late one of the transaction before.
-    /// </summary>
-    public const int MostAttempts = 3;
-
-    /// <summary>Whether nobody is asked, and clients are trusted. Partitions are added all the same.</summary>
-    public bool IsOpen => !settings().Verifies;
-
     /// <summary>Asks about partitions of a producer's transaction.</summary>
     /// <param name="request">The transaction and the partitions.</param>
     /// <param name="adds">Whether to add them, instead of asking whether they were added.</param>
     public async Task<PartitionsAnswer> AskAsync(EnlistRequest request, bool adds)
     {
+        if (!adds && !settings().Verifies)
+        {
+            return PartitionsAnswer.Fine;
+        }
+
         long began = time.GetTimestamp();
         while (true)
         {
             var answer = await AskOnceAsync(request, adds).ConfigureAwait(false);
 
-            // The last transaction of the producer is about to have its markers. To wait here is cheaper than to have the client ask again.
+            // The last transaction of the producer is about to have its markers. Our coordinators wait for that themselves, but Apache Kafka's do not.
             if (!adds || answer.Error != ErrorCode.ConcurrentTransactions || time.GetElapsedTime(began) >= settings().LongestRetry)
             {
+                metrics.OnVerified(time.GetElapsedTime(began), answer.Error == ErrorCode.None ? answer.Missing.Count : request.Partitions.Count);
                 return answer;
             }
 
@@ -53,18 +57,7 @@ internal sealed class TransactionGate(
         int leader = current.Topics.Partition(TopicName.TransactionState, partition)?.Leader ?? -1;
         if (leader == brokerId)
         {
-            var answer = await coordinator.AskAsync<PartitionsAnswer>(partition, (shard, decision, reply) =>
-            {
-                if (adds)
-                {
-                    shard.Enlist(decision, request, reply);
-                }
-                else
-                {
-                    shard.Verify(decision, request, reply);
-                }
-            }).ConfigureAwait(false);
-            return answer.Response ?? PartitionsAnswer.Refused(answer.Error);
+            return await coordinator.EnlistAsync(request, adds).ConfigureAwait(false);
         }
 
         return peers.To(leader, current.Cluster) is { } link
@@ -84,10 +77,10 @@ internal sealed class TransactionGate(
                     ProducerId = request.ProducerId,
                     ProducerEpoch = request.ProducerEpoch,
                     VerifyOnly = !adds,
-                    Topics = [.. request.Partitions.GroupBy(static partition => partition.Topic).Select(static topic => new AddPartitionsToTxnRequest.AddPartitionsToTxnTopic
+                    Topics = [.. TransactionPartition.ByTopic(request.Partitions).Select(static topic => new AddPartitionsToTxnRequest.AddPartitionsToTxnTopic
                     {
                         Name = topic.Key,
-                        Partitions = [.. topic.Select(static partition => partition.Index)],
+                        Partitions = [.. topic],
                     })],
                 },
             ],
@@ -95,7 +88,7 @@ internal sealed class TransactionGate(
         try
         {
             using var answer = await link.AskAsync(ApiKey.AddPartitionsToTxn, _ => message, CancellationToken.None).ConfigureAwait(false);
-            return Read(answer.Response);
+            return Read(request, answer.Response);
         }
         catch (BrokerLinkException)
         {
@@ -103,29 +96,31 @@ internal sealed class TransactionGate(
         }
     }
 
-    private static PartitionsAnswer Read(AddPartitionsToTxnResponse response)
+    /// <summary>Reads the answer of a coordinator on another broker. Only a partition that it names without an error has its consent.</summary>
+    internal static PartitionsAnswer Read(EnlistRequest request, AddPartitionsToTxnResponse response)
     {
         if (response.ErrorCode != ErrorCode.None)
         {
-            return PartitionsAnswer.Refused(response.ErrorCode);
+            // It is this broker that lacks the permission, not the producer.
+            return PartitionsAnswer.Refused(response.ErrorCode == ErrorCode.ClusterAuthorizationFailed ? ErrorCode.InvalidTxnState : response.ErrorCode);
         }
 
-        var missing = ImmutableHashSet.CreateBuilder<TransactionPartition>();
+        var missing = request.Partitions;
         foreach (var topic in response.ResultsByTransaction.SelectMany(static transaction => transaction.TopicResults))
         {
             foreach (var partition in topic.ResultsByPartition)
             {
-                if (partition.PartitionErrorCode == ErrorCode.TransactionAbortable)
+                if (partition.PartitionErrorCode == ErrorCode.None)
                 {
-                    missing.Add(new(topic.Name, partition.PartitionIndex));
+                    missing = missing.Remove(new(topic.Name, partition.PartitionIndex));
                 }
-                else if (partition.PartitionErrorCode != ErrorCode.None)
+                else if (partition.PartitionErrorCode is not (ErrorCode.TransactionAbortable or ErrorCode.OperationNotAttempted))
                 {
                     return PartitionsAnswer.Refused(partition.PartitionErrorCode);
                 }
             }
         }
 
-        return new(ErrorCode.None, missing.ToImmutable());
+        return new(ErrorCode.None, missing);
     }
 }

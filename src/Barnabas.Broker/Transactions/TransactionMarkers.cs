@@ -17,39 +17,33 @@ namespace Barnabas.Broker.Transactions;
 /// written or another broker coordinates the transaction. Thread-safe.
 /// </summary>
 internal sealed partial class TransactionMarkers(
-    int brokerId, MarkerWriter writer, PeerLinks peers, Func<MetadataImage> image, Threads threads, TimeProvider time, ILogger logger) : IDisposable
+    int brokerId, MarkerWriter writer, PeerLinks peers, Func<MetadataImage> image, TransactionMetrics metrics, Threads threads, TimeProvider time, ILogger logger)
+    : IDisposable
 {
-    private const short FirstStrictVersion = 2;
-
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stopping = new();
 
-    /// <summary>The coordinators of this broker, whose transactions end here.</summary>
-    public required Func<TransactionCoordinator> Coordinator { get; init; }
-
     /// <summary>Starts to write the markers and returns at once.</summary>
-    /// <param name="partition">The partition of <c>__transaction_state</c> whose coordinator has decided it.</param>
-    /// <param name="end">The transaction.</param>
-    public void Send(int partition, TransactionEnd end) => _ = DeliverAsync(partition, end);
+    public void Send(MarkerDuty duty) => _ = DeliverAsync(duty);
 
     public void Dispose() => _stopping.Cancel();
 
-    private async Task DeliverAsync(int partition, TransactionEnd end)
+    private async Task DeliverAsync(MarkerDuty duty)
     {
         // The caller is whichever thread has seen the decision committed, perhaps one that serves connections.
         await threads.Yield().ConfigureAwait(false);
         try
         {
             var pause = FirstPause;
-            var left = end.Partitions;
-            while (Coordinator().EpochOf(partition) is { } epoch)
+            var left = duty.Transaction.Partitions;
+            while (duty.Marker is { } marker)
             {
                 try
                 {
-                    left = await WriteAsync(left, end, epoch).ConfigureAwait(false);
-                    if (left.IsEmpty && await CompleteAsync(partition, end).ConfigureAwait(false))
+                    left = await WriteAsync(left, marker, duty.Transaction.Version).ConfigureAwait(false);
+                    if (left.IsEmpty && await duty.TryCompleteAsync().ConfigureAwait(false))
                     {
                         return;
                     }
@@ -57,9 +51,10 @@ internal sealed partial class TransactionMarkers(
                 catch (Exception failure) when (failure is not OperationCanceledException)
                 {
                     // Readers wait for the markers, so they are not given up for anything.
-                    LogFailure(logger, failure, end.TransactionalId);
+                    LogFailure(logger, failure, duty.Transaction.Id);
                 }
 
+                metrics.OnRetry(duty, left.Count(to => image().Topics.Partition(to.Topic, to.Index)?.Leader < 0), isWritten: left.IsEmpty);
                 await threads.Delay(pause, time, _stopping.Token).ConfigureAwait(false);
                 pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
             }
@@ -68,19 +63,16 @@ internal sealed partial class TransactionMarkers(
         {
             // The next coordinator of the partition sends them.
         }
-    }
-
-    private async Task<bool> CompleteAsync(int partition, TransactionEnd end)
-    {
-        var answer = await Coordinator().AskAsync<ProducerAnswer>(partition, (shard, decision, reply) => shard.Endings.Complete(decision, end, reply)).ConfigureAwait(false);
-        return answer.Error is ErrorCode.None or ErrorCode.NotCoordinator;
+        finally
+        {
+            metrics.OnDone(duty);
+        }
     }
 
     /// <summary>Tries to write all markers once, and returns the partitions that still need theirs.</summary>
-    private async Task<ImmutableHashSet<TransactionPartition>> WriteAsync(ImmutableHashSet<TransactionPartition> partitions, TransactionEnd end, int coordinatorEpoch)
+    private async Task<ImmutableHashSet<TransactionPartition>> WriteAsync(ImmutableHashSet<TransactionPartition> partitions, TransactionOutcome outcome, short version)
     {
         var current = image();
-        var outcome = new TransactionOutcome(new(end.ProducerId, end.ProducerEpoch), end.IsCommit, coordinatorEpoch, end.Version >= FirstStrictVersion);
         var writes = new List<Task<IEnumerable<TransactionPartition>>>();
         var left = new List<TransactionPartition>();
         foreach (var group in partitions.OrderBy(static to => to.Topic, StringComparer.Ordinal).ThenBy(static to => to.Index).GroupBy(to => current.Topics.Partition(to.Topic, to.Index)?.Leader))
@@ -95,7 +87,7 @@ internal sealed partial class TransactionMarkers(
                 TransactionPartition[] there = [.. group];
                 if (peers.To(leader, current.Cluster) is { } link)
                 {
-                    writes.Add(WriteThereAsync(link, there, outcome, end.Version));
+                    writes.Add(WriteThereAsync(link, there, outcome, version));
                 }
                 else
                 {
@@ -151,10 +143,10 @@ internal sealed partial class TransactionMarkers(
         }
     }
 
-    /// <summary>Whether there is nothing more to do for a partition: it has the marker, or a later coordinator or producer has taken over.</summary>
+    /// <summary>Whether there is nothing more to do for a partition: it has the marker, or the producer has moved on to a later epoch.</summary>
     private bool IsSettled(ErrorCode error, TransactionPartition to, TransactionOutcome outcome)
     {
-        if (error is ErrorCode.InvalidProducerEpoch or ErrorCode.TransactionCoordinatorFenced)
+        if (error == ErrorCode.InvalidProducerEpoch)
         {
             LogOutdated(logger, to.Topic, to.Index, outcome.Producer.Id, outcome.Producer.Epoch, error);
             return true;

@@ -2,7 +2,6 @@ using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
-using Barnabas.Coordination.Transactions;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -60,7 +59,7 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
 
     private async Task<Dictionary<(string Topic, int Index), ErrorCode>> CommitAsync(RequestContext context, TxnOffsetCommitRequest request)
     {
-        var error = await EnlistAsync(context.ApiVersion, request).ConfigureAwait(false);
+        var error = request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId : await EnlistAsync(context.ApiVersion, request).ConfigureAwait(false);
         TxnOffsetCommitResponse? response = null;
         if (error == ErrorCode.None)
         {
@@ -73,40 +72,22 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
         response ??= Answer(request, _ => error);
         return (from topic in response.Topics
                 from partition in topic.Partitions
-                select ((topic.Name, partition.PartitionIndex), ToClient(context.ApiVersion, partition.ErrorCode))).ToDictionary();
+                group partition.ErrorCode by (topic.Name, partition.PartitionIndex) into errors
+                select (errors.Key, ToClient(context.ApiVersion, errors.Last()))).ToDictionary();
     }
 
     /// <summary>Makes sure that the partition with the offsets belongs to the transaction, and so gets its marker.</summary>
     private async Task<ErrorCode> EnlistAsync(short version, TxnOffsetCommitRequest request)
     {
-        bool adds = version >= FirstVersionThatAdds;
-        if (!adds && gate.IsOpen)
-        {
-            return ErrorCode.None;
-        }
-
-        var offsets = new TransactionPartition(TopicName.ConsumerOffsets, groups.PartitionOf(request.GroupId));
-        if (partitions.Find(offsets.Topic, offsets.Index, out var partition) != ErrorCode.None)
+        if (partitions.Find(TopicName.ConsumerOffsets, groups.PartitionOf(request.GroupId), out var partition) != ErrorCode.None)
         {
             return ErrorCode.NotCoordinator;
         }
 
-        var enlist = new EnlistRequest(request.TransactionalId, request.ProducerId, request.ProducerEpoch, [offsets], adds ? (short)2 : (short)0);
-        for (int attempt = 0; attempt < TransactionGate.MostAttempts; attempt++)
-        {
-            if (partition!.Log.AskForTransaction(request.ProducerId, request.ProducerEpoch, startsAtZero: false) is not { } ticket)
-            {
-                return ErrorCode.None;
-            }
-
-            var error = (await gate.AskAsync(enlist, adds).ConfigureAwait(false)).ErrorOf(offsets);
-            if (error != ErrorCode.None || partition.Log.AdmitTransaction(request.ProducerId, ticket))
-            {
-                return error;
-            }
-        }
-
-        return ErrorCode.CoordinatorLoadInProgress;
+        var transaction = new ProducedTransaction(request.TransactionalId, adds: version >= FirstVersionThatAdds);
+        transaction.Add(partition!, request.ProducerId, request.ProducerEpoch, firstSequence: 0);
+        await transaction.AskAsync(gate).ConfigureAwait(false);
+        return transaction.ErrorOf(partition!);
     }
 
     private static ErrorCode ToClient(short version, ErrorCode error)

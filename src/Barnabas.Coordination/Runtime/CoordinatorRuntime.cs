@@ -26,8 +26,9 @@ public sealed class CoordinatorRuntime<TShard>(
     /// <summary>The partitions that have a coordinator here or are about to get one.</summary>
     public ICollection<int> Partitions => _loops.Keys;
 
-    /// <summary>Returns the leader epoch of a coordinator here, or null if there is none.</summary>
-    internal int? EpochOf(int partition) => _loops.TryGetValue(partition, out var loop) ? loop.Epoch : null;
+    /// <summary>Returns the leader epoch of a shard, or null if it no longer coordinates its partition.</summary>
+    internal int? EpochOf(int partition, TShard shard) =>
+        _loops.TryGetValue(partition, out var loop) && loop.Shard == shard && loop.State == ShardState.Active ? loop.Epoch : null;
 
     /// <summary>Starts the coordinator of a partition that this broker now leads. An epoch that is not newer than the known one is ignored.</summary>
     public void Load(int partition, int leaderEpoch, ICoordinatorLog log)

@@ -21,6 +21,9 @@ public sealed record CoordinatorRuntimeOptions
     /// <summary>Runs loads, background work and long queues: on the thread pool, except in tests.</summary>
     public Action<Action> RunElsewhere { get; init; } = Threads.System.Post;
 
+    /// <summary>Hears how many milliseconds each load has taken.</summary>
+    internal Action<long>? Loaded { get; init; }
+
     /// <summary>For those who wait for an answer.</summary>
     internal Threads Answers { get; init; } = Threads.System;
 }

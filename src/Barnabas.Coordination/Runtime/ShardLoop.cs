@@ -22,20 +22,14 @@ internal sealed class ShardLoop<TShard>
     private readonly Mailbox _mailbox;
     private readonly RecordAppender _appender;
     private readonly ShardClock _clock;
-    private readonly PendingCommits _commits = new();
-    private readonly HashSet<IPendingReply> _waiting = [];
-
-    /// <summary>Requests that wait for the end of the load, in their order.</summary>
-    private readonly Queue<(Action Handle, Action Refuse)> _early = new();
+    private readonly ShardReplies _replies;
+    private readonly EarlyRequests _early;
     private readonly CancellationTokenSource _ending = new();
     private readonly Completion _ended;
     private volatile ShardState _state = ShardState.Loading;
     private volatile int _epoch;
-    private volatile bool _awaitsCommit;
     private IDisposable? _commitWatch;
     private ITopicCatalog _topics;
-    private bool _settling;
-    private long _earlyUntilMs;
 
     public ShardLoop(
         int epoch,
@@ -59,10 +53,15 @@ internal sealed class ShardLoop<TShard>
         _mailbox = new(options.RunElsewhere, OnFault);
         _appender = new(log, new(codec, options.Compression), logger);
         _clock = new(time, () => _mailbox.Post(Tick));
+        _replies = new(CommittedOffset, next => Run(next));
+        _early = new(_clock, options.LoadPatienceMs);
     }
 
     /// <summary>The leader epoch with which the shard appends.</summary>
     public int Epoch => _epoch;
+
+    /// <summary>Only to tell one shard of a partition from the next; its state belongs to the mailbox.</summary>
+    public TShard Shard => _shard;
 
     public ShardState State => _state;
 
@@ -80,7 +79,7 @@ internal sealed class ShardLoop<TShard>
         var reply = new PendingReply<TResponse>(_options.Answers);
         if (awaitsLoad && _state == ShardState.Loading)
         {
-            _mailbox.PostElsewhere(() => HandleLoaded(request, reply));
+            _mailbox.PostElsewhere(() => _early.Add(() => Handle(request, reply)));
         }
         else if (_state != ShardState.Active)
         {
@@ -135,7 +134,7 @@ internal sealed class ShardLoop<TShard>
                     _state = ShardState.Failed;
                 }
 
-                HandleEarly();
+                _early.OnLoadEnded();
                 Dispose();
             });
         }
@@ -145,7 +144,7 @@ internal sealed class ShardLoop<TShard>
     {
         if (_state != ShardState.Loading)
         {
-            HandleEarly();
+            _early.OnLoadEnded();
             Dispose();
             return;
         }
@@ -157,39 +156,13 @@ internal sealed class ShardLoop<TShard>
             CoordinatorLog.UnknownTypes(_logger, _log.Name, string.Join(", ", loader.UnknownTypes));
         }
 
+        _options.Loaded?.Invoke(_clock.ElapsedMs);
         _appender.OnLoaded();
         _topics = _latestTopics();
         _commitWatch = _log.OnCommitted(OnCommitted);
         _state = ShardState.Active;
         Run(_shard.OnLoaded);
-        HandleEarly();
-    }
-
-    /// <summary>Handles a request when the shard is loaded, unless that takes too long.</summary>
-    private void HandleLoaded<TResponse>(Action<TShard, Decision, PendingReply<TResponse>> request, PendingReply<TResponse> reply)
-        where TResponse : class
-    {
-        if (_state != ShardState.Loading)
-        {
-            Handle(request, reply);
-            return;
-        }
-
-        if (_early.Count == 0)
-        {
-            _earlyUntilMs = _clock.ElapsedMs + _options.LoadPatienceMs;
-            _clock.Arm(_earlyUntilMs);
-        }
-
-        _early.Enqueue((() => Handle(request, reply), () => reply.Fail(Unavailable)));
-    }
-
-    private void HandleEarly()
-    {
-        while (_early.TryDequeue(out var request))
-        {
-            request.Handle();
-        }
+        _early.OnLoadEnded();
     }
 
     private void Handle<TResponse>(Action<TShard, Decision, PendingReply<TResponse>> request, PendingReply<TResponse> reply)
@@ -211,10 +184,10 @@ internal sealed class ShardLoop<TShard>
         }
         else if (!reply.IsAnswered)
         {
-            _waiting.Add(reply);
+            _replies.Hold(reply);
             if (_state == ShardState.Failed)
             {
-                FailAllWaiting();
+                _replies.FailHeld();
             }
         }
     }
@@ -249,7 +222,7 @@ internal sealed class ShardLoop<TShard>
             var (error, baseOffset) = _state == ShardState.Closed ? (ErrorCode.NotCoordinator, -1) : _appender.Append(decision, _epoch);
             if (error != ErrorCode.None)
             {
-                Fail(decision, error);
+                _replies.Fail(decision, error);
                 return;
             }
 
@@ -261,19 +234,14 @@ internal sealed class ShardLoop<TShard>
 
         if (_state == ShardState.Closed)
         {
-            Give(decision);
+            _replies.Give(decision);
             return;
         }
 
         _clock.Set(decision);
         StartBackground(decision);
-        if (decision.Replies.Count > 0 || decision.Committed.Count > 0 || decision.Failed.Count > 0)
-        {
-            _commits.Add(_appender.EndOffset, _clock.ElapsedMs + _options.CommitTimeoutMs, decision);
-            Settle();
-        }
-
-        _clock.Arm(_commits.EarliestDeadlineMs);
+        _replies.AwaitCommit(decision, _appender.EndOffset, _clock.ElapsedMs + _options.CommitTimeoutMs);
+        _clock.Arm(_replies.EarliestDeadlineMs);
     }
 
     private bool TryReplay(Decision decision, long baseOffset)
@@ -287,7 +255,7 @@ internal sealed class ShardLoop<TShard>
             catch (Exception failure)
             {
                 CoordinatorLog.ReplayFailed(_logger, failure, _log.Name, baseOffset + i);
-                FailReplies(decision, ErrorCode.UnknownServerError);
+                _replies.Refuse(decision, ErrorCode.UnknownServerError);
                 GoOffline();
                 return false;
             }
@@ -322,12 +290,7 @@ internal sealed class ShardLoop<TShard>
     private void GoOffline()
     {
         _state = ShardState.Failed;
-        while (_commits.TakeAny() is { } pending)
-        {
-            FailReplies(pending, ErrorCode.NotCoordinator);
-        }
-
-        FailAllWaiting();
+        _replies.Abandon();
         Dispose();
     }
 
@@ -364,76 +327,17 @@ internal sealed class ShardLoop<TShard>
     /// <summary>Called when the log's high watermark has moved, on any thread.</summary>
     private void OnCommitted()
     {
-        if (_awaitsCommit)
+        if (_replies.AwaitsCommit)
         {
-            _mailbox.Post(Settle);
+            _mailbox.Post(_replies.Settle);
         }
     }
 
-    /// <summary>Sends the replies of committed decisions in order.</summary>
-    private void Settle()
+    /// <summary>Once the partition is lost, its high watermark is that of another leader's records, and says nothing about those of this shard.</summary>
+    private long CommittedOffset()
     {
-        if (_settling)
-        {
-            return;
-        }
-
-        _settling = true;
-        do
-        {
-            while (_commits.Take(_log.CommittedOffset) is { } committed)
-            {
-                Give(committed);
-            }
-
-            // Either the log's owner sees that somebody waits, or this thread sees the log's new high watermark.
-            _awaitsCommit = _commits.Count > 0;
-            Interlocked.MemoryBarrier();
-        }
-        while (_commits.HasCommitted(_log.CommittedOffset));
-        _settling = false;
-    }
-
-    private void Give(Decision decision)
-    {
-        foreach (var reply in decision.Replies)
-        {
-            reply.Give();
-            _waiting.Remove(reply.To);
-        }
-
-        foreach (var next in decision.Committed)
-        {
-            Run(next);
-        }
-    }
-
-    private void Fail(Decision decision, ErrorCode error)
-    {
-        FailReplies(decision, error);
-        foreach (var next in decision.Failed)
-        {
-            Run(then => next(then, error));
-        }
-    }
-
-    private void FailReplies(Decision decision, ErrorCode error)
-    {
-        foreach (var reply in decision.Replies)
-        {
-            reply.To.Fail(error);
-            _waiting.Remove(reply.To);
-        }
-    }
-
-    private void FailAllWaiting()
-    {
-        foreach (var reply in _waiting)
-        {
-            reply.Fail(ErrorCode.NotCoordinator);
-        }
-
-        _waiting.Clear();
+        long committed = _log.CommittedOffset;
+        return _ending.IsCancellationRequested ? -1 : committed;
     }
 
     private void Fire(TimerKey due) => Run(decision => _shard.OnTimer(due, decision));
@@ -442,12 +346,7 @@ internal sealed class ShardLoop<TShard>
     {
         _clock.OnWoken();
         long now = _clock.ElapsedMs;
-        if (_state == ShardState.Loading && _early.Count > 0)
-        {
-            RefuseEarly(now);
-            return;
-        }
-
+        _early.OnTick(now);
         while (_state == ShardState.Active && _clock.TryTake(now, out var due))
         {
             Fire(due);
@@ -455,26 +354,8 @@ internal sealed class ShardLoop<TShard>
 
         if (_state == ShardState.Active)
         {
-            foreach (var overdue in _commits.Overdue(now))
-            {
-                FailReplies(overdue, AppendErrors.ToClient(ErrorCode.RequestTimedOut));
-            }
-
-            _clock.Arm(_commits.EarliestDeadlineMs);
-        }
-    }
-
-    private void RefuseEarly(long now)
-    {
-        if (now < _earlyUntilMs)
-        {
-            _clock.Arm(_earlyUntilMs);
-            return;
-        }
-
-        while (_early.TryDequeue(out var request))
-        {
-            request.Refuse();
+            _replies.FailOverdue(now);
+            _clock.Arm(_replies.EarliestDeadlineMs);
         }
     }
 
@@ -484,17 +365,13 @@ internal sealed class ShardLoop<TShard>
         _state = ShardState.Closed;
         if (before == ShardState.Active)
         {
-            while (_commits.TakeAny() is { } pending)
-            {
-                Fail(pending, ErrorCode.NotCoordinator);
-            }
-
+            _replies.FailUncommitted();
             Run(_shard.OnUnloaded);
-            FailAllWaiting();
+            _replies.FailHeld();
             CoordinatorLog.Unloaded(_logger, _log.Name, _epoch);
         }
 
-        HandleEarly();
+        _early.OnLoadEnded();
         if (before != ShardState.Loading)
         {
             Dispose();

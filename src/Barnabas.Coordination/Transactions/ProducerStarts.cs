@@ -11,9 +11,6 @@ namespace Barnabas.Coordination.Transactions;
 /// <param name="nextProducerId">Takes a new producer id; null if there is none at hand.</param>
 internal sealed class ProducerStarts(TransactionTable transactions, TransactionEndings endings, Func<long?> nextProducerId)
 {
-    /// <summary>The last answer for each id whose producer went on with an epoch, in case it asks again because the answer was lost. Not recorded.</summary>
-    private readonly Dictionary<string, (long ProducerId, short ProducerEpoch, short Before)> _continued = new(StringComparer.Ordinal);
-
     public void Start(Decision decision, ProducerStart start, PendingReply<ProducerAnswer> reply)
     {
         var known = transactions.Find(start.TransactionalId);
@@ -31,12 +28,12 @@ internal sealed class ProducerStarts(TransactionTable transactions, TransactionE
 
         if (known is { Status: TransactionStatus.Ongoing })
         {
-            // The producer asks again until the transaction has its markers, and then gets an epoch above the one that they carry.
-            decision.Reply(reply, new(endings.TryAbort(decision, known) ? ErrorCode.ConcurrentTransactions : ErrorCode.CoordinatorLoadInProgress));
+            // The producer asks again until the transaction has its markers.
+            decision.Reply(reply, new(endings.TryAbort(decision, known, fences: !start.Continues) ? ErrorCode.ConcurrentTransactions : ErrorCode.CoordinatorLoadInProgress));
             return;
         }
 
-        if (known is not null && start.Continues && start.ProducerEpoch != known.ProducerEpoch)
+        if (known is not null && start.Continues && start.ProducerEpoch != known.ProducerEpoch && known.ProducerEpoch <= Transaction.LastEpoch)
         {
             decision.Reply(reply, new(ErrorCode.None, known.ProducerId, known.ProducerEpoch));
             return;
@@ -50,31 +47,18 @@ internal sealed class ProducerStarts(TransactionTable transactions, TransactionE
         }
 
         transactions.Record(decision, next);
-        if (known is not null && start.Continues)
+        if (known is not null)
         {
-            _continued[next.Id] = (next.ProducerId, next.ProducerEpoch, known.ProducerEpoch);
-        }
-        else
-        {
-            _continued.Remove(next.Id);
+            transactions.OnNewEpoch(known, next, fences: !start.Continues);
         }
 
         decision.Reply(reply, new(ErrorCode.None, next.ProducerId, next.ProducerEpoch));
     }
 
-    public void Forget(string id) => _continued.Remove(id);
-
-    /// <summary>Whether the producer is the latest one of its transactional id, perhaps without knowing its new epoch yet.</summary>
-    private bool MayContinue(Transaction known, ProducerStart start)
-    {
-        if (start.ProducerId == known.ProducerId && start.ProducerEpoch == known.ProducerEpoch)
-        {
-            return true;
-        }
-
-        bool isSameId = start.ProducerId == known.ProducerId || (start.ProducerId == known.PreviousProducerId && start.ProducerEpoch == Transaction.LastEpoch);
-        return isSameId && _continued.TryGetValue(known.Id, out var last) && last == (known.ProducerId, known.ProducerEpoch, start.ProducerEpoch);
-    }
+    /// <summary>Whether the producer is the latest one of its transactional id. It may have missed its new epoch, unless a transaction uses that already.</summary>
+    private bool MayContinue(Transaction known, ProducerStart start) =>
+        (start.ProducerId == known.ProducerId && start.ProducerEpoch == known.ProducerEpoch)
+        || (known.Status != TransactionStatus.Ongoing && transactions.IsRenewalOf(known, start.ProducerId, start.ProducerEpoch));
 
     private Transaction? Next(Transaction? known, ProducerStart start, long nowMs)
     {

@@ -13,6 +13,12 @@ internal sealed record Transaction(string Id)
     /// <summary>The last epoch that a producer is given. The one after it only carries the last markers of its id.</summary>
     public const short LastEpoch = short.MaxValue - 1;
 
+    /// <summary>The transaction.version from which each transaction has an epoch of its own (KIP-890).</summary>
+    public const short VersionWithEpochs = 2;
+
+    /// <summary>The time-out with which Kafka records a transaction that only an external coordinator may end (KIP-939).</summary>
+    public const int NoTimeout = int.MaxValue;
+
     public long ProducerId { get; init; } = NoProducerId;
 
     /// <summary>The id before the current one, whose epochs were used up.</summary>
@@ -38,6 +44,8 @@ internal sealed record Transaction(string Id)
     public short Version { get; init; }
 
     public bool IsEnding => Status is TransactionStatus.PrepareCommit or TransactionStatus.PrepareAbort;
+
+    public bool IsCommit => Status is TransactionStatus.PrepareCommit or TransactionStatus.CompleteCommit;
 
     public bool IsEpochExhausted => ProducerEpoch >= LastEpoch;
 
@@ -83,10 +91,7 @@ internal sealed record Transaction(string Id)
     }
 
     /// <summary>The partitions by topic, in an order that does not depend on how they were added.</summary>
-    public IEnumerable<IGrouping<string, int>> ByTopic() =>
-        from partition in Partitions
-        orderby partition.Topic, partition.Index
-        group partition.Index by partition.Topic;
+    public IEnumerable<IGrouping<string, int>> ByTopic() => TransactionPartition.ByTopic(Partitions);
 
     private List<TransactionLogValue.PartitionsSchema> InTopics() =>
         [.. ByTopic().Select(static topic => new TransactionLogValue.PartitionsSchema { Topic = topic.Key, PartitionIds = [.. topic] })];

@@ -10,10 +10,8 @@ namespace Barnabas.Coordination.Transactions;
 /// <param name="settings">Has the cluster's transaction.version.</param>
 /// <param name="nextProducerId">Takes a new producer id; null if there is none at hand.</param>
 /// <param name="sendMarkers">Starts to write markers and returns at once.</param>
-internal sealed class TransactionEndings(TransactionTable transactions, Func<TransactionSettings> settings, Func<long?> nextProducerId, Action<TransactionEnd> sendMarkers)
+internal sealed class TransactionEndings(TransactionTable transactions, Func<TransactionSettings> settings, Func<long?> nextProducerId, Action<Transaction> sendMarkers)
 {
-    private const short VersionWithEpochs = 2;
-
     /// <summary>Handles EndTxn.</summary>
     public void End(Decision decision, EndRequest request, PendingReply<ProducerAnswer> reply)
     {
@@ -29,7 +27,7 @@ internal sealed class TransactionEndings(TransactionTable transactions, Func<Tra
         {
             decision.Reply(reply, new(ErrorCode.None, known!.ProducerId, known.ProducerEpoch));
         }
-        else if (TryPrepare(decision, known!, request.IsCommit, request.EndsEpoch ? VersionWithEpochs : known!.Version, request.EndsEpoch) is { } ending)
+        else if (TryPrepare(decision, known!, request.IsCommit, request.EndsEpoch ? Transaction.VersionWithEpochs : (short)0, request.EndsEpoch, fences: false) is { } ending)
         {
             decision.Reply(reply, new(ErrorCode.None, ending.Successor.ProducerId, ending.Successor.ProducerEpoch));
         }
@@ -39,43 +37,46 @@ internal sealed class TransactionEndings(TransactionTable transactions, Func<Tra
         }
     }
 
-    /// <summary>
-    /// Aborts a transaction whose producer has been silent for too long or has a successor. A new epoch fences it. Returns false if that needs a producer id and there
-    /// is none at hand.
-    /// </summary>
-    public bool TryAbort(Decision decision, Transaction ongoing) => TryPrepare(decision, ongoing, isCommit: false, settings().Version, endsEpoch: true) is not null;
+    /// <summary>Aborts a transaction that its producer has not ended, with a new epoch. Returns false if that needs a producer id and there is none at hand.</summary>
+    /// <param name="decision">Records it.</param>
+    /// <param name="ongoing">The transaction.</param>
+    /// <param name="fences">Whether InitProducerId refuses to tell the producer the new epoch.</param>
+    public bool TryAbort(Decision decision, Transaction ongoing, bool fences) =>
+        TryPrepare(decision, ongoing, isCommit: false, settings().Version, endsEpoch: true, fences) is not null;
 
     /// <summary>Sends the markers again that the last coordinator of this partition may not have sent.</summary>
     public void OnLoaded(Decision decision)
     {
         foreach (var ending in transactions.All.Where(static transaction => transaction.IsEnding))
         {
-            decision.OnCommitted(_ => sendMarkers(TransactionEnd.Of(ending)));
+            decision.OnCommitted(_ => sendMarkers(ending));
         }
     }
 
-    /// <summary>Called when every partition has its marker.</summary>
-    public void Complete(Decision decision, TransactionEnd end, PendingReply<ProducerAnswer> reply)
+    /// <summary>Records that every partition has its marker, and returns the new state. Returns null if that was recorded before.</summary>
+    public Transaction? TryComplete(Decision decision, Transaction prepared)
     {
-        if (transactions.Find(end.TransactionalId) is { IsEnding: true } ending && ending.ProducerId == end.ProducerId && ending.ProducerEpoch == end.ProducerEpoch)
+        // Id and epoch would not do: an old client's next transaction has the same ones.
+        if (!ReferenceEquals(transactions.Find(prepared.Id), prepared))
         {
-            bool changesId = ending.NextProducerId != Transaction.NoProducerId;
-            transactions.Record(decision, ending with
-            {
-                Status = ending.Status == TransactionStatus.PrepareCommit ? TransactionStatus.CompleteCommit : TransactionStatus.CompleteAbort,
-                ProducerId = ending.Successor.ProducerId,
-                ProducerEpoch = ending.Successor.ProducerEpoch,
-                PreviousProducerId = changesId ? ending.ProducerId : ending.PreviousProducerId,
-                NextProducerId = Transaction.NoProducerId,
-                Partitions = [],
-                UpdatedMs = decision.NowMs,
-            });
+            return null;
         }
 
-        decision.Reply(reply, new(ErrorCode.None));
+        var completed = prepared with
+        {
+            Status = prepared.IsCommit ? TransactionStatus.CompleteCommit : TransactionStatus.CompleteAbort,
+            ProducerId = prepared.Successor.ProducerId,
+            ProducerEpoch = prepared.Successor.ProducerEpoch,
+            PreviousProducerId = prepared.NextProducerId == Transaction.NoProducerId ? prepared.PreviousProducerId : prepared.ProducerId,
+            NextProducerId = Transaction.NoProducerId,
+            Partitions = [],
+            UpdatedMs = decision.NowMs,
+        };
+        transactions.Record(decision, completed);
+        return completed;
     }
 
-    private Transaction? TryPrepare(Decision decision, Transaction open, bool isCommit, short version, bool endsEpoch)
+    private Transaction? TryPrepare(Decision decision, Transaction open, bool isCommit, short version, bool endsEpoch, bool fences)
     {
         var ending = open with
         {
@@ -87,7 +88,7 @@ internal sealed class TransactionEndings(TransactionTable transactions, Func<Tra
         if (endsEpoch)
         {
             // The markers carry the new epoch, so nothing that the producer sends late can follow them. The last epoch of an id is for markers only.
-            if (version >= VersionWithEpochs && open.IsEpochExhausted)
+            if (version >= Transaction.VersionWithEpochs && open.IsEpochExhausted)
             {
                 if (nextProducerId() is not { } next)
                 {
@@ -98,23 +99,33 @@ internal sealed class TransactionEndings(TransactionTable transactions, Func<Tra
             }
 
             ending = ending with { ProducerEpoch = (short)Math.Min(open.ProducerEpoch + 1, short.MaxValue) };
+            transactions.OnNewEpoch(open, ending, fences);
         }
 
         transactions.Record(decision, ending);
 
         // Before that another coordinator could still decide otherwise.
-        decision.OnCommitted(_ => sendMarkers(TransactionEnd.Of(ending)));
+        decision.OnCommitted(_ => sendMarkers(transactions.Find(ending.Id)!));
         return ending;
     }
 
     /// <summary>Whether the transaction has ended as the producer wants it, so that only the answer was lost.</summary>
-    private static bool IsDone(Transaction known, EndRequest request) =>
+    private bool IsDone(Transaction known, EndRequest request) =>
         known.Status == (request.IsCommit ? TransactionStatus.CompleteCommit : TransactionStatus.CompleteAbort) && (!request.EndsEpoch || IsRepeated(known, request));
 
     /// <summary>Whether the request is of the epoch before the current one, which this request itself may have ended.</summary>
-    private static bool IsRepeated(Transaction known, EndRequest request) => request.ProducerId == known.ProducerId
-        ? request.ProducerEpoch == known.ProducerEpoch - 1
-        : request.ProducerId == known.PreviousProducerId && request.ProducerEpoch == Transaction.LastEpoch && known.ProducerEpoch == 0;
+    private bool IsRepeated(Transaction known, EndRequest request)
+    {
+        // An old client's end keeps the epoch. So the one before belongs to a producer that this client has fenced.
+        if (known.Version < Transaction.VersionWithEpochs && settings().Version >= Transaction.VersionWithEpochs)
+        {
+            return false;
+        }
+
+        return request.ProducerId == known.ProducerId
+            ? request.ProducerEpoch == known.ProducerEpoch - 1
+            : request.ProducerId == known.PreviousProducerId && request.ProducerEpoch == Transaction.LastEpoch && known.ProducerEpoch == 0;
+    }
 
     private static ErrorCode Check(Transaction known, EndRequest request)
     {
@@ -139,7 +150,7 @@ internal sealed class TransactionEndings(TransactionTable transactions, Func<Tra
     }
 
     /// <summary>The rules of transaction.version 2, where the epoch tells which transaction is meant.</summary>
-    private static ErrorCode CheckWithEpochs(Transaction known, EndRequest request)
+    private ErrorCode CheckWithEpochs(Transaction known, EndRequest request)
     {
         if (known.IsEnding)
         {

@@ -14,4 +14,7 @@ internal sealed record TransactionSettings
 
     /// <summary>Interval between checks for unused ids (<c>transaction.remove.expired.transaction.cleanup.interval.ms</c>).</summary>
     public int ExpirationCheckMs { get; init; } = 3_600_000;
+
+    /// <summary>How long a transaction waits for the markers of the one before (<c>add.partitions.to.txn.retry.backoff.max.ms</c>).</summary>
+    public int MarkerWaitMs { get; init; } = 100;
 }

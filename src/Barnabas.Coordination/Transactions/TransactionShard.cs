@@ -14,16 +14,18 @@ internal sealed class TransactionShard : ICoordinatorShard
     private readonly TransactionTable _transactions;
     private readonly ProducerStarts _starts;
     private readonly TransactionSweep _sweep;
+    private readonly Enlistments _enlistments;
 
     /// <param name="settings">The current settings.</param>
     /// <param name="nextProducerId">Takes a new producer id; null if there is none at hand.</param>
-    /// <param name="sendMarkers">Starts to write the markers of a transaction and returns at once. <see cref="TransactionEndings.Complete"/> follows when they are written.</param>
-    public TransactionShard(Func<TransactionSettings> settings, Func<long?> nextProducerId, Action<TransactionEnd> sendMarkers)
+    /// <param name="sendMarkers">Starts to write the markers of a transaction and returns at once. <see cref="Complete"/> follows when they are written.</param>
+    public TransactionShard(Func<TransactionSettings> settings, Func<long?> nextProducerId, Action<TransactionShard, Transaction> sendMarkers)
     {
         _transactions = new(settings);
-        Endings = new(_transactions, settings, nextProducerId, sendMarkers);
+        Endings = new(_transactions, settings, nextProducerId, prepared => sendMarkers(this, prepared));
         _starts = new(_transactions, Endings, nextProducerId);
         _sweep = new(_transactions, Endings, settings);
+        _enlistments = new(_transactions, _sweep, settings);
     }
 
     public TransactionEndings Endings { get; }
@@ -41,44 +43,20 @@ internal sealed class TransactionShard : ICoordinatorShard
     }
 
     /// <summary>Adds partitions to a producer's transaction, which the first of them begins.</summary>
-    public void Enlist(Decision decision, EnlistRequest request, PendingReply<PartitionsAnswer> reply)
-    {
-        var known = _transactions.Find(request.TransactionalId);
-        var error = known is null ? ErrorCode.InvalidProducerIdMapping
-            : known.IsEnding ? ErrorCode.ConcurrentTransactions
-            : CheckProducer(known, request);
-        if (error != ErrorCode.None)
-        {
-            decision.Reply(reply, PartitionsAnswer.Refused(error));
-            return;
-        }
-
-        bool isOngoing = known!.Status == TransactionStatus.Ongoing;
-        if (!isOngoing || !request.Partitions.IsSubsetOf(known.Partitions))
-        {
-            _transactions.Record(decision, known with
-            {
-                Status = TransactionStatus.Ongoing,
-                Partitions = isOngoing ? known.Partitions.Union(request.Partitions) : request.Partitions,
-                StartedMs = isOngoing ? known.StartedMs : decision.NowMs,
-                UpdatedMs = decision.NowMs,
-                Version = request.Version,
-            });
-            _sweep.OnOngoing(decision);
-        }
-
-        decision.Reply(reply, PartitionsAnswer.Fine);
-    }
+    public void Enlist(Decision decision, EnlistRequest request, PendingReply<PartitionsAnswer> reply) => _enlistments.Enlist(decision, request, reply);
 
     /// <summary>Tells a broker whether partitions belong to a producer's transaction, before it takes the first records of it.</summary>
-    public void Verify(Decision decision, EnlistRequest request, PendingReply<PartitionsAnswer> reply)
+    public void Verify(Decision decision, EnlistRequest request, PendingReply<PartitionsAnswer> reply) => _enlistments.Verify(decision, request, reply);
+
+    /// <summary>Called when every partition of a transaction has its marker.</summary>
+    public void Complete(Decision decision, Transaction prepared, PendingReply<ProducerAnswer> reply)
     {
-        var known = _transactions.Find(request.TransactionalId);
-        var error = known is null ? ErrorCode.InvalidProducerIdMapping
-            : CheckProducer(known, request) is not ErrorCode.None and var refused ? refused
-            : known.IsEnding ? ErrorCode.ConcurrentTransactions
-            : ErrorCode.None;
-        decision.Reply(reply, error == ErrorCode.None ? new(error, request.Partitions.Except(known!.Partitions)) : PartitionsAnswer.Refused(error));
+        if (Endings.TryComplete(decision, prepared) is { } completed)
+        {
+            _enlistments.OnCompleted(decision, completed);
+        }
+
+        decision.Reply(reply, new(ErrorCode.None));
     }
 
     public void Replay(CoordinatorRecord record, long offset, long producerId, short producerEpoch)
@@ -91,7 +69,6 @@ internal sealed class TransactionShard : ICoordinatorShard
         else
         {
             _transactions.Remove(key.TransactionalId);
-            _starts.Forget(key.TransactionalId);
         }
     }
 
@@ -108,18 +85,23 @@ internal sealed class TransactionShard : ICoordinatorShard
 
     public void OnUnloaded(Decision decision)
     {
-        // Nobody waits here for more than a commit, and the runtime answers those.
+        // The runtime answers those who wait.
     }
 
-    public void OnTimer(TimerKey timer, Decision decision) => _sweep.OnTimer(timer, decision);
+    public void OnTimer(TimerKey timer, Decision decision)
+    {
+        if (timer.Kind == TransactionTimer.Wait)
+        {
+            _enlistments.EndWait(decision, timer.Group);
+        }
+        else
+        {
+            _sweep.OnTimer(timer, decision);
+        }
+    }
 
     public void OnCatalog(CatalogChange change, Decision decision)
     {
         // A partition that was deleted is found out when its marker is written.
     }
-
-    private static ErrorCode CheckProducer(Transaction known, EnlistRequest request) =>
-        known.ProducerId != request.ProducerId ? ErrorCode.InvalidProducerIdMapping
-        : known.ProducerEpoch != request.ProducerEpoch ? ErrorCode.ProducerFenced
-        : ErrorCode.None;
 }

@@ -10,11 +10,8 @@ namespace Barnabas.Coordination.Transactions;
 /// </summary>
 internal sealed class TransactionSweep(TransactionTable transactions, TransactionEndings endings, Func<TransactionSettings> settings)
 {
-    private const int TimeoutTimer = 1;
-    private const int ExpirationTimer = 2;
-
     /// <summary>Keeps the batch of a decision well below the largest size of a message.</summary>
-    private const int MostAtOnce = 500;
+    private const int MostBytesAtOnce = 256 * 1024;
 
     private bool _looksForTimeouts;
     private bool _looksForExpired;
@@ -38,7 +35,7 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
         if (!_looksForTimeouts)
         {
             _looksForTimeouts = true;
-            decision.SetTimer(new(TimeoutTimer), settings().TimeoutCheckMs);
+            decision.SetTimer(new(TransactionTimer.Timeouts), settings().TimeoutCheckMs);
             decision.OnFailed(SetTimersAgain);
         }
     }
@@ -54,7 +51,7 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
 
     public void OnTimer(TimerKey timer, Decision decision)
     {
-        if (timer.Kind == TimeoutTimer)
+        if (timer.Kind == TransactionTimer.Timeouts)
         {
             AbortTimedOut(decision);
         }
@@ -67,17 +64,15 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
     private void AbortTimedOut(Decision decision)
     {
         _looksForTimeouts = false;
-        int aborted = 0;
-        foreach (var ongoing in transactions.All.Where(static transaction => transaction.Status == TransactionStatus.Ongoing))
+        var ongoing = transactions.All.Where(static transaction => transaction.Status == TransactionStatus.Ongoing).ToList();
+        var late = OneBatchOf(ongoing.Where(transaction => IsLate(transaction, decision.NowMs)), out bool hasMore);
+
+        // As in Kafka, a producer can ask for its new epoch after a time-out only with transaction.version 2.
+        int aborted = late.Count(transaction => endings.TryAbort(decision, transaction, fences: settings().Version < Transaction.VersionWithEpochs));
+        if (aborted < ongoing.Count)
         {
-            if (aborted < MostAtOnce && ongoing.StartedMs + (long)ongoing.TimeoutMs < decision.NowMs && endings.TryAbort(decision, ongoing))
-            {
-                aborted++;
-            }
-            else
-            {
-                OnOngoing(decision);
-            }
+            _looksForTimeouts = true;
+            decision.SetTimer(new(TransactionTimer.Timeouts), hasMore && aborted > 0 ? 0 : settings().TimeoutCheckMs);
         }
 
         decision.OnFailed(SetTimersAgain);
@@ -86,7 +81,7 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
     private void ForgetUnused(Decision decision)
     {
         _looksForExpired = false;
-        var unused = transactions.All.Where(transaction => IsUnused(transaction, decision.NowMs)).Take(MostAtOnce).ToList();
+        var unused = OneBatchOf(transactions.All.Where(transaction => IsUnused(transaction, decision.NowMs)), out bool hasMore);
         foreach (var transaction in unused)
         {
             decision.Append(new(TransactionRecordTypes.Log, new TransactionLogKey { TransactionalId = transaction.Id }, null, 0));
@@ -94,9 +89,33 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
 
         if (transactions.All.Count > 0)
         {
-            LookForExpired(decision, unused.Count == MostAtOnce ? 0 : settings().ExpirationCheckMs);
+            LookForExpired(decision, hasMore ? 0 : settings().ExpirationCheckMs);
         }
     }
+
+    /// <summary>Takes as many transactions as have room in one batch, but at least one.</summary>
+    private static List<Transaction> OneBatchOf(IEnumerable<Transaction> due, out bool hasMore)
+    {
+        List<Transaction> batch = [];
+        long bytes = 0;
+        hasMore = false;
+        foreach (var transaction in due)
+        {
+            // An upper bound: the fixed fields, the id in UTF-8, and each partition in a topic of its own.
+            bytes += 128 + (3 * transaction.Id.Length) + transaction.Partitions.Sum(static partition => partition.Topic.Length + 10L);
+            hasMore = bytes > MostBytesAtOnce && batch.Count > 0;
+            if (hasMore)
+            {
+                break;
+            }
+
+            batch.Add(transaction);
+        }
+
+        return batch;
+    }
+
+    private static bool IsLate(Transaction ongoing, long nowMs) => ongoing.TimeoutMs != Transaction.NoTimeout && ongoing.StartedMs + ongoing.TimeoutMs < nowMs;
 
     private bool IsUnused(Transaction transaction, long nowMs) =>
         transaction is { IsEnding: false, Status: not TransactionStatus.Ongoing } && transaction.UpdatedMs + (long)settings().ExpirationMs < nowMs;
@@ -104,7 +123,7 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
     private void LookForExpired(Decision decision, int delayMs)
     {
         _looksForExpired = true;
-        decision.SetTimer(new(ExpirationTimer), delayMs);
+        decision.SetTimer(new(TransactionTimer.Expiration), delayMs);
         decision.OnFailed(SetTimersAgain);
     }
 

@@ -2,10 +2,13 @@ using Barnabas.Coordination.Runtime;
 
 namespace Barnabas.Coordination.Transactions;
 
-/// <summary>The transactions of a shard by transactional id, in a fixed order. Changes only by replay. Owned by the shard's loop.</summary>
+/// <summary>The transactions of a shard by transactional id, in a fixed order. They change only by replay. Owned by the shard's loop.</summary>
 internal sealed class TransactionTable(Func<TransactionSettings> settings)
 {
     private readonly SortedDictionary<string, Transaction> _transactions = new(StringComparer.Ordinal);
+
+    /// <summary>The last change of id or epoch that a producer may have missed (KIP-360). As in Kafka, it is not recorded.</summary>
+    private readonly Dictionary<string, ((long, short) From, (long, short) To)> _renewals = new(StringComparer.Ordinal);
 
     public IReadOnlyCollection<Transaction> All => _transactions.Values;
 
@@ -13,8 +16,29 @@ internal sealed class TransactionTable(Func<TransactionSettings> settings)
 
     public void Put(Transaction transaction) => _transactions[transaction.Id] = transaction;
 
-    public void Remove(string id) => _transactions.Remove(id);
+    public void Remove(string id)
+    {
+        _transactions.Remove(id);
+        _renewals.Remove(id);
+    }
 
     /// <summary>Makes a new state of a transaction part of a decision.</summary>
     public void Record(Decision decision, Transaction next) => decision.Append(next.ToRecord(settings().Version));
+
+    /// <summary>Notes a new epoch, which either fences the producer of the last one or is meant for it.</summary>
+    public void OnNewEpoch(Transaction last, Transaction next, bool fences)
+    {
+        if (fences)
+        {
+            _renewals.Remove(next.Id);
+        }
+        else
+        {
+            _renewals[next.Id] = ((last.ProducerId, last.ProducerEpoch), next.Successor);
+        }
+    }
+
+    /// <summary>Whether the current id and epoch are meant for the producer that had the given ones.</summary>
+    public bool IsRenewalOf(Transaction known, long producerId, short epoch) =>
+        _renewals.TryGetValue(known.Id, out var renewal) && renewal == ((producerId, epoch), known.Successor);
 }

@@ -41,9 +41,18 @@ internal sealed class ProducerStateManager
         }
     }
 
-    /// <summary>Whether a producer has a transaction open here in that epoch.</summary>
-    public bool HasOpenTransaction(long producerId, short epoch) =>
-        _producers.TryGetValue(producerId, out var entry) && entry.CurrentTransactionFirstOffset >= 0 && entry.Epoch == epoch;
+    /// <summary>Returns the ticket for <see cref="TransactionAdmissions.Admit"/>, or null if the producer has a transaction open here in that epoch.</summary>
+    public long? AskForTransaction(long producerId, short epoch, int firstSequence, long now)
+    {
+        if (_producers.TryGetValue(producerId, out var entry) && entry.CurrentTransactionFirstOffset >= 0 && entry.Epoch == epoch)
+        {
+            // Its marker may still overtake the batch.
+            Admissions.Require(producerId, now);
+            return null;
+        }
+
+        return Admissions.Ask(producerId, epoch, firstSequence, now);
+    }
 
     /// <summary>Checks whether a batch with a producer id may be appended. It does not need its offsets yet.</summary>
     public ProducerCheck Check(ReadOnlyMemory<byte> batch, AppendOrigin origin)
@@ -124,7 +133,6 @@ internal sealed class ProducerStateManager
         entry.LastAppended = appendedAt;
         if (header.Attributes.IsTransactional && entry.CurrentTransactionFirstOffset < 0)
         {
-            Admissions.OnOpened(header.ProducerId);
             entry.CurrentTransactionFirstOffset = header.BaseOffset;
             _ongoing[header.BaseOffset] = header.ProducerId;
         }

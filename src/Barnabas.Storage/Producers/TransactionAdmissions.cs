@@ -8,81 +8,93 @@ namespace Barnabas.Storage.Producers;
 /// </summary>
 internal sealed class TransactionAdmissions
 {
-    private readonly Dictionary<long, Admission> _admissions = [];
+    private readonly Dictionary<long, Applicant> _applicants = [];
     private long _lastTicket;
 
+    /// <summary>From now on the producer can open a transaction only with a consent.</summary>
+    public void Require(long producerId, long now) => Touch(producerId, now);
+
     /// <summary>Begins to ask about a producer's transaction. Returns the ticket for <see cref="Admit"/>.</summary>
-    public long Ask(long producerId, short epoch, bool startsAtZero, long now)
+    public long Ask(long producerId, short epoch, int firstSequence, long now)
     {
-        if (_admissions.TryGetValue(producerId, out var known) && known.Epoch == epoch && known.State != AdmissionState.Void)
+        var epochs = Touch(producerId, now).Epochs;
+        if (!epochs.TryGetValue(epoch, out var admission))
         {
-            return known.Ticket;
+            epochs[epoch] = admission = new(++_lastTicket);
         }
 
-        _admissions[producerId] = new(++_lastTicket, epoch, startsAtZero, AdmissionState.Asked, now);
-        return _lastTicket;
+        admission.LowestSequence = Math.Min(admission.LowestSequence, firstSequence);
+        return admission.Ticket;
     }
 
     /// <summary>Takes the coordinator's consent. Returns false if a transaction has ended in the meantime, so that it has to be asked again.</summary>
     public bool Admit(long producerId, long ticket)
     {
-        if (!_admissions.TryGetValue(producerId, out var known) || known.Ticket != ticket || known.State == AdmissionState.Void)
-        {
-            return false;
-        }
-
-        _admissions[producerId] = known with { State = AdmissionState.Admitted };
-        return true;
+        var admission = _applicants.GetValueOrDefault(producerId)?.Epochs.Values.FirstOrDefault(asked => asked.Ticket == ticket);
+        admission?.HasConsent = true;
+        return admission is not null;
     }
 
-    /// <summary>Checks the first batch of a transaction. A producer that nobody has asked about may write.</summary>
+    /// <summary>Checks the first batch of a transaction. A producer that nobody has asked about may write, so that a log can be used without a coordinator.</summary>
     public ProducerCheck Check(long producerId, short epoch, int firstSequence, bool isKnown)
     {
-        if (!_admissions.TryGetValue(producerId, out var known))
+        if (!_applicants.TryGetValue(producerId, out var applicant))
         {
             return ProducerCheck.Accepted;
         }
 
-        if (known.State != AdmissionState.Admitted || known.Epoch != epoch)
+        if (applicant.Epochs.GetValueOrDefault(epoch) is not { HasConsent: true } admission)
         {
             return ProducerCheck.Refused(ErrorCode.InvalidTxnState, $"The records of producer {producerId} in epoch {epoch} belong to no transaction that its coordinator knows.");
         }
 
-        return known.StartsAtZero && !isKnown && firstSequence != 0
-            ? ProducerCheck.Refused(ErrorCode.OutOfOrderSequenceNumber, $"The first records of producer {producerId} have the sequence number {firstSequence}, not 0.")
+        // An unknown producer may begin at any sequence number, so its second batch could overtake a first one that has to be retried.
+        return !isKnown && firstSequence > admission.LowestSequence
+            ? ProducerCheck.Refused(
+                ErrorCode.OutOfOrderSequenceNumber, $"The first records of producer {producerId} have the sequence number {firstSequence}, not {admission.LowestSequence}.")
             : ProducerCheck.Accepted;
     }
 
-    /// <summary>Called when the first records of a transaction are appended: the log itself knows now that it is open.</summary>
-    public void OnOpened(long producerId) => _admissions.Remove(producerId);
-
     /// <summary>Called when a transaction has ended here. It may be the one before, whose marker comes late.</summary>
-    public void OnEnded(long producerId)
-    {
-        if (_admissions.TryGetValue(producerId, out var known))
-        {
-            _admissions[producerId] = known with { State = AdmissionState.Void };
-        }
-    }
+    public void OnEnded(long producerId) => _applicants.GetValueOrDefault(producerId)?.Epochs.Clear();
 
-    /// <summary>Forgets those whose records never came.</summary>
+    /// <summary>Forgets producers that have been silent for long.</summary>
     public void Expire(long now, long expirationMs)
     {
-        foreach (var (id, admission) in _admissions)
+        foreach (var (id, applicant) in _applicants)
         {
-            if (now - admission.AskedAt >= expirationMs)
+            if (now - applicant.AskedAt >= expirationMs)
             {
-                _admissions.Remove(id);
+                _applicants.Remove(id);
             }
         }
     }
 
-    private enum AdmissionState
+    private Applicant Touch(long producerId, long now)
     {
-        Asked,
-        Admitted,
-        Void,
+        if (!_applicants.TryGetValue(producerId, out var applicant))
+        {
+            _applicants[producerId] = applicant = new();
+        }
+
+        applicant.AskedAt = now;
+        return applicant;
     }
 
-    private readonly record struct Admission(long Ticket, short Epoch, bool StartsAtZero, AdmissionState State, long AskedAt);
+    private sealed class Applicant
+    {
+        /// <summary>By epoch, so that a late request of a fenced producer cannot displace that of its successor.</summary>
+        public Dictionary<short, Admission> Epochs { get; } = [];
+
+        public long AskedAt { get; set; }
+    }
+
+    private sealed class Admission(long ticket)
+    {
+        public long Ticket => ticket;
+
+        public int LowestSequence { get; set; } = int.MaxValue;
+
+        public bool HasConsent { get; set; }
+    }
 }

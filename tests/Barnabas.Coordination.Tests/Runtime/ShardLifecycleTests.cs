@@ -171,6 +171,22 @@ public sealed class ShardLifecycleTests
     }
 
     [Fact]
+    public void The_high_watermark_of_the_next_leader_commits_nothing()
+    {
+        var bench = Loaded();
+        bench.Log.HoldsCommits = true;
+        var uncommitted = bench.Write("a");
+        bench.Log.MayWaitForDisk = true;
+        bench.Read();
+
+        bench.Runtime.Unload(Partition, 2);
+        bench.Log.CommitAll();
+        bench.RunElsewhere();
+
+        Assert.Equal(nameof(ErrorCode.NotCoordinator), Answer(uncommitted));
+    }
+
+    [Fact]
     public void Everybody_who_waits_is_told_when_the_partition_goes()
     {
         var bench = Loaded();

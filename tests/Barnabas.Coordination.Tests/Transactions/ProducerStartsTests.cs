@@ -57,6 +57,58 @@ public sealed class ProducerStartsTests
         Assert.Equal(TransactionStatus.Ongoing, bench.State.Status);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    [InlineData(2, false)]
+    [InlineData(2, true)]
+    public void A_producer_that_goes_on_within_a_transaction_does_not_fence_itself(short version, bool hasLastEpoch)
+    {
+        var bench = new TransactionBench(version);
+        var producer = hasLastEpoch ? bench.StartWithLastEpoch() : bench.Start();
+        bench.Add(producer, 0);
+        Assert.Equal(ErrorCode.ConcurrentTransactions, bench.Start(producer.ProducerId, producer.ProducerEpoch).Error);
+        bench.WriteMarkers();
+        Assert.Equal(hasLastEpoch ? new(ErrorCode.None, 101, 0) : new(ErrorCode.None, 100, 1), bench.Start(producer.ProducerId, producer.ProducerEpoch));
+    }
+
+    [Theory]
+    [InlineData(0, false, ErrorCode.ProducerFenced)]
+    [InlineData(0, true, ErrorCode.ProducerFenced)]
+    [InlineData(2, false, ErrorCode.None)]
+    [InlineData(2, true, ErrorCode.None)]
+    public void After_a_timeout_a_producer_can_go_on_with_version_2(short version, bool hasLastEpoch, ErrorCode expected)
+    {
+        var bench = new TransactionBench(version);
+        var producer = hasLastEpoch ? bench.StartWithLastEpoch() : bench.Start();
+        bench.Add(producer, 0);
+        bench.Advance(80_000);
+        bench.WriteMarkers();
+        Assert.Equal(expected, bench.Start(producer.ProducerId, producer.ProducerEpoch).Error);
+        Assert.Equal(hasLastEpoch ? 101 : 100, bench.Start().ProducerId);
+    }
+
+    [Fact]
+    public void A_producer_whose_successor_has_aborted_its_transaction_cannot_go_on()
+    {
+        var bench = new TransactionBench();
+        var old = bench.Start();
+        bench.Add(old, 0);
+        bench.Start();
+        bench.WriteMarkers();
+        Assert.Equal(ErrorCode.ProducerFenced, bench.Start(old.ProducerId, old.ProducerEpoch).Error);
+    }
+
+    [Fact]
+    public void A_late_repetition_of_a_start_does_not_abort_the_next_transaction()
+    {
+        var bench = new TransactionBench();
+        var first = bench.Start();
+        bench.Add(bench.Start(first.ProducerId, first.ProducerEpoch), 0);
+        bench.Start(first.ProducerId, first.ProducerEpoch);
+        Assert.Equal(TransactionStatus.Ongoing, bench.State.Status);
+    }
+
     [Fact]
     public void A_new_id_follows_the_last_epoch()
     {

@@ -1,3 +1,4 @@
+using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.Tests.Support;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Protocol.Errors;
@@ -16,10 +17,10 @@ internal sealed class TransactionBench : ShardBench<TransactionShard>
     }
 
     private TransactionBench(World world)
-        : base(() => new(() => world.Settings, world.NextId, world.Sent.Enqueue), TransactionRecordTypes.Codec) => _world = world;
+        : base(() => new(() => world.Settings, world.NextId, (_, prepared) => world.Sent.Enqueue(prepared)), TransactionRecordTypes.Codec) => _world = world;
 
     /// <summary>Transactions whose markers were asked for and are not written yet.</summary>
-    public Queue<TransactionEnd> Sent => _world.Sent;
+    public Queue<Transaction> Sent => _world.Sent;
 
     public Transaction State => Shard.Find(Id) ?? throw new InvalidOperationException($"{Id} is unknown.");
 
@@ -43,6 +44,10 @@ internal sealed class TransactionBench : ShardBench<TransactionShard>
     public ErrorCode Add(ProducerAnswer producer, params int[] partitions) =>
         Ask<PartitionsAnswer>((shard, decision, reply) => shard.Enlist(decision, Request(producer, partitions), reply)).Error;
 
+    /// <summary>Like <see cref="Add"/>, if the answer may come later.</summary>
+    public PendingReply<PartitionsAnswer> BeginAdd(ProducerAnswer producer, int partition) =>
+        Send<PartitionsAnswer>((shard, decision, reply) => shard.Enlist(decision, Request(producer, partition), reply));
+
     public ErrorCode Verify(ProducerAnswer producer, int partition) =>
         Ask<PartitionsAnswer>((shard, decision, reply) => shard.Verify(decision, Request(producer, partition), reply)).ErrorOf(new("t", partition));
 
@@ -57,9 +62,11 @@ internal sealed class TransactionBench : ShardBench<TransactionShard>
     {
         while (Sent.TryDequeue(out var end))
         {
-            Ask<ProducerAnswer>((shard, decision, reply) => shard.Endings.Complete(decision, end, reply));
+            Complete(end);
         }
     }
+
+    public void Complete(Transaction prepared) => Ask<ProducerAnswer>((shard, decision, reply) => shard.Complete(decision, prepared, reply));
 
     private ProducerAnswer End(ProducerAnswer producer, bool commit, bool endsEpoch) =>
         Ask<ProducerAnswer>((shard, decision, reply) => shard.Endings.End(decision, new(Id, producer.ProducerId, producer.ProducerEpoch, commit, endsEpoch), reply));
@@ -73,7 +80,7 @@ internal sealed class TransactionBench : ShardBench<TransactionShard>
 
         public TransactionSettings Settings { get; } = settings;
 
-        public Queue<TransactionEnd> Sent { get; } = new();
+        public Queue<Transaction> Sent { get; } = new();
 
         public bool LacksIds { get; set; }
 

@@ -15,7 +15,6 @@ public sealed class TransactionEndingsTests
         var next = bench.End(producer, commit: true);
         Assert.Equal(new(ErrorCode.None, 100, 1), next);
         Assert.Equal(TransactionStatus.PrepareCommit, bench.State.Status);
-        Assert.Equal(ErrorCode.ConcurrentTransactions, bench.Add(next, 0));
 
         var end = Assert.Single(bench.Sent);
         Assert.Equal((100L, (short)1, true), (end.ProducerId, end.ProducerEpoch, end.IsCommit));
@@ -177,6 +176,91 @@ public sealed class TransactionEndingsTests
         bench.Advance(2L * 24 * 3_600_000);
         Assert.Null(bench.Shard.Find(TransactionBench.Id));
         Assert.Empty(bench.Timers);
+    }
+
+    [Fact]
+    public async Task The_next_transaction_waits_for_the_markers_of_the_last()
+    {
+        var bench = new TransactionBench();
+        var first = bench.Start();
+        bench.Add(first, 0);
+        var next = bench.End(first, commit: true);
+        var impatient = bench.BeginAdd(next, 1);
+        bench.Advance(100);
+        Assert.Equal(ErrorCode.ConcurrentTransactions, (await impatient.Answer).Response!.Error);
+
+        var waiting = new[] { bench.BeginAdd(next, 2), bench.BeginAdd(first, 3), bench.BeginAdd(next, 4) };
+        Assert.DoesNotContain(waiting, static reply => reply.IsAnswered);
+        bench.WriteMarkers();
+        var answers = await Task.WhenAll(waiting.Select(static reply => reply.Answer));
+        Assert.Equal([ErrorCode.None, ErrorCode.ProducerFenced, ErrorCode.None], answers.Select(static answer => answer.Response!.Error));
+        Assert.Equal([2, 4], bench.State.ByTopic().Single());
+    }
+
+    [Fact]
+    public void A_repeated_completion_does_not_complete_the_next_transaction_of_an_old_client()
+    {
+        var bench = new TransactionBench();
+        var producer = bench.Start();
+        bench.Add(producer, 0);
+        bench.EndOld(producer, commit: true);
+        var first = bench.Sent.Dequeue();
+        bench.Complete(first);
+        bench.Add(producer, 0);
+        bench.EndOld(producer, commit: true);
+        bench.Complete(first);
+        Assert.Equal(TransactionStatus.PrepareCommit, bench.State.Status);
+    }
+
+    /// <summary>A partition would take a marker of version 2 with the epoch of its records for a late one, and the transaction would hang.</summary>
+    [Fact]
+    public void An_end_that_keeps_the_epoch_has_markers_of_version_0()
+    {
+        var bench = new TransactionBench();
+        var producer = bench.Start();
+        bench.Add(producer, 0);
+        bench.EndOld(producer, commit: true);
+        Assert.Equal(0, bench.Sent.Peek().Version);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_fenced_producer_is_not_given_the_epoch_of_an_old_client(bool commit)
+    {
+        var bench = new TransactionBench();
+        var fenced = bench.Start();
+        var successor = bench.Start();
+        bench.Add(successor, 0);
+        bench.EndOld(successor, commit);
+        bench.WriteMarkers();
+        Assert.Equal(ErrorCode.ProducerFenced, bench.End(fenced, commit).Error);
+    }
+
+    [Fact]
+    public void A_transaction_of_an_external_coordinator_never_times_out()
+    {
+        var bench = new TransactionBench();
+        bench.Add(bench.Start(timeoutMs: int.MaxValue), 0);
+        bench.ReplayFromLog((bench.State with { StartedMs = 0 }).ToRecord(2));
+        bench.Advance(20_000);
+        Assert.Equal(TransactionStatus.Ongoing, bench.State.Status);
+    }
+
+    [Fact]
+    public void Many_large_transactions_time_out_at_once_in_batches_that_fit()
+    {
+        const int Count = 60, IdLength = 30_000;
+        var bench = new TransactionBench();
+        bench.Add(bench.Start(timeoutMs: 5_000), 0);
+        for (int i = 1; i < Count; i++)
+        {
+            bench.ReplayFromLog((bench.State with { Id = $"{i}".PadRight(IdLength) }).ToRecord(2));
+        }
+
+        bench.Advance(10_001);
+        Assert.Equal(Count, bench.Sent.Count);
+        Assert.All(bench.Reactions, static reaction => Assert.InRange(reaction.Records.Count * IdLength, 0, 1 << 20));
     }
 
     [Fact]

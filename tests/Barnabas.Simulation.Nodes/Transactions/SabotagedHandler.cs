@@ -9,7 +9,7 @@ namespace Barnabas.Simulation.Nodes.Transactions;
 /// <summary>Builds a <see cref="Mistake"/> into a broker by changing what a real handler is asked, or what it answers.</summary>
 internal sealed class SabotagedHandler(IApiHandler real, Mistake mistake, Process process) : IApiHandler
 {
-    private static readonly TimeSpan Repetition = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan Lateness = TimeSpan.FromMilliseconds(300);
 
     /// <summary>The latest epoch that EndTxn has given to each producer id.</summary>
     private readonly Dictionary<long, short> _epochs = [];
@@ -30,6 +30,7 @@ internal sealed class SabotagedHandler(IApiHandler real, Mistake mistake, Proces
         (Mistake.DropsMarkers, ApiKey.WriteTxnMarkers) => new(Acknowledge(WriteTxnMarkersRequest.Decode(body, context.ApiVersion))),
         (Mistake.IgnoresEpochOfEnd, ApiKey.EndTxn) => EndCurrentAsync(context, body),
         (Mistake.IgnoresRequireStable, ApiKey.OffsetFetch) => ChangeAsync<OffsetFetchRequest>(context, body, static request => request.RequireStable = false),
+        (Mistake.IgnoresRequireStable, ApiKey.WriteTxnMarkers) => DelayAsync(context, body),
         _ => real.HandleAsync(context, body),
     };
 
@@ -56,8 +57,15 @@ internal sealed class SabotagedHandler(IApiHandler real, Mistake mistake, Proces
     private ValueTask<IResponse?> RepeatAsync(RequestContext context, byte[] body)
     {
         var later = new RequestContext(Key, context.ApiVersion, context.CorrelationId, context.ClientId, context.Connection);
-        process.In(Repetition, () => _ = real.HandleAsync(later, body).AsTask());
+        process.In(Lateness, () => _ = real.HandleAsync(later, body).AsTask());
         return real.HandleAsync(context, body);
+    }
+
+    /// <summary>No mistake in itself. But in a run without faults, a marker is nearly always there before a client can ask.</summary>
+    private async ValueTask<IResponse?> DelayAsync(RequestContext context, ReadOnlyMemory<byte> body)
+    {
+        await Task.Delay(Lateness, new SimulatedTime(process));
+        return await real.HandleAsync(context, body);
     }
 
     private async ValueTask<IResponse?> EndCurrentAsync(RequestContext context, ReadOnlyMemory<byte> body)

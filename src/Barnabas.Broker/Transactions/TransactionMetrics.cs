@@ -1,0 +1,60 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Barnabas.Broker.Partitions;
+using Barnabas.Coordination.Transactions;
+using Barnabas.Storage.Producers;
+
+namespace Barnabas.Broker.Transactions;
+
+/// <summary>The metrics of a broker's transactions, under Kafka's names, in the meter Barnabas.Transactions. Thread-safe.</summary>
+internal sealed class TransactionMetrics : IDisposable
+{
+    public const string MeterName = "Barnabas.Transactions";
+
+    /// <summary>What Kafka adds to the longest time-out before it calls a transaction late.</summary>
+    private const long GraceMs = 5 * 60_000;
+
+    private readonly ConcurrentDictionary<MarkerDuty, (int Leaderless, bool IsWritten)> _retried = new();
+    private readonly Meter _meter;
+    private readonly Histogram<long> _loadTime;
+    private readonly Histogram<double> _verificationTime;
+    private readonly Counter<long> _verificationFailures;
+
+    /// <param name="clusterId">Tags the meter, because several brokers may run in one process.</param>
+    /// <param name="brokerId">Likewise.</param>
+    /// <param name="partitions">Are looked at only when somebody reads the gauges.</param>
+    /// <param name="longestTimeoutMs"><c>transaction.max.timeout.ms</c>.</param>
+    /// <param name="time">For the age of transactions.</param>
+    public TransactionMetrics(string clusterId, int brokerId, PartitionTable partitions, int longestTimeoutMs, TimeProvider time)
+    {
+        _meter = new(MeterName, version: null, [new("cluster.id", clusterId), new("node.id", brokerId)]);
+        _loadTime = _meter.CreateHistogram<long>("partition-load-time", "ms");
+        _verificationTime = _meter.CreateHistogram<double>("VerificationTimeMs", "ms");
+        _verificationFailures = _meter.CreateCounter<long>("VerificationFailureRate", "{partition}");
+        _meter.CreateObservableGauge("UnknownDestinationQueueSize", () => _retried.Values.Sum(static duty => duty.Leaderless), "{marker}");
+        _meter.CreateObservableGauge("LogAppendRetryQueueSize", () => _retried.Values.Count(static duty => duty.IsWritten), "{transaction}");
+        _meter.CreateObservableGauge("ProducerIdCount", () => Hosted().Sum(static partition => partition.ActiveProducers().Count), "{producer}");
+        _meter.CreateObservableGauge(
+            "PartitionsWithLateTransactionsCount", () => Hosted().Count(partition => partition.Role.IsLeader && partition.ActiveProducers().Any(IsLate)), "{partition}");
+
+        IEnumerable<Partition> Hosted() => partitions.Topics.SelectMany(static topic => topic.Hosted);
+
+        bool IsLate(ActiveProducer producer) =>
+            producer is { CurrentTransactionStartOffset: >= 0, LastTimestamp: > 0 } && time.GetUtcNow().ToUnixTimeMilliseconds() - producer.LastTimestamp > longestTimeoutMs + GraceMs;
+    }
+
+    public void OnLoaded(long milliseconds) => _loadTime.Record(milliseconds);
+
+    public void OnVerified(TimeSpan duration, int refusedPartitions)
+    {
+        _verificationTime.Record(duration.TotalMilliseconds);
+        _verificationFailures.Add(refusedPartitions);
+    }
+
+    /// <summary>Called when a transaction's end has to be tried again: some markers are missing, or all are written and that is not recorded yet.</summary>
+    public void OnRetry(MarkerDuty duty, int leaderless, bool isWritten) => _retried[duty] = (leaderless, isWritten);
+
+    public void OnDone(MarkerDuty duty) => _retried.TryRemove(duty, out _);
+
+    public void Dispose() => _meter.Dispose();
+}
