@@ -1,161 +1,92 @@
-using Barnabas.Client;
-using Barnabas.Client.Administration;
-using Barnabas.Client.Consuming;
-using Barnabas.Client.Producing;
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Loads;
 using Barnabas.Interop.Tests.Processes;
+using Barnabas.Interop.Tests.Transactions;
 
 namespace Barnabas.Interop.Tests.Clusters;
 
 /// <summary>
-/// Copies a topic in transactions while nodes and copiers die: the output has each record of the input exactly once, in its order. With BARNABAS_STORM=1 each copier has
-/// 100,000 records to copy at least.
+/// Copies a topic in transactions while nodes and copiers are killed at random points. The output has each record of the input exactly once and in its order, for a
+/// reader that reads along and for one that comes afterwards. With BARNABAS_STORM=1 each copier, Apache's too, has 100,000 records on one node and on three.
 /// </summary>
 public sealed class ExactlyOnceTests(ITestOutputHelper output)
 {
-    private const int Partitions = 3;
-    private const int Deaths = 2;
-    private const int AtOnce = 10 * Partitions;
-    private const int FurthestAhead = 5000;
     private const string Input = "input";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
-    private static readonly int Fewest = Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1" ? 100_000 : 1;
 
-    [Fact]
-    public async Task Every_record_is_copied_once_while_nodes_and_copiers_die()
+    private readonly Random _random = new();
+
+    private enum Victim
     {
-        (string, string)[] settings =
-        [
-            .. BrokerProcess.ShortSessions, ("default.replication.factor", "3"), ("min.insync.replicas", "2"), ("offsets.topic.replication.factor", "3"), ("offsets.topic.num.partitions", "3"),
-            ("transaction.state.log.replication.factor", "3"), ("transaction.state.log.num.partitions", "3"), ("transaction.state.log.min.isr", "2"), ("group.initial.rebalance.delay.ms", "0"),
-        ];
-        BrokerProcess[] nodes = [.. Enumerable.Range(0, 3).Select(_ => new BrokerProcess(BrokerKind.Barnabas, null, settings))];
-        string bootstrap = string.Join(',', nodes.Select(static node => node.Bootstrap));
+        Copier,
+        TransactionCoordinator,
+        GroupCoordinator,
+        Leader,
+    }
+
+    public static MatrixTheoryData<int, string> Runs => CrashingCluster.IsStorm ? new([1, 3], ["ours", "librdkafka", "apache"]) : new([3], ["ours librdkafka"]);
+
+    [Theory]
+    [MemberData(nameof(Runs))]
+    public Task Every_record_is_copied_once_while_nodes_and_copiers_die(int nodes, string copiers) => CrashingCluster.IsStorm
+        ? CopyAsync(nodes, [copiers], portion: 12_500, [.. Enum.GetValues<Victim>().Concat(Enum.GetValues<Victim>()).Shuffle()])
+        : CopyAsync(nodes, copiers.Split(' '), portion: 2000, [Victim.TransactionCoordinator, Victim.Copier]);
+
+    /// <summary>Gives the copiers a portion of the input for each victim, and kills it while they are at work. A copier's topic, group and transactional id have its name.</summary>
+    private async Task CopyAsync(int nodes, string[] copiers, int portion, Victim[] victims)
+    {
+        await using CrashingCluster cluster = new(nodes, output);
+        foreach (string copier in copiers)
+        {
+            cluster.Add(await CopierAsync(copier, cluster.Bootstrap));
+        }
+
+        await cluster.StartAsync([Input, .. copiers]);
+        CommittedReader[] readers = [.. copiers.Select(copier => new CommittedReader(cluster.Bootstrap, copier, CrashingCluster.Partitions))];
         try
         {
-            for (int i = 0; i < nodes.Length; i++)
+            int written = 0;
+            foreach (Victim victim in victims)
             {
-                nodes[i].Join(i + 1, nodes);
+                int aim = _random.Next(copiers.Length), moment = written + _random.Next(1, portion / 2);
+                Task writing = cluster.WriteAsync(Input, written, portion);
+                written += portion;
+                await cluster.UntilReadAsync(moment, readers[aim]);
+                int? node = await NodeOfAsync(cluster, victim, copiers[aim]);
+                output.WriteLine($"Killing {victim} {node} with {readers[aim].Count} of {written} records copied by {copiers[aim]}");
+                await (node is { } id ? cluster.CrashAsync(id, () => cluster.UntilReadAsync(written, readers)) : cluster.KillClientsAsync());
+                await writing;
             }
 
-            await Task.WhenAll(nodes.Select(static node => node.FormatAsync()));
-            await Task.WhenAll(nodes.Select(static node => node.StartAsync()));
-            await using var admin = new AdminClient(new AdminOptions { BootstrapServers = bootstrap });
-            (await admin.CreateTopicsAsync([new(Input, Partitions, 3), new("ours", Partitions, 3), new("theirs", Partitions, 3)])).EnsureSuccess();
-            using CancellationTokenSource enough = new();
-            await using Copying ours = new(() => new OurCopier(bootstrap, Input, "ours")), theirs = new(() => new LibrdkafkaCopier(bootstrap, Input, "theirs"));
-            Task<int> filling = FillAsync(bootstrap, () => Math.Min(ours.Copied, theirs.Copied), enough.Token);
-            for (int round = 0; round < Deaths || Math.Min(ours.Copied, theirs.Copied) < Fewest; round++)
-            {
-                BrokerProcess node = nodes[round % nodes.Length];
-                await node.KillAsync();
-                await Task.WhenAll(ours.GoOnAsync(), theirs.GoOnAsync());
-                await node.StartAsync();
-                await Task.WhenAll(ours.ReplaceAsync(), theirs.ReplaceAsync());
-                await Task.WhenAll(ours.GoOnAsync(), theirs.GoOnAsync());
-                output.WriteLine($"Node {round % nodes.Length + 1} killed, copiers replaced: {ours.Copied} and {theirs.Copied} records copied");
-            }
-
-            await enough.CancelAsync();
-            int records = await filling;
-            await CheckAsync(bootstrap, "ours", records);
-            await CheckAsync(bootstrap, "theirs", records);
-        }
-        catch (Exception)
-        {
-            Array.ForEach(nodes, node => output.WriteLine(node.Log));
-            throw;
+            await cluster.UntilReadAsync(written, readers);
+            await cluster.EndClientsAsync();
+            await Task.WhenAll(readers.Select(reader => CrashingCluster.AssertCopyAsync(reader, written)));
         }
         finally
         {
-            foreach (BrokerProcess node in nodes)
-            {
-                await node.DisposeAsync();
-            }
+            await Task.WhenAll(readers.Select(static reader => reader.DisposeAsync().AsTask()));
         }
     }
 
-    /// <summary>Writes the input until it is enough: 0, 1, 2 and so on, never far ahead of the copiers.</summary>
-    /// <returns>How many records there are.</returns>
-    private static async Task<int> FillAsync(string bootstrap, Func<int> copied, CancellationToken enough)
+    private async Task<int?> NodeOfAsync(CrashingCluster cluster, Victim victim, string copier) => victim switch
     {
-        await using var producer = new KafkaProducer<byte[]?, long>(new ProducerOptions { BootstrapServers = bootstrap });
-        int count = 0;
-        while (!enough.IsCancellationRequested)
-        {
-            await Task.WhenAll(Enumerable.Range(count, AtOnce).Select(i => producer.SendAsync(new(Input, i % Partitions, null, null, i), CancellationToken.None)));
-            count += AtOnce;
-            await Poll.UntilAsync("the copiers have come closer", Patience, () => count < copied() + FurthestAhead || enough.IsCancellationRequested);
-        }
+        Victim.TransactionCoordinator => (await cluster.Admin.DescribeTransactionsAsync([copier]))[copier].Value.CoordinatorId,
+        Victim.GroupCoordinator => (await cluster.Admin.DescribeConsumerGroupsAsync([copier]))[copier].Value.Coordinator.Id,
+        Victim.Leader => (await cluster.Admin.DescribeTopicsAsync([copier]))[copier].Value.Partitions[_random.Next(CrashingCluster.Partitions)].Leader?.Id ?? 1,
+        _ => null,
+    };
 
-        return count;
-    }
-
-    private static async Task CheckAsync(string bootstrap, string topic, int records)
+    private static async Task<ClientProcess> CopierAsync(string name, string bootstrap)
     {
-        await using var consumer = new KafkaConsumer<byte[]?, long>(new ConsumerOptions { BootstrapServers = bootstrap, IsolationLevel = IsolationLevel.ReadCommitted });
-        TopicPartition[] partitions = [.. Enumerable.Range(0, Partitions).Select(index => new TopicPartition(topic, index))];
-        consumer.Assign(partitions);
-        consumer.SeekToBeginning(partitions);
-        var ends = await consumer.EndOffsetsAsync(partitions);
-        List<ConsumerRecord<byte[]?, long>> read = [];
-        using var bound = new CancellationTokenSource(Patience);
-        while (read.Count < records || (await Task.WhenAll(partitions.Select(async partition => await consumer.PositionAsync(partition) < ends[partition]))).Contains(true))
+        if (name != "apache")
         {
-            read.AddRange(await consumer.PollAsync(TimeSpan.FromMilliseconds(100), bound.Token));
+            var here = new DirectoryInfo(AppContext.BaseDirectory);
+            return new(Path.Combine(here.FullName, "..", "..", "Barnabas.Copier", here.Name, "Barnabas.Copier"), name, bootstrap, Input, name);
         }
 
-        foreach (TopicPartition partition in partitions)
-        {
-            Assert.Equal(Enumerable.Range(0, records).Where(i => i % Partitions == partition.Partition).Select(static i => (long)i), read.Where(record => record.TopicPartition == partition).Select(static record => record.Value));
-        }
-    }
-
-    /// <summary>Keeps a copier running: one whose producer has failed for good is replaced by another.</summary>
-    private sealed class Copying : IAsyncDisposable
-    {
-        private readonly Func<ICopier> _create;
-        private readonly CancellationTokenSource _ending = new();
-        private readonly Task _running;
-        private CancellationTokenSource _replacing = new();
-        private int _copied;
-
-        public Copying(Func<ICopier> create)
-        {
-            _create = create;
-            _running = Task.Run(RunAsync);
-        }
-
-        public int Copied => Volatile.Read(ref _copied);
-
-        /// <summary>Waits until more records are copied.</summary>
-        public async Task GoOnAsync()
-        {
-            int before = Copied;
-            await Poll.UntilAsync($"more than {before} records are copied", Patience, () =>
-            {
-                Assert.False(_running.IsFaulted, _running.Exception?.ToString());
-                return Copied > before;
-            });
-        }
-
-        public Task ReplaceAsync() => Interlocked.Exchange(ref _replacing, new()).CancelAsync();
-
-        public async ValueTask DisposeAsync()
-        {
-            await _ending.CancelAsync();
-            await _replacing.CancelAsync();
-            await _running;
-        }
-
-        private async Task RunAsync()
-        {
-            while (!_ending.IsCancellationRequested)
-            {
-                // The next one begins where the last commit ended.
-                await _create().RunAsync(count => Interlocked.Add(ref _copied, count), Volatile.Read(ref _replacing).Token);
-            }
-        }
+        Tool.RequireApache();
+        string[] arguments =
+        [
+            "--broker-list", bootstrap, "--input-topic", Input, "--input-partition", "0", "--output-topic", name, "--consumer-group", name, "--transactional-id", name,
+            "--group-mode", "--use-group-metadata", "--enable-random-aborts",
+        ];
+        return new("java", await JavaCommand.DescribeAsync("4.3", "256m", "org.apache.kafka.tools.TransactionalMessageCopier", arguments));
     }
 }

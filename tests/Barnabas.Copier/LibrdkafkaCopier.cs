@@ -1,46 +1,44 @@
 using Confluent.Kafka;
 
-namespace Barnabas.Interop.Tests.Loads;
+namespace Barnabas.Copier;
 
 /// <summary>Copies a topic with librdkafka, which announces its partitions to the coordinator and keeps its epoch, as all clients did before Kafka 4.0.</summary>
-internal sealed class LibrdkafkaCopier(string bootstrap, string from, string to) : ICopier
+internal sealed class LibrdkafkaCopier(CopyJob job)
 {
-    private const int MostAtOnce = 500;
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    public Task RunAsync(Action<int> copied, CancellationToken ending) => Task.Run(() => Run(copied, ending), CancellationToken.None);
-
-    private void Run(Action<int> copied, CancellationToken ending)
+    public void Run()
     {
-        using IProducer<byte[]?, long> producer = new ProducerBuilder<byte[]?, long>(
-            new ProducerConfig { BootstrapServers = bootstrap, TransactionalId = $"{to}-copier", SocketTimeoutMs = Load.RequestTimeoutMs }).SetLogHandler(Ignore).Build();
+        using IProducer<byte[]?, byte[]> producer = new ProducerBuilder<byte[]?, byte[]>(
+            new ProducerConfig { BootstrapServers = job.Bootstrap, TransactionalId = job.To, SocketTimeoutMs = CopyJob.RequestTimeoutMs }).SetLogHandler(Ignore).Build();
         producer.InitTransactions(Patience);
-        using IConsumer<byte[]?, long> consumer = new ConsumerBuilder<byte[]?, long>(new ConsumerConfig
+        using IConsumer<byte[]?, byte[]> consumer = new ConsumerBuilder<byte[]?, byte[]>(new ConsumerConfig
         {
-            BootstrapServers = bootstrap,
-            GroupId = $"{to}-copier",
+            BootstrapServers = job.Bootstrap,
+            GroupId = job.To,
+            GroupInstanceId = job.To,
             AutoOffsetReset = AutoOffsetReset.Earliest,
             EnableAutoCommit = false,
             IsolationLevel = IsolationLevel.ReadCommitted,
-            SocketTimeoutMs = Load.RequestTimeoutMs,
+            SocketTimeoutMs = CopyJob.RequestTimeoutMs,
             SessionTimeoutMs = 6000,
         }).SetLogHandler(Ignore).Build();
-        consumer.Subscribe(from);
-        while (!ending.IsCancellationRequested)
+        consumer.Subscribe(job.From);
+        while (true)
         {
             Dictionary<TopicPartition, Offset> next = [];
             int count = 0;
             try
             {
-                for (var read = consumer.Consume(Moment); read is not null; read = count < MostAtOnce ? consumer.Consume(TimeSpan.Zero) : null)
+                for (var read = consumer.Consume(Moment); read is not null; read = count < CopyJob.RecordsPerTransaction ? consumer.Consume(TimeSpan.Zero) : null)
                 {
                     if (count++ == 0)
                     {
                         producer.BeginTransaction();
                     }
 
-                    producer.Produce(new TopicPartition(to, read.Partition), new() { Key = read.Message.Key, Value = read.Message.Value });
+                    producer.Produce(new TopicPartition(job.To, read.Partition), new() { Key = read.Message.Key, Value = read.Message.Value });
                     next[read.TopicPartition] = read.Offset + 1;
                 }
 
@@ -48,7 +46,6 @@ internal sealed class LibrdkafkaCopier(string bootstrap, string from, string to)
                 {
                     producer.SendOffsetsToTransaction(next.Select(static offset => new TopicPartitionOffset(offset.Key, offset.Value)), consumer.ConsumerGroupMetadata, Patience);
                     Commit(producer);
-                    copied(count);
                 }
             }
             catch (KafkaTxnRequiresAbortException)
@@ -59,16 +56,15 @@ internal sealed class LibrdkafkaCopier(string bootstrap, string from, string to)
                     consumer.Seek(new(offset.TopicPartition, offset.Offset == Offset.Unset ? Offset.Beginning : offset.Offset));
                 }
             }
-            catch (KafkaException)
+            catch (KafkaException failure)
             {
+                Console.Error.WriteLine(failure);
                 return;
             }
         }
-
-        consumer.Close();
     }
 
-    private static void Commit(IProducer<byte[]?, long> producer)
+    private static void Commit(IProducer<byte[]?, byte[]> producer)
     {
         while (true)
         {

@@ -3,30 +3,32 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 
-namespace Barnabas.Interop.Tests.Loads;
+namespace Barnabas.Copier;
 
 /// <summary>Copies a topic with our own client, each poll in a transaction with the offsets of what it has read.</summary>
-internal sealed class OurCopier(string bootstrap, string from, string to) : ICopier
+internal sealed class OurCopier(CopyJob job)
 {
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(200);
 
-    public async Task RunAsync(Action<int> copied, CancellationToken ending)
+    public async Task RunAsync()
     {
-        await using var producer = new KafkaProducer<byte[]?, long>(new ProducerOptions { BootstrapServers = bootstrap, TransactionalId = $"{to}-copier", RequestTimeoutMs = Load.RequestTimeoutMs });
-        await producer.InitTransactionsAsync(CancellationToken.None);
-        await using var consumer = new KafkaConsumer<byte[]?, long>(new ConsumerOptions
+        await using var producer = new KafkaProducer<byte[]?, byte[]>(new ProducerOptions { BootstrapServers = job.Bootstrap, TransactionalId = job.To, RequestTimeoutMs = CopyJob.RequestTimeoutMs });
+        await producer.InitTransactionsAsync();
+        await using var consumer = new KafkaConsumer<byte[]?, byte[]>(new ConsumerOptions
         {
-            BootstrapServers = bootstrap,
-            GroupId = $"{to}-copier",
+            BootstrapServers = job.Bootstrap,
+            GroupId = job.To,
+            GroupInstanceId = job.To,
             AutoOffsetReset = AutoOffsetReset.Earliest,
+            MaxPollRecords = CopyJob.RecordsPerTransaction,
             EnableAutoCommit = false,
             IsolationLevel = IsolationLevel.ReadCommitted,
-            RequestTimeoutMs = Load.RequestTimeoutMs,
+            RequestTimeoutMs = CopyJob.RequestTimeoutMs,
         });
-        consumer.Subscribe([from]);
-        while (!ending.IsCancellationRequested)
+        consumer.Subscribe([job.From]);
+        while (true)
         {
-            var read = await consumer.PollAsync(Moment, CancellationToken.None);
+            var read = await consumer.PollAsync(Moment);
             if (read.Count == 0)
             {
                 continue;
@@ -37,15 +39,15 @@ internal sealed class OurCopier(string bootstrap, string from, string to) : ICop
                 await using var transaction = producer.BeginTransaction();
                 foreach (var record in read)
                 {
-                    producer.Send(new(to, record.Partition, null, record.Key, record.Value));
+                    producer.Send(new(job.To, record.Partition, null, record.Key, record.Value));
                 }
 
-                await transaction.SendOffsetsAsync(read.NextOffsets, consumer.GroupMetadata, CancellationToken.None);
-                await transaction.CommitAsync(CancellationToken.None);
-                copied(read.Count);
+                await transaction.SendOffsetsAsync(read.NextOffsets, consumer.GroupMetadata);
+                await transaction.CommitAsync();
             }
             catch (KafkaException failure) when (failure.IsFatal || failure is KafkaTimeoutException)
             {
+                Console.Error.WriteLine(failure);
                 return;
             }
             catch (KafkaException)
@@ -56,9 +58,9 @@ internal sealed class OurCopier(string bootstrap, string from, string to) : ICop
     }
 
     /// <summary>Reads again what the aborted transaction had read.</summary>
-    private static async Task GoBackAsync(KafkaConsumer<byte[]?, long> consumer)
+    private static async Task GoBackAsync(KafkaConsumer<byte[]?, byte[]> consumer)
     {
-        var committed = await consumer.CommittedAsync(consumer.Assignment, CancellationToken.None);
+        var committed = await consumer.CommittedAsync(consumer.Assignment);
         foreach (TopicPartition partition in consumer.Assignment)
         {
             consumer.Seek(partition, committed.TryGetValue(partition, out var offset) ? offset.Offset : 0);

@@ -1,0 +1,159 @@
+using System.Net.Http.Json;
+using Barnabas.Interop.Tests.Brokers;
+using Barnabas.Interop.Tests.Processes;
+
+namespace Barnabas.Interop.Tests.Transactions;
+
+/// <summary>Kafka Streams, Connect and MirrorMaker 2 work exactly once on three of our nodes, while each node and then the application is killed.</summary>
+public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposable
+{
+    private const int Nodes = 3;
+    private const int Portion = 10_000;
+    private const int Total = (Nodes + 1) * Portion;
+    private const int Step = 250;
+
+    private readonly TemporaryDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task Streams_counts_each_word_once()
+    {
+        await using CrashingCluster cluster = new(Nodes, output);
+        string program = Path.Combine(Reference.Repository, "tests", "Barnabas.Interop.Tests", "Transactions", "WordCount.java");
+        cluster.Add(ApacheApplication.Of("kafka-streams", program, cluster.Bootstrap, _directory.Path));
+        await cluster.StartAsync("lines", "counts");
+        await using CommittedReader counts = new(cluster.Bootstrap, "counts", CrashingCluster.Partitions);
+
+        await StormAsync(cluster, first => cluster.WriteAsync("lines", first / 2, Step / 2, TwoWords), counts);
+
+        var counted = (await counts.FinishAsync()).ToLookup(static record => record.Key, static record => int.Parse(record.Value));
+        var words = Enumerable.Range(0, Total / 2).SelectMany(static line => TwoWords(line).Split(' ')).CountBy(static word => word);
+        Assert.All(words, word => Assert.Equal(Enumerable.Range(1, word.Value), counted[word.Key]));
+
+        static string TwoWords(int line) => $"word{line % 7} word{line % 101}";
+    }
+
+    [Fact]
+    public async Task A_source_of_distributed_Connect_writes_each_line_once()
+    {
+        await using CrashingCluster cluster = new(Nodes, output);
+        string rest = $"http://127.0.0.1:{Ports.Next()}", file = Path.Combine(_directory.Path, "lines.txt");
+        cluster.Add(Worker("org.apache.kafka.connect.cli.ConnectDistributed", $"""
+            bootstrap.servers={cluster.Bootstrap}
+            listeners={rest}
+            group.id=connect
+            exactly.once.source.support=enabled
+            key.converter=org.apache.kafka.connect.storage.StringConverter
+            value.converter=org.apache.kafka.connect.storage.StringConverter
+            config.storage.topic=configs
+            offset.storage.topic=offsets
+            status.storage.topic=statuses
+            {WorkerSettings("")}
+            """));
+        await cluster.StartAsync();
+        (await cluster.Admin.CreateTopicsAsync([new("lines", 1, Nodes)])).EnsureSuccess();
+        // After a full batch, the connector keeps the lines in its buffer until the file grows again.
+        Dictionary<string, string> source = new() { ["connector.class"] = "FileStreamSource", ["file"] = file, ["topic"] = "lines", ["batch.size"] = $"{Total}", ["exactly.once.support"] = "required" };
+        await cluster.UntilAsync("the worker has accepted the connector", () => PutAsync($"{rest}/connectors/lines/config", source));
+        await using CommittedReader lines = new(cluster.Bootstrap, "lines", 1);
+
+        await StormAsync(cluster, first => File.AppendAllLinesAsync(file, Numbers(first, Step)), lines);
+
+        Assert.Equal(Numbers(0, Total), (await lines.FinishAsync()).Select(static record => record.Value));
+
+        static IEnumerable<string> Numbers(int first, int count) => Enumerable.Range(first, count).Select(static number => $"{number}");
+    }
+
+    [Fact]
+    public async Task MirrorMaker_copies_each_record_once_to_and_from_Apache_Kafka()
+    {
+        await using CrashingCluster theirs = new(1, output, BrokerKind.Apache), ours = new(Nodes, output);
+        ours.Add(Worker("org.apache.kafka.connect.mirror.MirrorMaker", $"""
+            clusters=ours,theirs
+            ours.bootstrap.servers={ours.Bootstrap}
+            theirs.bootstrap.servers={theirs.Bootstrap}
+            ours->theirs.enabled=true
+            theirs->ours.enabled=true
+            ours.exactly.once.source.support=enabled
+            theirs.exactly.once.source.support=enabled
+            dedicated.mode.enable.internal.rest=true
+            listeners=http://127.0.0.1:{Ports.Next()}
+            topics=orders
+            replication.factor=-1
+            checkpoints.topic.replication.factor=-1
+            heartbeats.topic.replication.factor=-1
+            offset-syncs.topic.replication.factor=-1
+            {WorkerSettings("ours.")}
+            {WorkerSettings("theirs.")}
+            """));
+        await Task.WhenAll(ours.StartAsync("orders"), theirs.StartAsync("orders"));
+        await using CommittedReader here = new(ours.Bootstrap, "theirs.orders", CrashingCluster.Partitions), there = new(theirs.Bootstrap, "ours.orders", CrashingCluster.Partitions);
+
+        await StormAsync(ours, first => Task.WhenAll(ours.WriteAsync("orders", first, Step), theirs.WriteAsync("orders", first, Step)), here, there);
+
+        await theirs.EndClientsAsync();
+        await CrashingCluster.AssertCopyAsync(here, Total);
+        await CrashingCluster.AssertCopyAsync(there, Total);
+    }
+
+    /// <summary>Feeds the application in steps, never far ahead of its output, so that each kill finds it at work.</summary>
+    private async Task StormAsync(CrashingCluster cluster, Func<int, Task> feed, params CommittedReader[] readers)
+    {
+        int fed = 0;
+        for (int round = 1; round <= Nodes + 1; round++)
+        {
+            await FeedUntilAsync((round * Portion) - (Portion / 2));
+            output.WriteLine($"Killing {(round <= Nodes ? $"node {round}" : "the application")} with {readers[0].Count} of {fed} records committed");
+            await (round <= Nodes ? cluster.CrashAsync(round, () => FeedUntilAsync(round * Portion)) : cluster.KillClientsAsync());
+        }
+
+        await FeedUntilAsync(Total);
+        Assert.NotEmpty(await cluster.Admin.ListTransactionsAsync());
+        await cluster.EndClientsAsync();
+
+        Task FeedUntilAsync(int records) => cluster.UntilAsync($"{records} records are committed", async () =>
+        {
+            int committed = readers.Min(static reader => reader.Count);
+            if (fed < Math.Min(Total, committed + (Portion / 4)))
+            {
+                await feed(fed);
+                fed += Step;
+            }
+
+            return committed >= records;
+        });
+    }
+
+    private ClientProcess Worker(string main, string properties)
+    {
+        string file = Path.Combine(_directory.Path, "worker.properties");
+        File.WriteAllText(file, properties);
+        return ApacheApplication.Of("connect-runtime", main, file);
+    }
+
+    /// <summary>A worker that starts quickly, and takes over the tasks of its killed predecessor at once.</summary>
+    private static string WorkerSettings(string prefix) => $"""
+        {prefix}plugin.discovery=service_load
+        {prefix}scheduled.rebalance.max.delay.ms=0
+        {prefix}offset.storage.partitions=1
+        {prefix}config.storage.replication.factor=-1
+        {prefix}offset.storage.replication.factor=-1
+        {prefix}status.storage.replication.factor=-1
+        """;
+
+    private static async Task<bool> PutAsync(string address, Dictionary<string, string> configuration)
+    {
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        try
+        {
+            using var response = await client.PutAsJsonAsync(address, configuration);
+            return response.IsSuccessStatusCode;
+        }
+        catch (HttpRequestException)
+        {
+            // The worker does not listen yet.
+            return false;
+        }
+    }
+}
