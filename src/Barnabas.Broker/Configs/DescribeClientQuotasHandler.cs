@@ -19,7 +19,7 @@ internal sealed class DescribeClientQuotasHandler(Func<MetadataImage> image) : A
     private const sbyte AnyName = 2;
 
     private protected override DescribeClientQuotasResponse? Authorize(RequestContext context, DescribeClientQuotasRequest request) =>
-        context.May(Right.DescribeClusterConfigs) ? null : Refuse(Refusals.OfCluster);
+        context.May(Right.DescribeClusterConfigs) ? null : Refuse(new(ErrorCode.ClusterAuthorizationFailed));
 
     protected override ValueTask<DescribeClientQuotasResponse?> AnswerAsync(RequestContext context, DescribeClientQuotasRequest request)
     {

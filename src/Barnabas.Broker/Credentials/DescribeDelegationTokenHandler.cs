@@ -1,6 +1,5 @@
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
-using Barnabas.Metadata.Control.Security;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Security;
 using Barnabas.Protocol.Errors;
@@ -28,13 +27,15 @@ internal sealed class DescribeDelegationTokenHandler(Func<MetadataImage> image, 
 
         var asked = request.Owners?.Select(static owner => $"{owner.PrincipalType}:{owner.PrincipalName}").ToHashSet();
         var tokens = image().DelegationTokens.Tokens.Values
-            .Where(token => asked?.Overlaps([token.Owner, token.Requester, .. token.Renewers]) != false && IsVisible(context, token))
+            .Where(token => asked?.Overlaps(PartiesOf(token)) != false && IsVisible(context, token))
             .OrderBy(static token => token.IssueTimestamp);
         return new(new DescribeDelegationTokenResponse { Tokens = [.. tokens.Select(token => Describe(token, context.ApiVersion))] });
     }
 
+    private static string[] PartiesOf(DelegationTokenRecord token) => [token.Owner, token.Requester, .. token.Renewers];
+
     private static bool IsVisible(RequestContext context, DelegationTokenRecord token) =>
-        TokenControl.IsManagedBy(token, context.Connection.PrincipalText)
+        PartiesOf(token).Contains(context.Connection.PrincipalText)
         || context.Has(Right.DescribeToken, token.TokenId)
         || context.Has(Right.DescribeTokensOfUser, token.Owner);
 

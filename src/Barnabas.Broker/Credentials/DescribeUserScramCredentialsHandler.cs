@@ -14,8 +14,8 @@ internal sealed class DescribeUserScramCredentialsHandler(Func<MetadataImage> im
         context.May(Right.DescribeCluster) ? null : new()
         {
             ErrorCode = ErrorCode.ClusterAuthorizationFailed,
-            ErrorMessage = Refusals.OfCluster.Message,
-            Results = (request.Users ?? []).ConvertAll(static _ => Failed("", Refusals.OfCluster)),
+            ErrorMessage = null,
+            Results = (request.Users ?? []).ConvertAll(static _ => Failed("", new(ErrorCode.ClusterAuthorizationFailed))),
         };
 
     protected override ValueTask<DescribeUserScramCredentialsResponse?> AnswerAsync(RequestContext context, DescribeUserScramCredentialsRequest request)

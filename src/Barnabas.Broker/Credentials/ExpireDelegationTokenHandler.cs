@@ -13,7 +13,7 @@ namespace Barnabas.Broker.Credentials;
 internal sealed class ExpireDelegationTokenHandler(IClusterController active, TokenSettings settings)
     : ControllerChangeHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>(active)
 {
-    /// <summary>No ACL applies: the controller checks that the client is the token's owner, requester or renewer.</summary>
+    /// <summary>No ACL applies: the controller checks that the client is the token's owner or one of its renewers.</summary>
     private protected override ExpireDelegationTokenResponse? Authorize(RequestContext context, ExpireDelegationTokenRequest request) => null;
 
     protected override ValueTask<ExpireDelegationTokenResponse?> AnswerAsync(RequestContext context, ExpireDelegationTokenRequest request) =>

@@ -13,7 +13,7 @@ namespace Barnabas.Broker.Credentials;
 internal sealed class RenewDelegationTokenHandler(IClusterController active, TokenSettings settings)
     : ControllerChangeHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse>(active)
 {
-    /// <summary>No ACL applies: the controller checks that the client is the token's owner, requester or renewer.</summary>
+    /// <summary>No ACL applies: the controller checks that the client is the token's owner or one of its renewers.</summary>
     private protected override RenewDelegationTokenResponse? Authorize(RequestContext context, RenewDelegationTokenRequest request) => null;
 
     protected override ValueTask<RenewDelegationTokenResponse?> AnswerAsync(RequestContext context, RenewDelegationTokenRequest request) =>

@@ -10,5 +10,5 @@ internal sealed class ControllerRegistrationHandler(IClusterController controlle
 {
     protected override Task<ControllerRegistrationResponse> AskAsync(ControllerRegistrationRequest request) => controller.RegisterControllerAsync(request);
 
-    protected override ControllerRegistrationResponse Refuse(ErrorCode error) => new() { ErrorCode = error };
+    protected override ControllerRegistrationResponse Refuse(ErrorCode error) => new() { ErrorCode = error, ErrorMessage = error.Facts.Message };
 }

@@ -11,7 +11,16 @@ internal sealed class ListPartitionReassignmentsHandler(IClusterController contr
     : ApiHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>
 {
     private protected override ListPartitionReassignmentsResponse? Authorize(RequestContext context, ListPartitionReassignmentsRequest request) =>
-        context.May(Right.DescribeCluster) ? null : new() { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = Refusals.OfCluster.Message };
+        context.May(Right.DescribeCluster) ? null : new()
+        {
+            ErrorCode = ErrorCode.ClusterAuthorizationFailed,
+            ErrorMessage = Refusals.OfCluster.Message,
+            Topics = (request.Topics ?? []).ConvertAll(static topic => new ListPartitionReassignmentsResponse.OngoingTopicReassignment
+            {
+                Name = topic.Name,
+                Partitions = topic.PartitionIndexes.ConvertAll(static index => new ListPartitionReassignmentsResponse.OngoingPartitionReassignment { PartitionIndex = index }),
+            }),
+        };
 
     protected override async ValueTask<ListPartitionReassignmentsResponse?> AnswerAsync(RequestContext context, ListPartitionReassignmentsRequest request)
     {

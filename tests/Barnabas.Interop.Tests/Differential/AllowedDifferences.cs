@@ -18,7 +18,10 @@ internal static partial class AllowedDifferences
         (Field("TopicId|ReplicaDirectoryId"), OnlyWhetherThere),
         (Field("ProducerId|SessionId|OngoingTxnProducerId"), OnlyWhetherKnown),
 
+        (Field("TokenId|Hmac"), static value => value.Length > 2 ? $"{value.Length} long" : value),
+
         // Clocks.
+        (Field("(Issue|Expiry|Max)Timestamp(Ms)?"), OnlyWhetherKnown),
         (Field("LogAppendTimeMs|LastTimestamp|LastFetchTimestamp|LastCaughtUpTimestamp"), OnlyWhetherKnown),
 
         // How far the metadata log has come.
@@ -60,6 +63,7 @@ internal static partial class AllowedDifferences
         ["Metadata creates a topic"] = "Kafka answers before the topic is there and the client asks again; we answer when it is",
         ["AlterConfigs of a topic twice"] = "Kafka never answers, we INVALID_REQUEST",
         ["IncrementalAlterConfigs unknown operation"] = "Kafka answers UNKNOWN_SERVER_ERROR without a message, we INVALID_REQUEST with one",
+        ["CreateAcls of a filter"] = "the same",
         ["Produce unknown codec"] = "Kafka answers UNKNOWN_SERVER_ERROR, we INVALID_RECORD and the log start offset",
         ["Produce record with a wrong length"] = "batches are checked by header and CRC, records are not opened",
         ["Produce gzip that is none"] = "batches are checked by header and CRC, records are not opened",
@@ -91,8 +95,8 @@ internal static partial class AllowedDifferences
     public static IEnumerable<string> Compare(Transcript expected, Transcript actual, bool isOlder = false)
     {
         var rules = isOlder ? [.. s_rules, .. s_olderRules] : s_rules;
-        var theirs = Index(expected, rules);
-        var ours = Index(actual, rules);
+        var theirs = Index(expected.Lines.ExceptBy(actual.Lines.Select(TextOf), TextOf), rules);
+        var ours = Index(actual.Lines.ExceptBy(expected.Lines.Select(TextOf), TextOf), rules);
         foreach (string path in theirs.Keys.Union(ours.Keys))
         {
             string? their = theirs.GetValueOrDefault(path);
@@ -113,10 +117,10 @@ internal static partial class AllowedDifferences
     private static bool IsBetterError(string path, string? theirs, string? own) =>
         theirs == nameof(ErrorCode.UnknownServerError) && own is not (null or nameof(ErrorCode.None)) && path.EndsWith(".ErrorCode", StringComparison.Ordinal);
 
-    private static Dictionary<string, string> Index(Transcript transcript, (Regex Path, Func<string, string> Reduce)[] rules)
+    private static Dictionary<string, string> Index(IEnumerable<KeyValuePair<string, string>> lines, (Regex Path, Func<string, string> Reduce)[] rules)
     {
         var found = new Dictionary<string, string>();
-        foreach (var (path, value) in transcript.Lines)
+        foreach (var (path, value) in lines)
         {
             // Which APIs there are, and in which versions, is a test of its own.
             if (path.Contains("ApiVersions", StringComparison.Ordinal) && path.Contains(".ApiKeys", StringComparison.Ordinal))
@@ -139,6 +143,8 @@ internal static partial class AllowedDifferences
 
         return found;
     }
+
+    private static string TextOf(KeyValuePair<string, string> line) => $"{line.Key} = {line.Value}";
 
     private static Regex Field(string names) => new($@"\.({names})$");
 

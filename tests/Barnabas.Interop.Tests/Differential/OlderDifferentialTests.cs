@@ -25,6 +25,13 @@ public sealed class OlderDifferentialTests(OlderPeers peers) : IClassFixture<Old
         [ApiKey.AlterReplicaLogDirs] = 0,
         [ApiKey.DescribeConfigs] = 0,
         [ApiKey.DescribeLogDirs] = 0,
+        [ApiKey.DescribeAcls] = 0,
+        [ApiKey.CreateAcls] = 0,
+        [ApiKey.DeleteAcls] = 0,
+        [ApiKey.CreateDelegationToken] = 0,
+        [ApiKey.RenewDelegationToken] = 0,
+        [ApiKey.ExpireDelegationToken] = 0,
+        [ApiKey.DescribeDelegationToken] = 0,
     };
 
     /// <summary>Of these, the highest that Apache Kafka offers always and serves with ZooKeeper only, where such clients had their offsets.</summary>

@@ -1,3 +1,4 @@
+using Barnabas.Interop.Tests.Differential.Access;
 using Barnabas.Interop.Tests.Processes;
 using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
@@ -10,7 +11,7 @@ namespace Barnabas.Interop.Tests.Differential;
 /// One of the two brokers under comparison, as a scenario sees it: what it asks by <see cref="AskAsync"/> is written to the
 /// <see cref="Transcript"/>, what it only needs to get there is not. Used by one scenario at a time.
 /// </summary>
-internal sealed class Peer(int port) : IAsyncDisposable
+internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
 {
     /// <summary>Thousands of topics are waited for.</summary>
     private const int PollMilliseconds = 5;
@@ -38,6 +39,28 @@ internal sealed class Peer(int port) : IAsyncDisposable
         Transcript = new Transcript();
         _prefix = prefix;
         _topics = 0;
+    }
+
+    /// <summary>Returns what was written down so far, and starts anew on the same connection.</summary>
+    public Transcript TakeTranscript()
+    {
+        (var taken, Transcript) = (Transcript, new());
+        return taken;
+    }
+
+    /// <summary>
+    /// Waits until the broker has applied all earlier changes of the metadata. It applies them in order, but shows each before it has finished with it, so this
+    /// waits for two more.
+    /// </summary>
+    public async Task SettleAsync()
+    {
+        foreach (bool removes in (bool[])[false, true])
+        {
+            List<AlterClientQuotasRequest.OpData> change = [new() { Key = "producer_byte_rate", Value = 1, Remove = removes }];
+            await PrepareAsync(new AlterClientQuotasRequest { Entries = [new() { Entity = [new() { EntityType = "user", EntityName = "marker" }], Ops = change }] }, 1);
+            var describe = new DescribeClientQuotasRequest { Components = [new() { EntityType = "user", Match = "marker" }] };
+            await Poll.UntilAsync("the metadata is applied", Bound, async () => (await PrepareAsync(describe, 1)).Entries is [] == removes, PollMilliseconds);
+        }
     }
 
     /// <summary>A name of a topic that only this scenario uses, the same on both peers.</summary>
@@ -162,7 +185,7 @@ internal sealed class Peer(int port) : IAsyncDisposable
     public async Task<TResponse> PrepareAsync<TResponse>(IRequest<TResponse> request, short version)
         where TResponse : IResponse, IMessageType<TResponse>, new()
     {
-        _preparing ??= await WireConnection.ConnectAsync(port);
+        _preparing ??= await ConnectAsync();
         return await _preparing.AskAsync(request, version);
     }
 
@@ -208,13 +231,24 @@ internal sealed class Peer(int port) : IAsyncDisposable
         return listed.Topics[0].Partitions.All(p => p.ErrorCode == ErrorCode.None);
     }
 
-    private async Task ReconnectAsync()
+    private async Task<WireConnection> ConnectAsync()
+    {
+        var connection = await WireConnection.ConnectAsync(port);
+        if (account is { IsAnonymous: false })
+        {
+            await connection.LogInAsync(account.Name, account.Password);
+        }
+
+        return connection;
+    }
+
+    public async Task ReconnectAsync()
     {
         if (_connection is not null)
         {
             await _connection.DisposeAsync();
         }
 
-        _connection = await WireConnection.ConnectAsync(port);
+        _connection = await ConnectAsync();
     }
 }

@@ -74,12 +74,12 @@ public abstract class PeerPair(BrokerKind apache, bool asksControllers = false) 
                 return;
             }
 
+            Assert.True(_apache is null, "The brokers did not start: see the first failure.");
             _apache = new BrokerProcess(apache);
             _target = new BrokerProcess(BrokerTarget.Kind == BrokerKind.Barnabas ? BrokerKind.Barnabas : apache);
-            await Task.WhenAll(_apache.StartAsync(), _target.StartAsync());
-            _expected = new Peer(PortOf(_apache));
+            Peer[] started = await Task.WhenAll(StartAsync(_apache, isTarget: false), StartAsync(_target, isTarget: true));
+            (_expected, Peer actual) = (started[0], started[1]);
             Expected = await VersionsAsync(_expected);
-            var actual = new Peer(PortOf(_target));
             Actual = await VersionsAsync(actual);
             _actual = actual;
         }
@@ -89,7 +89,7 @@ public abstract class PeerPair(BrokerKind apache, bool asksControllers = false) 
         }
     }
 
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         if (_expected is not null)
         {
@@ -114,9 +114,14 @@ public abstract class PeerPair(BrokerKind apache, bool asksControllers = false) 
         _one.Dispose();
     }
 
-    private int PortOf(BrokerProcess process) => asksControllers ? process.ControllerPort : process.Port;
+    /// <summary>Starts one of the two, and returns it as scenarios see it.</summary>
+    private protected virtual async Task<Peer> StartAsync(BrokerProcess process, bool isTarget)
+    {
+        await process.StartAsync();
+        return new(asksControllers ? process.ControllerPort : process.Port);
+    }
 
-    private static async Task<Dictionary<ApiKey, (short Lowest, short Highest)>> VersionsAsync(Peer peer)
+    internal static async Task<Dictionary<ApiKey, (short Lowest, short Highest)>> VersionsAsync(Peer peer)
     {
         var request = new ApiVersionsRequest { ClientSoftwareName = "interop", ClientSoftwareVersion = "1" };
         return (await peer.PrepareAsync(request, 3)).ApiKeys.ToDictionary(api => (ApiKey)api.ApiKey, api => (api.MinVersion, api.MaxVersion));

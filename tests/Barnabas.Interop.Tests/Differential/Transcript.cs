@@ -17,7 +17,10 @@ internal sealed class Transcript(Func<string, string>? nameOf = null)
     private static readonly ConcurrentDictionary<Type, PropertyInfo[]> s_properties = [];
 
     /// <summary>Fields that name an element, for lists without an order.</summary>
-    private static readonly string[] s_keys = ["Name", "Feature", "ResourceName", "TopicName", "LogDir", "ApiKey", "NodeId", "BrokerId", "GroupId", "MemberId", "PartitionIndex"];
+    private static readonly string[] s_keys =
+    [
+        "Name", "Feature", "ResourceName", "TopicName", "LogDir", "ApiKey", "NodeId", "BrokerId", "GroupId", "MemberId", "PartitionIndex", "User", "EntityType", "Key",
+    ];
 
     /// <summary>Messages whose lists have an order that matters.</summary>
     private static readonly string[] s_ordered = ["Produce", ". Fetch", "DescribeTopicPartitions", "Synonyms"];

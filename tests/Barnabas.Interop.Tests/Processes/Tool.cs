@@ -13,12 +13,14 @@ public static class Tool
 
     private static readonly Dictionary<string, string> s_tools = new()
     {
+        ["acls"] = "org.apache.kafka.tools.AclCommand",
         ["broker-api-versions"] = "org.apache.kafka.tools.BrokerApiVersionsCommand",
         ["cluster"] = "org.apache.kafka.tools.ClusterTool",
         ["configs"] = "kafka.admin.ConfigCommand",
         ["consumer-groups"] = "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
         ["console-consumer"] = "org.apache.kafka.tools.consumer.ConsoleConsumer",
         ["console-producer"] = "org.apache.kafka.tools.ConsoleProducer",
+        ["delegation-tokens"] = "org.apache.kafka.tools.DelegationTokenCommand",
         ["delete-records"] = "org.apache.kafka.tools.DeleteRecordsCommand",
         ["dump-log"] = "org.apache.kafka.tools.DumpLogSegments",
         ["features"] = "org.apache.kafka.tools.FeatureCommand",
@@ -28,6 +30,7 @@ public static class Tool
         ["producer-perf"] = "org.apache.kafka.tools.ProducerPerformance",
         ["storage"] = "kafka.tools.StorageTool",
         ["topics"] = "org.apache.kafka.tools.TopicCommand",
+        ["transactions"] = "org.apache.kafka.tools.TransactionsCommand",
     };
 
     /// <summary>Those that had another class in 3.9.</summary>

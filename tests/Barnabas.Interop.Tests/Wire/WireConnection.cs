@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
+using System.Text;
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 
@@ -86,6 +88,13 @@ internal sealed class WireConnection : IAsyncDisposable
         response.Decode(ref reader, answered);
         reader.RequireEnd();
         return response;
+    }
+
+    /// <summary>Logs in with SASL/PLAIN.</summary>
+    public async Task LogInAsync(string user, string password)
+    {
+        Assert.Equal(ErrorCode.None, (await AskAsync(new SaslHandshakeRequest { Mechanism = "PLAIN" }, 1)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await AskAsync(new SaslAuthenticateRequest { AuthBytes = Encoding.UTF8.GetBytes($"\0{user}\0{password}") }, 2)).ErrorCode);
     }
 
     /// <summary>Sends a request that gets no answer.</summary>

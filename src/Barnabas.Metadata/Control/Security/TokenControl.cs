@@ -19,10 +19,6 @@ internal sealed class TokenControl(MetadataImage image, TokenSettings settings, 
         : !image.Features.MetadataVersion.SupportsDelegationTokens ? ErrorCode.UnsupportedVersion
         : ErrorCode.None;
 
-    /// <summary>Whether a principal may see, renew and expire a token without any ACL.</summary>
-    public static bool IsManagedBy(DelegationTokenRecord token, string principal) =>
-        token.Owner == principal || token.Requester == principal || token.Renewers.Contains(principal);
-
     /// <summary>Returns the records that remove all expired tokens.</summary>
     public static List<VersionedRecord> RemoveExpired(MetadataImage image, long nowMs) =>
         [.. image.DelegationTokens.Tokens.Values.Where(token => IsExpired(token, nowMs)).OrderBy(static token => token.TokenId, StringComparer.Ordinal).Select(Removal)];
@@ -89,7 +85,7 @@ internal sealed class TokenControl(MetadataImage image, TokenSettings settings, 
         {
             case null:
                 return (ErrorCode.DelegationTokenNotFound, 0, []);
-            case var token when !IsManagedBy(token, requester):
+            case var token when token.Owner != requester && !token.Renewers.Contains(requester):
                 return (ErrorCode.DelegationTokenOwnerMismatch, 0, []);
             case var token when periodMs < 0:
                 return (ErrorCode.None, nowMs, [Removal(token)]);

@@ -47,7 +47,7 @@ internal static class EnvelopeScenarios
     private static byte[] Begin(EnvelopeRequest request, short key, short version) =>
         [(byte)(key >> 8), (byte)key, (byte)(version >> 8), (byte)version, .. request.RequestData.Span[4..]];
 
-    private static EnvelopeRequest Of(IRequest request, short version)
+    public static EnvelopeRequest Of(IRequest request, short version, string user = "ANONYMOUS")
     {
         using MessageWriter data = new();
         RequestHeader header = new() { RequestApiKey = (short)request.ApiKey, RequestApiVersion = version, CorrelationId = 42, ClientId = "client" };
@@ -55,7 +55,7 @@ internal static class EnvelopeScenarios
         request.Encode(data, version);
         using MessageWriter principal = new();
         principal.WriteInt16(0);
-        new DefaultPrincipalData { Type = "User", Name = "ANONYMOUS" }.Encode(principal, 0);
+        new DefaultPrincipalData { Type = "User", Name = user }.Encode(principal, 0);
         return new() { RequestData = data.WrittenSpan.ToArray(), RequestPrincipal = principal.WrittenSpan.ToArray(), ClientHostAddress = Address };
     }
 }
