@@ -118,10 +118,10 @@ internal sealed class Cluster : IAsyncDisposable
 
     /// <summary>Creates a topic as clients do: again, if the time was over. A first attempt may have been successful then.</summary>
     /// <returns>Its name.</returns>
-    public async Task<string> CreateTopicAsync(BrokerProcess through, int partitions = 1)
+    public async Task<string> CreateTopicAsync(BrokerProcess through, int partitions = 1, short replicas = 1, string? name = null)
     {
-        string topic = $"topic-{_topics.Count}";
-        CreateTopicsRequest request = new() { Topics = [new() { Name = topic, NumPartitions = partitions, ReplicationFactor = 1 }], TimeoutMs = TimeoutMs };
+        string topic = name ?? $"topic-{_topics.Count}";
+        CreateTopicsRequest request = new() { Topics = [new() { Name = topic, NumPartitions = partitions, ReplicationFactor = replicas }], TimeoutMs = TimeoutMs };
         ErrorCode error = ErrorCode.None;
         string Describe() => $"{topic} is created through {through.Bootstrap}; the last answer was {error}";
         await Poll.UntilAsync(Describe(), ElectionBound, async () =>
