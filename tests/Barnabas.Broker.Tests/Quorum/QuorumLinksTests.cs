@@ -97,6 +97,21 @@ public sealed class QuorumLinksTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Request_to_a_silent_controller_goes_to_its_successor_without_a_time_out()
+    {
+        int active = 2;
+        _voters.Broker(active).Next(ApiKey.Vote, FakeReply.Never);
+        var channel = new ControllerChannel(_links, () => (active, AddressOf(active)), Limit, Threading.Threads.System, _time);
+        Task<VoteResponse> asking = channel.AskAsync(ApiKey.Vote, static _ => new VoteRequest());
+        await _voters.Broker(active).AskedAsync(ApiKey.Vote);
+
+        active = 3;
+        _time.AdvanceMs(200);
+
+        Assert.Equal(3, (await _time.RunAsync(asking, TimeSpan.FromMilliseconds(50))).Topics[0].Partitions[0].LeaderId);
+    }
+
+    [Fact]
     public async Task Voter_that_is_too_old_for_a_pre_vote_is_told_apart()
     {
         _voters.Broker(2).Support(ApiKey.Vote, 0, 1);
