@@ -21,8 +21,10 @@ public sealed class ApacheMetadataTests
             await node.CreateAsync("topic-" + i, 2, ("retention.ms", "1000"));
         }
 
-        await node.StopAsync();
+        // A stop discards a snapshot that is still being written.
         string log = MetadataLog.PathIn(directory.Path);
+        await Wait.UntilAsync(() => Task.FromResult(Directory.GetFiles(log, "*.checkpoint").Any(static file => !file.Contains("00000000000000000000-"))));
+        await node.StopAsync();
         string[] snapshots = Directory.GetFiles(log, "*.checkpoint");
         Assert.NotEmpty(snapshots);
         string dump = await ApacheKafka.DumpMetadataAsync(

@@ -33,14 +33,15 @@ public sealed class ClosingTests : ScriptedConsumers
             await goOn.Task;
         });
         var consumer = Member(listener);
-        Task poll = Time.RunAsync(consumer.PollAsync(LongPoll, Cancellation).AsTask());
-        await told.Task.WaitAsync(Bound, Cancellation);
+        Task poll = consumer.PollAsync(LongPoll, Cancellation).AsTask();
+        await Time.RunAsync(told.Task);
 
         Task closing = consumer.DisposeAsync().AsTask();
         Assert.False(closing.IsCompleted);
         goOn.SetResult();
 
-        await Time.RunAsync(closing);
+        // Longer steps would hurry from one long poll to the next, past the time that a consumer has for leaving.
+        await Time.RunAsync(closing, TimeSpan.FromMilliseconds(200));
         await Assert.ThrowsAsync<ObjectDisposedException>(() => poll);
         Assert.Null(Cluster.Group("g").MemberId);
     }

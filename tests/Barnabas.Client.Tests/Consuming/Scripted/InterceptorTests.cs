@@ -88,7 +88,7 @@ public sealed class InterceptorTests : ScriptedConsumers
         await ReadAsync(consumer, 2);
         _seen.Clear();
 
-        await Time.RunAsync(consumer.CloseAsync(TimeSpan.FromHours(1)));
+        await Time.RunAsync(consumer.CloseAsync(TimeSpan.FromHours(1)), TimeSpan.FromMilliseconds(200));
 
         Assert.Equal(["1 committed 2"], _seen);
     }
