@@ -8,6 +8,8 @@ exec </dev/null
 
 # No build process outlives this script, but for the compiler's server, which ends by itself, and at once on a build server.
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 NO_COLOR=1 MSBUILDDISABLENODEREUSE=1
+# Many short-lived processes share few cores here, so spinning, profiling and background collections only take time from the others.
+export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_TieredPGO=0 DOTNET_gcConcurrent=0
 configuration=${CONFIGURATION:-Debug}
 flavour=${configuration,,}
 at_a_time=2
@@ -15,7 +17,7 @@ at_a_time=2
 limit=${TEST_SECONDS:-900}
 results=artifacts/test-results
 mkdir -p "$results"
-rm -f "$results"/*.log
+rm -f "$results"/*.{log,xml}
 began=$SECONDS
 broken=0
 
@@ -34,7 +36,7 @@ is_there() {
         # Without -q: grep would stop reading, and ldconfig fail for it.
         liblz4-1) ldconfig -p | grep 'liblz4\.so\.1' ;;
         libzstd1) ldconfig -p | grep 'libzstd\.so\.1' ;;
-        gcc | openssl) command -v "$1" ;;
+        gcc | openssl | chromium | npm) command -v "$1" ;;
         iproute2) command -v ip || [ -x /usr/sbin/ip ] ;;
         krb5-kdc) [ -x /usr/sbin/krb5kdc ] ;;
         krb5-admin-server) [ -x /usr/sbin/kadmin.local ] ;;
@@ -44,7 +46,8 @@ is_there() {
 
 missing_tools() {
     local package
-    for package in kcat python3-kafka python3-confluent-kafka openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit; do
+    for package in kcat python3-kafka python3-confluent-kafka openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl chromium npm \
+        krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit; do
         is_there "$package" || echo "$package"
     done
 }
@@ -118,7 +121,7 @@ fi
 run_project() {
     local project=$1 log=$2 seconds=$3
     shift 3
-    timeout --kill-after=10 "$seconds" "artifacts/bin/$project/$flavour/$project" -noColor -noLogo "$@" >"$log" 2>&1
+    timeout --kill-after=10 "$seconds" "artifacts/bin/$project/$flavour/$project" -noColor -noLogo -result-xml "${log%.log}.xml" "$@" >"$log" 2>&1
     echo "exit code $?" >>"$log"
 }
 
