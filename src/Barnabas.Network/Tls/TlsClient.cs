@@ -43,9 +43,11 @@ internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, Tls
         catch (AuthenticationException e)
         {
             string reason = e.GetBaseException().Message.TrimEnd('.');
+            // In TLS 1.2 a missing certificate has no alert of its own.
+            string orMissing = identity is null ? $", and set {settings.NameOf(TlsSettings.KeyStore)} if it is because this client has no certificate" : "";
             throw fault is not null ? new AuthenticationException($"The certificate of {host}:{port} {fault}.")
                 : reason.Contains("certificate", StringComparison.OrdinalIgnoreCase) ? Refused($"{host}:{port}", e)
-                : new AuthenticationException($"The TLS handshake with {host}:{port} failed ({reason}): compare {TlsSettings.EnabledProtocols} and {TlsSettings.Ciphers} of both ends.", e);
+                : new AuthenticationException($"The TLS handshake with {host}:{port} failed ({reason}): compare {TlsSettings.EnabledProtocols} and {TlsSettings.Ciphers} of both ends{orMissing}.", e);
         }
         catch (IOException) when (transport.PeerSpeaksTls == false)
         {
