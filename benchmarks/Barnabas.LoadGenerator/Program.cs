@@ -14,6 +14,11 @@ var pids = new Option<int[]>("--pid")
     Description = "Process ids of those brokers, in the same order, where they run on this machine: adds CPU and memory to the table.",
     AllowMultipleArgumentsPerToken = true,
 };
+var tlsPorts = new Option<int[]>("--tls-port")
+{
+    Description = "Ports of those brokers' SSL listeners, in the same order: the load goes there. Certificates are not checked.",
+    AllowMultipleArgumentsPerToken = true,
+};
 var only = new Option<string[]>("--scenario")
 {
     Description = $"Which to run: {string.Join(", ", LoadScenario.All.Select(s => s.Name))}.",
@@ -25,12 +30,13 @@ var rounds = new Option<int>("--rounds") { Description = "How often each scenari
 var seconds = new Option<int>("--seconds") { Description = "How long a scenario is measured.", DefaultValueFactory = _ => 5 };
 var warmUp = new Option<int>("--warm-up") { Description = "Seconds of the same load before it is measured.", DefaultValueFactory = _ => 5 };
 
-var root = new RootCommand("Puts a load on Kafka brokers and compares them.") { bootstrap, pids, only, rounds, seconds, warmUp };
+var root = new RootCommand("Puts a load on Kafka brokers and compares them.") { bootstrap, pids, tlsPorts, only, rounds, seconds, warmUp };
 root.SetAction(async (parsed, cancellation) =>
 {
     string[] addresses = parsed.GetValue(bootstrap)!;
     int[] processes = parsed.GetValue(pids) ?? [];
-    var servers = addresses.Select((address, i) => Server.Parse(address, i < processes.Length ? processes[i] : null)).ToArray();
+    int[] secure = parsed.GetValue(tlsPorts) ?? [];
+    var servers = addresses.Select((address, i) => Server.Parse(address, i < processes.Length ? processes[i] : null) with { TlsPort = i < secure.Length ? secure[i] : null }).ToArray();
     var scenarios = LoadScenario.All.Where(s => parsed.GetValue(only)!.Contains(s.Name)).ToArray();
     var time = TimeSpan.FromSeconds(parsed.GetValue(seconds));
     string run = $"load-{TimeProvider.System.GetUtcNow().ToUnixTimeSeconds()}";

@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 
 namespace Barnabas.LoadGenerator.Load;
 
@@ -15,31 +17,44 @@ internal sealed class LoadConnection(int bufferBytes = 1 << 17) : IDisposable
     private const int CorrelationOffset = 8;
 
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+    private Stream _stream = Stream.Null;
     private byte[] _buffer = new byte[bufferBytes];
     private int _filled;
     private int _taken;
     private int _correlation;
 
-    public async Task ConnectAsync(Server server, CancellationToken cancellation) => await _socket.ConnectAsync(server.Host, server.Port, cancellation);
+    public async Task ConnectAsync(Server server, CancellationToken cancellation)
+    {
+        await _socket.ConnectAsync(server.Host, server.TlsPort ?? server.Port, cancellation);
+        _stream = new NetworkStream(_socket);
+        if (server.TlsPort is not null)
+        {
+            var tls = new SslStream(_stream);
+            _stream = tls;
+            await tls.AuthenticateAsClientAsync(
+                new()
+                {
+                    // Without a host name no session is resumed, so every handshake is a full one. The load is made up, so any certificate will do.
+                    TargetHost = "",
+                    CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true },
+                    RemoteCertificateValidationCallback = static (_, _, _, _) => true,
+                },
+                cancellation);
+        }
+    }
 
     /// <summary>Numbers the frame and sends it.</summary>
-    public async ValueTask SendAsync(Memory<byte> frame, CancellationToken cancellation)
+    public ValueTask SendAsync(Memory<byte> frame, CancellationToken cancellation)
     {
         Number(frame.Span);
-        while (frame.Length > 0)
-        {
-            frame = frame[await _socket.SendAsync(frame, SocketFlags.None, cancellation)..];
-        }
+        return _stream.WriteAsync(frame, cancellation);
     }
 
     /// <summary>Numbers the frame and sends it on the calling thread.</summary>
     public void Send(Span<byte> frame)
     {
         Number(frame);
-        while (frame.Length > 0)
-        {
-            frame = frame[_socket.Send(frame, SocketFlags.None)..];
-        }
+        _stream.Write(frame);
     }
 
     /// <summary>The next answer without its length; valid until the next call.</summary>
@@ -54,7 +69,11 @@ internal sealed class LoadConnection(int bufferBytes = 1 << 17) : IDisposable
         return frame;
     }
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose()
+    {
+        _socket.Dispose();
+        _stream.Dispose();
+    }
 
     private void Number(Span<byte> frame) => BinaryPrimitives.WriteInt32BigEndian(frame[CorrelationOffset..], ++_correlation);
 
@@ -75,7 +94,7 @@ internal sealed class LoadConnection(int bufferBytes = 1 << 17) : IDisposable
                 Array.Resize(ref _buffer, Math.Max(wanted, _buffer.Length * 2));
             }
 
-            int read = await _socket.ReceiveAsync(_buffer.AsMemory(_filled), SocketFlags.None, cancellation);
+            int read = await _stream.ReadAsync(_buffer.AsMemory(_filled), cancellation);
             if (read == 0)
             {
                 throw new IOException("The broker closed a connection.");

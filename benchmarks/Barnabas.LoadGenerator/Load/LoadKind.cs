@@ -14,4 +14,7 @@ public enum LoadKind
 
     /// <summary>Members of groups that only say that they live; latency is that of a heartbeat.</summary>
     Heartbeat,
+
+    /// <summary>A new connection for each request; latency includes the handshakes.</summary>
+    Connect,
 }

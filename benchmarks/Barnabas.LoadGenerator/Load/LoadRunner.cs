@@ -51,6 +51,7 @@ public sealed class LoadRunner(Server server, TimeSpan time, TimeSpan warmUp)
         LoadKind.Produce => new ProduceLoad(server, scenario, topic).RunAsync(span, cancellation),
         LoadKind.Fetch => new FetchLoad(server, scenario, topic).RunAsync(span, cancellation),
         LoadKind.Heartbeat => members.RunAsync(span, cancellation),
+        LoadKind.Connect => new ConnectLoad(server, scenario).RunAsync(span, cancellation),
         _ => new EndToEndLoad(server, scenario, topic).RunAsync(span, cancellation),
     };
 

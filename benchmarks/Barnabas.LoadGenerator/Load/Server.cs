@@ -6,6 +6,9 @@ namespace Barnabas.LoadGenerator.Load;
 /// <param name="ProcessId">The broker's process, where it runs on this machine and its CPU time is wanted.</param>
 public sealed record Server(string Host, int Port, int? ProcessId)
 {
+    /// <summary>The TLS listener that takes the load; null to use the plaintext one. Topics are always made through that.</summary>
+    public int? TlsPort { get; init; }
+
     public string Name => $"{Host}:{Port}";
 
     /// <exception cref="FormatException">The address is not host:port.</exception>
