@@ -277,7 +277,7 @@ public sealed class BrokerConfiguration
     public static BrokerConfiguration Parse(IReadOnlyDictionary<string, string> properties)
     {
         BrokerConfigurationRules.RefuseZooKeeper(properties);
-        Dictionary<string, string> file = ProvidedValues.OfFile(properties);
+        Dictionary<string, string> file = ProvidedValues.OfFile(properties, out var unresolved);
         // Each of the two keys stands in for the other, unless its value is invalid: that error is reported once, under the key that was set.
         if (file.TryGetValue("broker.id", out string? brokerId) && IsReadable("broker.id", brokerId))
         {
@@ -289,7 +289,8 @@ public sealed class BrokerConfiguration
         }
 
         BrokerConfiguration configuration = new(new(file, Nothing, Nothing));
-        return configuration.Errors.Count == 0 ? configuration : throw new ConfigurationException(string.Join(Environment.NewLine, configuration.Errors));
+        string[] errors = [.. unresolved.Where(fault => ProvidedValues.IsNeeded(fault.Key, configuration)).Select(static fault => fault.Value), .. configuration.Errors];
+        return errors.Length == 0 ? configuration : throw new ConfigurationException(string.Join(Environment.NewLine, errors));
     }
 
     /// <summary>

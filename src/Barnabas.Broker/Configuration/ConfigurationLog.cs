@@ -18,12 +18,17 @@ public static partial class ConfigurationLog
         }
     }
 
-    /// <summary>Returns a callback for each dynamic change of the configuration. It warns once about each key that has no effect.</summary>
+    /// <summary>Returns a callback for each dynamic change of the configuration. It warns once about each key that has no effect, and about each invalid value.</summary>
     public static Action<BrokerConfiguration> WarnOfDynamicKeysWithoutEffect(ILogger logger)
     {
         HashSet<string> told = new(StringComparer.Ordinal);
         return changed =>
         {
+            foreach (string error in changed.Errors.Where(told.Add))
+            {
+                DynamicValueInvalid(logger, error);
+            }
+
             string[] added = [.. changed.DynamicKeysNotActedOn.Where(told.Add)];
             if (added.Length > 0)
             {
@@ -44,6 +49,9 @@ public static partial class ConfigurationLog
             TopicKeysDropped(logger, topic, string.Join(", ", added));
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "A dynamic value cannot be used on this node: {Error}")]
+    private static partial void DynamicValueInvalid(ILogger logger, string error);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Topic {Topic} sets what Kafka 4 has dropped and what has no effect: {Keys}")]
     private static partial void TopicKeysDropped(ILogger logger, string topic, string keys);

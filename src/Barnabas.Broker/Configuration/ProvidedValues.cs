@@ -1,27 +1,42 @@
 using Barnabas.Network.Security;
+using Barnabas.Network.Serving;
 
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Applies the <see cref="ConfigProviders"/> of a broker's file to its values. Stateless.</summary>
 internal static class ProvidedValues
 {
-    /// <exception cref="ConfigurationException">A reference leads nowhere.</exception>
-    public static Dictionary<string, string> OfFile(IReadOnlyDictionary<string, string> file)
-    {
-        List<string> errors = [];
-        Dictionary<string, string> resolved = Resolve(file, file, static key => !ConfigProviders.Owns(key), errors);
-        return errors.Count == 0 ? resolved : throw new ConfigurationException(string.Join(Environment.NewLine, errors));
-    }
+    /// <summary>Neither PEM nor JAAS text, so whatever needs the value fails, instead of falling back to an older one or to a default.</summary>
+    private const string Unresolved = "[unresolved]";
+
+    /// <summary>Returns the values, and what is wrong with the references that lead nowhere, by key.</summary>
+    public static Dictionary<string, string> OfFile(IReadOnlyDictionary<string, string> file, out Dictionary<string, string> faults) =>
+        Resolve(file, file, static key => !ConfigProviders.Owns(key), out faults);
+
+    /// <summary>Whether a broker needs the value of a key. Files are often shared with plug-ins and with other clusters, whose secrets are not here.</summary>
+    public static bool IsNeeded(string key, BrokerConfiguration configuration) =>
+        ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition) && definition.Name.Split('.')[0] switch
+        {
+            "ssl" or "sasl" => configuration.Listeners.Select(static listener => listener.Name).Concat(configuration.ControllerListenerNames)
+                .Any(name => configuration.OfListener(name).Protocol != SecurityProtocol.Plaintext),
+            _ => definition.Status == ConfigStatus.ActedOn,
+        };
 
     /// <summary>
     /// Resolves only secrets, which keeps them out of the metadata log. Other values are shown by DescribeConfigs, so a client that may alter them could read
-    /// the broker's files that way. A value whose reference leads nowhere is left out.
+    /// the broker's files that way.
     /// </summary>
-    public static Dictionary<string, string> OfDynamic(IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> file, List<string> errors) =>
-        Resolve(values, file, static key => ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition) && definition.IsSensitive, errors);
-
-    private static Dictionary<string, string> Resolve(IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> file, Func<string, bool> isMeant, List<string> errors)
+    public static Dictionary<string, string> OfDynamic(IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> file, List<string> errors)
     {
+        var resolved = Resolve(values, file, static key => ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition) && definition.IsSensitive, out var faults);
+        errors.AddRange(faults.Values);
+        return resolved;
+    }
+
+    private static Dictionary<string, string> Resolve(
+        IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> file, Func<string, bool> isMeant, out Dictionary<string, string> faults)
+    {
+        faults = [];
         var providers = new ConfigProviders(file.GetValueOrDefault);
         Dictionary<string, string> resolved = new(StringComparer.Ordinal);
         foreach ((string key, string value) in values)
@@ -32,7 +47,7 @@ internal static class ProvidedValues
             }
             catch (SettingException e)
             {
-                errors.Add(e.Message);
+                (resolved[key], faults[key]) = (Unresolved, e.Message);
             }
         }
 

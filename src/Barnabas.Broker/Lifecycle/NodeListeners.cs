@@ -26,7 +26,7 @@ internal sealed class NodeListeners(BrokerOptions options, CurrentConfiguration 
         }
 
         var server = new SocketServer(
-            ListenerLimits.Of(configuration, addresses) with { Threads = options.Threads, Bind = options.Bind, Tls = name => tls.Of(name).Server! },
+            ListenerLimits.Of(configuration, addresses) with { Threads = options.Threads, Bind = options.Bind, Tls = name => tls.Of(name).Server!, ChecksLogins = true },
             sasl.Guard(new RequestDispatcher(handlers, options.Logging.CreateLogger<RequestDispatcher>()) { Threads = threads, Quotas = quotas }),
             options.Time,
             options.Logging.CreateLogger<SocketServer>());

@@ -28,7 +28,7 @@ internal static class ListenerLimits
         {
             OfServer = configuration.MaxConnectionCreationRate,
             OfListeners = configuration.ConnectionRatesOfListeners,
-            ExemptListener = configuration.Listeners.Count > 1 ? configuration.InterBrokerListenerName : null,
+            ExemptListener = configuration.Listeners.Count(listener => !configuration.ControllerListenerNames.Contains(listener.Name)) > 1 ? configuration.InterBrokerListenerName : null,
             OfAddress = address => addresses?.RateOf(address),
             Window = TimeSpan.FromMilliseconds(Math.Max(1, configuration.QuotaWindowNum - 1) * configuration.QuotaWindowMs),
         },

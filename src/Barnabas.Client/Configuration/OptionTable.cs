@@ -49,8 +49,12 @@ internal sealed class OptionTable<TOptions>
     private TOptions Read(List<Setting> all, ILoggerFactory? logging)
     {
         var providers = new ConfigProviders(key => all.FindLast(setting => setting.Name == key)?.Value);
-        List<Setting> given = [.. all.Where(static setting => !ConfigProviders.Owns(setting.Name)).Select(setting => setting with { Value = providers.Resolve(setting.Given, setting.Value).Trim() })];
+        Setting Provided(Setting setting, bool isNeeded) => setting with { Value = (isNeeded ? providers.Resolve(setting.Given, setting.Value) : setting.Value).Trim() };
+
+        // The protocol comes first, because the secrets that it does not call for may not be on this machine.
+        List<Setting> given = [.. all.Where(static setting => !ConfigProviders.Owns(setting.Name)).Select(setting => Provided(setting, setting.Name == SecuritySettings.ProtocolKey))];
         List<string> idle = SecuritySettings.RemoveUncalled(_client, given);
+        given = given.ConvertAll(setting => Provided(setting, ClientKeys.Knows(_client, setting.Name)));
         new LibrdkafkaSasl(given).Translate();
         LibrdkafkaSettings librdkafka = new(_client, given);
         List<Setting> settings = librdkafka.Read();

@@ -66,16 +66,16 @@ public sealed class SocketServer : IAsyncDisposable
 
     /// <summary>Binds the ports of all endpoints, or none of them. Clients cannot connect yet.</summary>
     /// <exception cref="System.Net.Sockets.SocketException">A port is taken, or a host does not belong to this machine.</exception>
-    /// <exception cref="NotSupportedException">A listener has TLS, and the options have no certificate for it.</exception>
+    /// <exception cref="NotSupportedException">A listener has TLS or SASL, which only a broker can set up.</exception>
     public void Bind(IEnumerable<ListenerEndpoint> endpoints)
     {
         try
         {
             foreach (ListenerEndpoint endpoint in endpoints)
             {
-                if (endpoint.SecurityProtocol.HasTls && Options.Tls?.Invoke(endpoint.Name) is null)
+                if ((endpoint.SecurityProtocol.HasTls && Options.Tls?.Invoke(endpoint.Name) is null) || (endpoint.SecurityProtocol.HasSasl && !Options.ChecksLogins))
                 {
-                    throw new NotSupportedException($"Listener {endpoint.Name}: security protocol {endpoint.SecurityProtocol} needs a certificate.");
+                    throw new NotSupportedException($"Listener {endpoint.Name}: security protocol {endpoint.SecurityProtocol} is only supported within a broker.");
                 }
 
                 _acceptors.Add(Options.Bind(endpoint, Options));

@@ -71,6 +71,9 @@ public sealed record SocketServerOptions
     /// <summary>Returns the present TLS of a listener, by its name. Needed if a listener has TLS.</summary>
     internal Func<string, TlsServer>? Tls { get; init; }
 
+    /// <summary>Whether the processor makes clients log in. Needed if a listener has SASL.</summary>
+    internal bool ChecksLogins { get; init; }
+
     /// <summary>How fast new connections may come.</summary>
     internal ConnectionRateLimits Rates { get; init; } = new();
 

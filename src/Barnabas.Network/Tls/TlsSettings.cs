@@ -83,14 +83,14 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
     }
 
     /// <summary>
-    /// A text that changes when one of the files is replaced; null if one cannot be opened. It follows links, because that is how Kubernetes replaces a mounted
+    /// A text that changes when one of the files is replaced; null if one is missing. It follows links, because that is how Kubernetes replaces a mounted
     /// secret.
     /// </summary>
     public string? FileVersions()
     {
         try
         {
-            return string.Join(';', Files.Select(key => this[key] is { } path and not SystemTrust && !Directory.Exists(path) ? VersionOf(path) : ""));
+            return string.Join(';', Files.Select(key => this[key] is { } path and not SystemTrust && !Directory.Exists(path) ? VersionOf(SmallFile.Find(path)) : ""));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
@@ -99,11 +99,7 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
         }
     }
 
-    private static string VersionOf(string path)
-    {
-        using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
-        return $"{File.GetLastWriteTimeUtc(file).Ticks},{RandomAccess.GetLength(file)}";
-    }
+    private static string VersionOf(FileInfo file) => $"{file.LastWriteTimeUtc.Ticks},{file.Length}";
 
     private string[] ListOf(string key) => (this[key] ?? "").Split([',', ':'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

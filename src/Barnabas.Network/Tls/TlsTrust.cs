@@ -32,7 +32,7 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
         IEnumerable<Store> stores = key == TlsSettings.TrustedFile && Directory.Exists(settings[key])
             ? Directory.EnumerateFiles(settings[key]!).Where(static path => Path.GetExtension(path) is ".pem" or ".crt" or ['.', >= '0' and <= '9']).Select(path => Store.OfFile(settings, key, path))
             : [Store.Of(settings, key)];
-        X509Certificate2[] anchors = [.. stores.SelectMany(static store => store.Certificates(TlsSettings.TrustStorePassword)).DistinctBy(static anchor => anchor.Thumbprint)];
+        X509Certificate2[] anchors = [.. stores.SelectMany(static store => store.Trusted()).DistinctBy(static anchor => anchor.Thumbprint)];
         return anchors.Length > 0 ? new(anchors, settings.Describe(key)) : throw new SettingException($"{settings.Describe(key)} has no certificate: add that of your certificate authority.");
     }
 

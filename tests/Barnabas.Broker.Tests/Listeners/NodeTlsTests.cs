@@ -88,6 +88,28 @@ public sealed class NodeTlsTests : IDisposable
     }
 
     [Fact]
+    public async Task Dynamic_secret_that_is_gone_does_not_fall_back_to_other_trust()
+    {
+        _properties.Remove("ssl.truststore.location");
+        string secrets = _files.Write("secrets", "ca=" + _files.Authority.Certificate.ExportCertificatePem().ReplaceLineEndings(""));
+        await using KafkaCluster kafka = await StartAsync();
+        await SetAsync(kafka, ("ssl.truststore.certificates", $"${{file:{secrets}:ca}}"));
+        File.Delete(secrets);
+        Assert.Contains("ssl.truststore.certificates", (await Assert.ThrowsAsync<ConfigurationException>(() => kafka.RestartAsync())).Message);
+    }
+
+    [Fact]
+    public void Missing_secret_matters_only_if_it_is_needed()
+    {
+        _properties["node.id"] = "1";
+        _properties["ssl.key.password"] = _properties["plug.in.password"] = $"${{file:{_files.PathOf("absent")}:key}}";
+        Assert.StartsWith("ssl.key.password refers to", Assert.Throws<ConfigurationException>(() => BrokerConfiguration.Parse(_properties)).Message);
+        (_properties["listeners"], _properties["security.protocol"]) = ($"PLAINTEXT://{Host}:0", "PLAINTEXT");
+        Assert.Empty(BrokerConfiguration.Parse(_properties).Errors);
+        Assert.Empty(AdminOptions.FromProperties(_properties).ToProperties());
+    }
+
+    [Fact]
     public async Task Client_takes_up_its_renewed_certificate()
     {
         _properties["ssl.client.auth"] = $"${{file:{_files.Write("secrets", "auth=required")}:auth}}";

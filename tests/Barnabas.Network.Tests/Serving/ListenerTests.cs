@@ -65,6 +65,7 @@ public sealed class ListenerTests
 
     [Theory]
     [InlineData(SecurityProtocol.Ssl)]
+    [InlineData(SecurityProtocol.SaslPlaintext)]
     [InlineData(SecurityProtocol.SaslSsl)]
     public async Task Security_protocol_that_is_not_built_is_refused_by_name(SecurityProtocol protocol)
     {

@@ -87,6 +87,16 @@ public sealed class StoreTests : IDisposable
         Assert.Contains("ssl.keystore.key does not belong to the certificate 'CN=b'", Assert.Throws<SettingException>(() => TlsIdentity.Load(settings)).Message);
     }
 
+    [Theory]
+    [InlineData("chain.jks", false)]
+    [InlineData("chain.p12", false)]
+    [InlineData("chain-and-trust.p12", true)]
+    public void Issuer_of_a_key_is_trusted_only_as_an_entry_of_its_own(string file, bool isTrusted)
+    {
+        TlsTrust trust = TlsTrust.Load(TlsBench.Settings(new() { [TlsSettings.TrustStore] = PathOf(file), [TlsSettings.TrustStorePassword] = "store-secret" }));
+        Assert.Equal(isTrusted, trust.FaultOf(Load(PathOf("pkcs1.pem")), TlsRole.Client) is null);
+    }
+
     [Fact]
     public void Key_in_place_of_a_path_is_not_printed() =>
         Assert.DoesNotContain("PRIVATE", Assert.Throws<SettingException>(() => Load(File.ReadAllText(PathOf("pkcs1.pem")))).Message);

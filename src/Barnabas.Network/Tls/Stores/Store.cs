@@ -11,8 +11,6 @@ namespace Barnabas.Network.Tls.Stores;
 /// </summary>
 internal sealed class Store
 {
-    private const int LargestFile = 16 << 20;
-
     private readonly TlsSettings _settings;
     private readonly byte[] _bytes;
     private readonly string? _pem;
@@ -44,14 +42,12 @@ internal sealed class Store
 
         try
         {
-            using FileStream file = File.OpenRead(path);
-            byte[] bytes = file.Length <= LargestFile ? new byte[file.Length] : throw new IOException("it is too large for a store");
-            file.ReadExactly(bytes);
-            return new(settings, key, bytes, TextOf(bytes));
+            byte[] bytes = SmallFile.Read(path);
+            return new(settings, key, bytes, SmallFile.TextOf(bytes));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
-            string reason = e is FileNotFoundException or DirectoryNotFoundException ? "there is no such file" : Directory.Exists(path) ? "it is a directory" : e.Message.TrimEnd('.');
+            string reason = Directory.Exists(path) ? "it is a directory" : e is FileNotFoundException or DirectoryNotFoundException ? "there is no such file" : e.Message.TrimEnd('.');
             throw new SettingException($"{settings.Describe(key)} cannot be read ({reason}): correct the path or the file's permissions.");
         }
     }
@@ -97,11 +93,29 @@ internal sealed class Store
             : [.. PemText.Blocks(_pem ?? "", "PRIVATE KEY").Select(block => Import(block.Label, block.Bytes, password))];
     });
 
-    private static string TextOf(byte[] bytes)
+    /// <summary>
+    /// Returns the certificates to trust. As in Java, a key's own certificate is one of them and the rest of its chain is not, so that a key store can serve as
+    /// the trust store without letting in everybody whom the same authority has certified.
+    /// </summary>
+    public List<X509Certificate2> Trusted() => Parse<List<X509Certificate2>>(() =>
     {
-        using var reader = new StreamReader(new MemoryStream(bytes), detectEncodingFromByteOrderMarks: true);
-        return reader.ReadToEnd();
-    }
+        if (IsJks)
+        {
+            return [.. JksEntries(TlsSettings.TrustStorePassword).SelectMany(static entry => entry.Chain.Take(1)).Select(X509CertificateLoader.LoadCertificate)];
+        }
+
+        // .NET does not show the entries of PKCS12, but a certificate that is both in a chain and trusted occurs twice.
+        List<X509Certificate2> all = Certificates(TlsSettings.TrustStorePassword);
+        foreach (X509Certificate2 own in all.FindAll(static certificate => certificate.HasPrivateKey))
+        {
+            for (X509Certificate2 last = own; last.Issuer != last.Subject && all.Find(other => !other.HasPrivateKey && other.Subject == last.Issuer) is { } issuer; last = issuer)
+            {
+                all.Remove(issuer);
+            }
+        }
+
+        return all;
+    });
 
     private List<(byte[]? Key, List<byte[]> Chain)> JksEntries(string passwordKey)
     {

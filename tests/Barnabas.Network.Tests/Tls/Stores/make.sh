@@ -13,3 +13,11 @@ openssl pkcs12 -export -legacy -in pkcs1.pem -passout pass:store-secret -out leg
 openssl x509 -in pkcs1.pem -outform DER -out trust.der
 keytool -importcert -noprompt -file trust.der -keystore trust.jks -storetype JKS -storepass store-secret
 keytool -importcert -noprompt -file trust.der -keystore trust.p12 -storepass store-secret
+
+# A second key, whose chain ends in the first certificate.
+openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=issued -CA pkcs1.pem -days 36000 -keyout - >issued.pem
+openssl pkcs12 -export -in issued.pem -certfile pkcs1.pem -passout pass:store-secret -out chain.p12
+rm issued.pem
+keytool -importkeystore -srckeystore chain.p12 -srcstorepass store-secret -destkeystore chain.jks -deststoretype JKS -deststorepass store-secret
+cp chain.p12 chain-and-trust.p12
+keytool -importcert -noprompt -file trust.der -keystore chain-and-trust.p12 -storepass store-secret

@@ -1,0 +1,27 @@
+namespace Barnabas.Network.Security;
+
+/// <summary>Reads a file that a setting names. Whoever may alter configurations can choose the path, so time and memory are bounded. Stateless.</summary>
+internal static class SmallFile
+{
+    private const int Largest = 16 << 20;
+
+    /// <summary>The file itself, behind any links.</summary>
+    /// <remarks>.NET follows a link by its text, and loses the way at a ".." below a linked directory. The link then stands in for the file.</remarks>
+    public static FileInfo Find(string path) => File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true) is FileInfo { Exists: true } target ? target : new(path);
+
+    /// <summary>Pipes and devices have no length, and count as empty: even opening one may wait for ever.</summary>
+    /// <exception cref="IOException">The file is missing or too large.</exception>
+    public static byte[] Read(string path) => Find(path).Length switch
+    {
+        0 => [],
+        <= Largest => File.ReadAllBytes(path),
+        _ => throw new IOException($"it is larger than {Largest >> 20} MiB"),
+    };
+
+    /// <summary>UTF-8, unless a byte order mark says otherwise.</summary>
+    public static string TextOf(byte[] bytes)
+    {
+        using var reader = new StreamReader(new MemoryStream(bytes), detectEncodingFromByteOrderMarks: true);
+        return reader.ReadToEnd();
+    }
+}
