@@ -11,6 +11,9 @@ namespace Barnabas.Broker.Authorization;
 /// <param name="audit">The logger named <see cref="AuditLog.Name"/>.</param>
 internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage?> image, ILogger audit)
 {
+    /// <summary>For each request. A small one can name very many resources, and must not fill the log.</summary>
+    private const int LoggedRefusals = 100;
+
     private bool _hasWarned;
 
     /// <summary>For requests that give topics by id, whereas ACLs know them by name.</summary>
@@ -35,7 +38,7 @@ internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage
 
         var verdict = isSuperUser ? default : new AclQuery(client.PrincipalText, client.Host, right).On(current!.Acls.Index, name);
         bool isAllowed = isSuperUser || (verdict.HasAcls ? verdict.Rule?.PermissionType == Acl.Allow : settings.AllowsWithoutAcl);
-        var level = isProbe ? LogLevel.Trace : isAllowed ? LogLevel.Debug : LogLevel.Information;
+        var level = isProbe ? LogLevel.Trace : isAllowed || ++context.RefusalCount > LoggedRefusals ? LogLevel.Debug : LogLevel.Information;
         if (audit.IsEnabled(level))
         {
             AuditLog.Write(audit, level, context, right, name, isAllowed, isSuperUser ? "SuperUser" : AuditLog.Describe(verdict, isAllowed));

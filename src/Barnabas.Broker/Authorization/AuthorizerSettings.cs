@@ -27,10 +27,13 @@ internal sealed record AuthorizerSettings(HashSet<string> SuperUsers, bool Allow
             throw new BrokerStartException($"authorizer.class.name is {authorizer}, but Barnabas cannot load Java classes. For ACLs, set it to {StandardAuthorizer}.");
         }
 
-        if (configuration.Value(PrincipalBuilderKey) is string builder && builder != ConfigTable.Broker[PrincipalBuilderKey].DefaultText)
+        foreach (string key in configuration.Listeners.Select(static listener => ConfigTable.OfListener(listener.Name, PrincipalBuilderKey)).Prepend(PrincipalBuilderKey))
         {
-            throw new BrokerStartException(
-                $"{PrincipalBuilderKey} is {builder}, which Barnabas cannot load, so ACLs would apply to other names. Remove the key; ssl.principal.mapping.rules can rename principals.");
+            if (configuration.TextOf(key)?.Trim() is { Length: > 0 } builder && builder != ConfigTable.Broker[PrincipalBuilderKey].DefaultText)
+            {
+                throw new BrokerStartException(
+                    $"{key} is {builder}, which Barnabas cannot load, so ACLs would apply to other names. Remove the key; ssl.principal.mapping.rules can rename principals.");
+            }
         }
 
         string[] superUsers = ((string?)configuration.Value("super.users") ?? "").Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);

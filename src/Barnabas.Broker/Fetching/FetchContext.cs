@@ -12,16 +12,14 @@ public sealed class FetchContext
 {
     private readonly FetchSessionCache? _cacheToOpenIn;
     private readonly FetchSession? _session;
-    private readonly bool _usesTopicIds;
-    private readonly bool _isFromFollower;
+    private readonly FetchSessionRequest _request;
 
-    private FetchContext(IReadOnlyList<FetchedPartition> partitions, FetchSession? session, FetchSessionCache? cacheToOpenIn, bool usesTopicIds, bool isFromFollower)
+    private FetchContext(IReadOnlyList<FetchedPartition> partitions, FetchSession? session, FetchSessionCache? cacheToOpenIn, FetchSessionRequest request)
     {
         Partitions = partitions;
         _session = session;
         _cacheToOpenIn = cacheToOpenIn;
-        _usesTopicIds = usesTopicIds;
-        _isFromFollower = isFromFollower;
+        _request = request;
     }
 
     public IReadOnlyList<FetchedPartition> Partitions { get; }
@@ -36,16 +34,16 @@ public sealed class FetchContext
         bool opens = request.Epoch is FetchSession.InitialEpoch;
         if (opens || request.Epoch == FetchSession.FinalEpoch)
         {
-            if (request.SessionId != FetchSession.InvalidId)
+            if (request.SessionId != FetchSession.InvalidId && FindOwn(cache, request) is not null)
             {
                 cache.Remove(request.SessionId);
             }
 
-            context = new(request.Partitions, null, opens ? cache : null, request.UsesTopicIds, request.IsFromFollower);
+            context = new(request.Partitions, null, opens ? cache : null, request);
             return ErrorCode.None;
         }
 
-        var session = cache.Find(request.SessionId);
+        var session = FindOwn(cache, request);
         if (session is null)
         {
             return ErrorCode.FetchSessionIdNotFound;
@@ -76,12 +74,12 @@ public sealed class FetchContext
             if (session.Count == 0)
             {
                 cache.Remove(session.Id);
-                context = new([], null, null, request.UsesTopicIds, request.IsFromFollower);
+                context = new([], null, null, request);
                 return ErrorCode.None;
             }
 
             session.Advance();
-            context = new([.. session.Partitions], session, null, request.UsesTopicIds, request.IsFromFollower);
+            context = new([.. session.Partitions], session, null, request);
             return ErrorCode.None;
         }
     }
@@ -119,6 +117,10 @@ public sealed class FetchContext
             partition.HasNews(result, remember: true);
         }
 
-        return _cacheToOpenIn.TryCreate(Partitions, _usesTopicIds, _isFromFollower)?.Id ?? FetchSession.InvalidId;
+        return _cacheToOpenIn.TryCreate(Partitions, _request.UsesTopicIds, _request.IsFromFollower, _request.Principal)?.Id ?? FetchSession.InvalidId;
     }
+
+    /// <summary>Session ids can be guessed, and whoever could change a follower's session could report offsets in its name.</summary>
+    private static FetchSession? FindOwn(FetchSessionCache cache, FetchSessionRequest request) =>
+        cache.Find(request.SessionId) is { } session && session.Owner == request.Principal && session.IsFromFollower == request.IsFromFollower ? session : null;
 }

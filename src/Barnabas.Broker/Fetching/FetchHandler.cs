@@ -33,7 +33,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
         short version = context.ApiVersion;
         bool claimsToFollow = ReplicaIdOf(request, version) >= 0;
         bool isFollower = claimsToFollow && context.May(Right.ClusterAction);
-        var error = FetchContext.Resolve(sessions, SessionOf(request, version, isFollower), out var fetch);
+        var error = FetchContext.Resolve(sessions, SessionOf(request, version, isFollower, context.Connection.PrincipalText), out var fetch);
         if (fetch is null)
         {
             return new(new FetchResponse { ErrorCode = error });
@@ -197,7 +197,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
     private static int ReplicaIdOf(FetchRequest request, short version) =>
         version >= FirstVersionWithReplicaState ? request.ReplicaState.ReplicaId : request.ReplicaId;
 
-    private static FetchSessionRequest SessionOf(FetchRequest request, short version, bool isFollower)
+    private static FetchSessionRequest SessionOf(FetchRequest request, short version, bool isFollower, string principal)
     {
         bool byId = version >= FirstVersionWithTopicIds;
         int count = 0;
@@ -241,6 +241,6 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
             }
         }
 
-        return new(request.SessionId, request.SessionEpoch, byId, isFollower, partitions, forgotten);
+        return new(request.SessionId, request.SessionEpoch, byId, isFollower, partitions, forgotten) { Principal = principal };
     }
 }

@@ -26,6 +26,9 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
     /// <summary>Whether the session belongs to a follower. When the cache is full, consumers do not take the slots of followers.</summary>
     public bool IsFromFollower { get; } = isFromFollower;
 
+    /// <summary>The principal who opened the session.</summary>
+    internal string? Owner { get; init; }
+
     public long CreatedMs { get; } = createdMs;
 
     public long LastUsedMs { get; set; } = createdMs;

@@ -50,7 +50,10 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
     }
 
     /// <summary>Creates a session with these partitions, or returns null if there is no free slot.</summary>
-    public FetchSession? TryCreate(IReadOnlyCollection<FetchedPartition> partitions, bool usesTopicIds, bool isFromFollower)
+    public FetchSession? TryCreate(IReadOnlyCollection<FetchedPartition> partitions, bool usesTopicIds, bool isFromFollower) =>
+        TryCreate(partitions, usesTopicIds, isFromFollower, owner: null);
+
+    internal FetchSession? TryCreate(IReadOnlyCollection<FetchedPartition> partitions, bool usesTopicIds, bool isFromFollower, string? owner)
     {
         lock (_lock)
         {
@@ -60,7 +63,7 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
                 return null;
             }
 
-            var session = new FetchSession(NewId(), usesTopicIds, isFromFollower, now);
+            var session = new FetchSession(NewId(), usesTopicIds, isFromFollower, now) { Owner = owner };
             foreach (var partition in partitions)
             {
                 session.Put(partition);

@@ -10,4 +10,8 @@ public sealed record FetchSessionRequest(
     bool UsesTopicIds,
     bool IsFromFollower,
     IReadOnlyList<FetchedPartition> Partitions,
-    IReadOnlyList<FetchKey> Forgotten);
+    IReadOnlyList<FetchKey> Forgotten)
+{
+    /// <summary>The principal who fetches.</summary>
+    internal string? Principal { get; init; }
+}

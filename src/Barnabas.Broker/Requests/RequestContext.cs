@@ -31,6 +31,9 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
     /// <summary>Decides what the client may do; null if it may do everything. Set before the handler sees the request.</summary>
     internal Authorizer? Authorizer { get; set; }
 
+    /// <summary>How many rights the authorizer has refused this request.</summary>
+    internal int RefusalCount { get; set; }
+
     /// <summary>Counts the request towards its client's quotas; null if there are none.</summary>
     internal MeteredRequest? Quotas { get; init; }
 

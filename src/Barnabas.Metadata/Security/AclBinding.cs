@@ -1,3 +1,4 @@
+using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.MetadataRecords;
 
@@ -15,6 +16,7 @@ internal readonly record struct AclBinding(ResourceType Type, string Name, sbyte
         { Permission: not (Acl.Allow or Acl.Deny) } => "An ACL must either allow or deny.",
         { Type: ResourceType.Cluster, Name: not Acl.ClusterName } => $"The cluster resource must be named {Acl.ClusterName}.",
         { Name: "" } => "The resource name is empty. Use the literal name * for all resources of a type.",
+        _ when RecordText.IsTooLong(Name) || RecordText.IsTooLong(Principal) || RecordText.IsTooLong(Host) => RecordText.TooLong,
         _ when !Principal.Contains(':') => $"The principal '{Principal}' has no type. Write it as User:{Principal}.",
         _ => null,
     };

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Barnabas.Metadata.Images;
@@ -5,13 +6,16 @@ using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Security;
 
-/// <summary>How delegation tokens are signed, and how long they live. Not a record, whose text would show the secret. Immutable.</summary>
+/// <summary>How delegation tokens are signed, and how long they live. Not a record, whose text would show the secret. Thread-safe.</summary>
 /// <param name="secret">delegation.token.secret.key; without it there are no tokens.</param>
 /// <param name="expiryMs">delegation.token.expiry.time.ms</param>
 /// <param name="maxLifetimeMs">delegation.token.max.lifetime.ms</param>
 internal sealed class TokenSettings(string? secret, long expiryMs, long maxLifetimeMs)
 {
     private readonly byte[] _key = Encoding.UTF8.GetBytes(secret ?? "");
+
+    /// <summary>Clients name a token by its HMAC, and the search for it must not sign every token again.</summary>
+    private readonly ConditionalWeakTable<DelegationTokenRecord, byte[]> _hmacs = [];
 
     public bool IsEnabled => _key.Length > 0;
 
@@ -23,5 +27,5 @@ internal sealed class TokenSettings(string? secret, long expiryMs, long maxLifet
     public byte[] Sign(string tokenId) => HMACSHA512.HashData(_key, Encoding.UTF8.GetBytes(tokenId));
 
     public DelegationTokenRecord? Find(DelegationTokensImage tokens, ReadOnlyMemory<byte> hmac) =>
-        tokens.Tokens.Values.FirstOrDefault(token => CryptographicOperations.FixedTimeEquals(Sign(token.TokenId), hmac.Span));
+        tokens.Tokens.Values.FirstOrDefault(token => CryptographicOperations.FixedTimeEquals(_hmacs.GetValue(token, unsigned => Sign(unsigned.TokenId)), hmac.Span));
 }

@@ -52,6 +52,7 @@ internal static class ClientQuotaControl
     private static string? FaultOf(ClientQuotaEntity entity) => entity.Parts switch
     {
         _ when entity.Parts.Any(static part => part.Value == "") => "The name of a quota entity must not be empty.",
+        _ when entity.Parts.Any(static part => RecordText.IsTooLong(part.Value)) => RecordText.TooLong,
         [(Ip, { } name)] when !IPAddress.TryParse(name, out _) => $"{name} is not an IP address.",
         [(User or ClientId or Ip, _)] or [(ClientId, _), (User, _)] => null,
         _ => $"A quota entity must be a {User}, a {ClientId}, both of them, or an {Ip}.",

@@ -84,6 +84,7 @@ internal static class ScramControl
     private static ApiError Check(MetadataImage image, string user, sbyte mechanism) =>
         !image.Features.MetadataVersion.SupportsScram ? new(ErrorCode.UnsupportedVersion, "SCRAM needs metadata.version 3.5-IV2 or later.")
         : user.Length == 0 ? new(ErrorCode.UnacceptableCredential, "The user name is empty.")
+        : RecordText.IsTooLong(user) ? new(ErrorCode.UnacceptableCredential, RecordText.TooLong)
         : mechanism is not (Sha256 or Sha512) ? new(ErrorCode.UnsupportedSaslMechanism, "The mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512.")
         : ApiError.None;
 }

@@ -14,6 +14,11 @@ namespace Barnabas.Metadata.Control.Security;
 /// <param name="nowMs">The time of the request.</param>
 internal sealed class TokenControl(MetadataImage image, TokenSettings settings, string requester, long nowMs)
 {
+    // Tokens need no right, and every node keeps them in memory, so one user must not be able to fill it.
+    private const int MaxTokensPerRequester = 10_000;
+    private const int MaxRenewers = 100;
+    private const int MaxLengthOfPrincipals = 4096;
+
     private ErrorCode Availability =>
         !settings.IsEnabled ? ErrorCode.DelegationTokenAuthDisabled
         : !image.Features.MetadataVersion.SupportsDelegationTokens ? ErrorCode.UnsupportedVersion
@@ -42,6 +47,11 @@ internal sealed class TokenControl(MetadataImage image, TokenSettings settings, 
             MaxTimestamp = end,
             ExpirationTimestamp = Math.Min(end, After(settings.ExpiryMs)),
         };
+        if (IsExcessive(token))
+        {
+            return ControllerResults.Reply(new CreateDelegationTokenResponse { ErrorCode = ErrorCode.PolicyViolation });
+        }
+
         return ControllerResults.Of([new(token, 0)], new CreateDelegationTokenResponse
         {
             TokenId = tokenId,
@@ -70,6 +80,11 @@ internal sealed class TokenControl(MetadataImage image, TokenSettings settings, 
 
     /// <summary>A client that asks for no particular period gets the longest.</summary>
     private static long AtMost(long longestMs, long askedMs) => askedMs > 0 ? Math.Min(longestMs, askedMs) : longestMs;
+
+    private bool IsExcessive(DelegationTokenRecord token) =>
+        token.Renewers.Count > MaxRenewers
+        || token.Owner.Length + requester.Length + token.Renewers.Sum(static renewer => renewer.Length) > MaxLengthOfPrincipals
+        || (image.DelegationTokens.Tokens is { Count: >= MaxTokensPerRequester } all && all.Values.Count(other => other.Requester == requester) >= MaxTokensPerRequester);
 
     private long After(long periodMs) => periodMs > long.MaxValue - nowMs ? long.MaxValue : nowMs + periodMs;
 

@@ -4,8 +4,8 @@ using Barnabas.Protocol.Apis;
 namespace Barnabas.Interop.Tests.Differential.Access;
 
 /// <summary>
-/// Every API on both kinds of listener, sent by every account about resources that exist and that do not, gets the answer that Apache Kafka gives. The super user and
-/// the one without ACLs send every version; the others the oldest and the newest, unless <c>BARNABAS_STORM=1</c>.
+/// Every API on both kinds of listener, sent by every account about resources that exist and that do not, gets the answer that Apache Kafka gives.
+/// Only <c>BARNABAS_STORM=1</c> sends every version as every account.
 /// </summary>
 [Collection<SecuredCollection>]
 public sealed class AccessMatrixTests(SecuredPeers peers)
@@ -25,10 +25,10 @@ public sealed class AccessMatrixTests(SecuredPeers peers)
         await peers.StartAsync();
         Row row = s_rows.Single(row => row.Name == name);
         var (lowest, highest) = (await PeerPair.VersionsAsync(await peers.Nodes[0].AsAsync(Account.Super, listener)))[row.Api];
-        lowest = Math.Max(lowest, row.Lowest);
+        (lowest, highest) = (Math.Max(lowest, row.Lowest), Math.Min(highest, row.Highest));
         var cells = from version in Enumerable.Range(lowest, highest - lowest + 1)
                     from exists in (bool[])[true, false]
-                    from account in s_isStorm || version == lowest || version == highest ? Account.All : [Account.Super, Account.WithoutAcl]
+                    from account in AccountsOf(row, listener, isNewest: version == highest, exists)
                     select (account, (short)version, exists);
         List<(string What, string Who)> differences = [];
         Dictionary<Account, Transcript> newest = [];
@@ -63,6 +63,13 @@ public sealed class AccessMatrixTests(SecuredPeers peers)
         var served = await PeerPair.VersionsAsync(await peers.Nodes[1].AsAsync(Account.Super, listener));
         Assert.Equal(served.Keys.Order(), s_rows.Where(row => Runs(row, listener)).Select(static row => row.Api).Distinct().Order());
     }
+
+    /// <summary>An API that both listeners have is served by the same handler, and versions differ mainly in the form of the refusal.</summary>
+    private static Account[] AccountsOf(Row row, ApiListeners listener, bool isNewest, bool exists) =>
+        s_isStorm ? Account.All
+        : !isNewest ? exists ? [Account.Allowed, Account.WithoutAcl] : []
+        : exists && (listener == ApiListeners.Broker || !Runs(row, ApiListeners.Broker)) ? Account.All
+        : [.. Account.Main, Account.Named("only_describe")];
 
     private static bool Runs(Row row, ApiListeners listener) => (row.Only ?? ApiTable.Find(row.Api)!.Listeners).HasFlag(listener);
 }

@@ -35,7 +35,8 @@ internal static class CoordinatorRows
         Row.Of(cell => new OffsetDeleteRequest { GroupId = cell.Consumers, Topics = [new() { Name = cell.Topic, Partitions = [new()] }] }),
         Row.Of(_ => new InitProducerIdRequest { TransactionalId = null }),
         Row.Of(cell => new InitProducerIdRequest { TransactionalId = cell.Transaction, TransactionTimeoutMs = int.MaxValue }, "of a transaction"),
-        Row.Of(AddPartitions),
+        Row.Of(AddPartitions) with { Highest = 3 },
+        Row.Of(AddPartitions, "of a broker") with { Lowest = 4 },
         Row.Of(cell => new AddOffsetsToTxnRequest { TransactionalId = cell.Transaction, ProducerId = Producer, GroupId = cell.Group }),
         Row.Of(cell => new EndTxnRequest { TransactionalId = cell.Transaction, ProducerId = Producer }),
         Row.Of(cell => new TxnOffsetCommitRequest

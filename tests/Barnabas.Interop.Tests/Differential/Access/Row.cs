@@ -8,6 +8,8 @@ internal sealed record Row(string Name, ApiKey Api, Func<Cell, Task> Run)
 {
     public short Lowest { get; init; }
 
+    public short Highest { get; init; } = short.MaxValue;
+
     /// <summary>Whether the request needs no right. For all others, ACLs must make a difference, or the row would prove nothing.</summary>
     public bool IsOpen { get; init; }
 

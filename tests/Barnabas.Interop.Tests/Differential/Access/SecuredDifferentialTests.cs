@@ -1,3 +1,4 @@
+using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Differential.Scenarios;
 using Barnabas.Interop.Tests.Processes;
 using Barnabas.Interop.Tests.Wire;
@@ -61,6 +62,20 @@ public sealed class SecuredDifferentialTests(SecuredPeers peers)
     });
 
     [Fact]
+    public async Task A_fetch_session_is_neither_continued_nor_closed_by_another_user()
+    {
+        BrokerTarget.SkipOnApache("its sessions have no owner.");
+        await peers.StartAsync();
+        var (owner, other) = (peers.Nodes[1].Admin, await peers.Nodes[1].AsAsync(Account.Allowed));
+        int id = (await owner.PrepareAsync(new FetchRequest { SessionEpoch = 0, Topics = [new() { Topic = Cell.KnownTopic, Partitions = [new()] }] }, 12)).SessionId;
+
+        var next = new FetchRequest { SessionId = id, SessionEpoch = 1 };
+        Assert.Equal(ErrorCode.FetchSessionIdNotFound, (await other.PrepareAsync(next, 12)).ErrorCode);
+        await other.PrepareAsync(new FetchRequest { SessionId = id, SessionEpoch = -1 }, 12);
+        Assert.Equal(ErrorCode.None, (await owner.PrepareAsync(next, 12)).ErrorCode);
+    }
+
+    [Fact]
     public Task A_refused_produce_without_acks_closes_the_connection() => OnBothAsync(async node =>
     {
         await using var connection = await WireConnection.ConnectAsync(node.PortOf(Account.Anonymous));
@@ -92,7 +107,7 @@ public sealed class SecuredDifferentialTests(SecuredPeers peers)
             new HashSet<string> { "listener.name.sasl.ssl.key.password", "listener.name.sasl.plain.sasl.jaas.config", "plugin.credential", "delegation.token.secret.key" },
             configs.Where(static config => config.IsSensitive).Select(static config => config.Name).ToHashSet());
         Assert.DoesNotContain("-secret", string.Join(' ', configs.SelectMany(static config => config.Synonyms.Select(static synonym => synonym.Value).Append(config.Value))));
-        Assert.DoesNotContain("-secret", node.Process.Log);
+        Assert.DoesNotContain("-secret", node.Process.Log, StringComparison.Ordinal);
     });
 
     private async Task OnBothAsync(Func<SecuredNode, Task> check)

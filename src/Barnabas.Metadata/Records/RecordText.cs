@@ -1,0 +1,11 @@
+using System.Text;
+
+namespace Barnabas.Metadata.Records;
+
+/// <summary>The limit of strings in metadata records. Apache Kafka's nodes could not read a longer one, and neither could older clients. Stateless.</summary>
+internal static class RecordText
+{
+    public const string TooLong = "A name must not be longer than 32767 bytes.";
+
+    public static bool IsTooLong(string? text) => text is not null && Encoding.UTF8.GetByteCount(text) > short.MaxValue;
+}
