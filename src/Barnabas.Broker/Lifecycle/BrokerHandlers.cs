@@ -55,7 +55,7 @@ internal sealed class BrokerHandlers
         var creation = new AutoTopicCreation(controller, current, time);
         var sessions = new FetchSessionCache(configuration.Value.MaxIncrementalFetchSessionCacheSlots, time, random);
         var authorizer = AuthorizerSettings.Of(configuration.Value) is { } settings
-            ? new Authorizer(settings, () => metadata.Applied.Image.IsEmpty ? null : metadata.Loop.Image, options.Logging.CreateLogger(AuditLog.Name))
+            ? new Authorizer(settings, () => metadata.IsLoaded ? metadata.Loop.Image : null, options.Logging.CreateLogger(AuditLog.Name))
             : null;
         Quotas = new(image, configuration.Value.QuotaWindowNum, configuration.Value.QuotaWindowMs, options.Threads, time);
         var tokens = configuration.Value.TokenSettings;

@@ -27,6 +27,7 @@ internal sealed class MetadataParts : IAsyncDisposable
     private readonly Threads _threads;
     private readonly TimeProvider _time;
     private readonly TimeSpan _joinLimit;
+    private volatile bool _isLoaded;
 
     /// <param name="options">Configuration, clock and logging.</param>
     /// <param name="links">Lead to the other nodes.</param>
@@ -137,6 +138,20 @@ internal sealed class MetadataParts : IAsyncDisposable
 
     /// <summary>What this broker has applied. Subscribe it last.</summary>
     public MetadataWaitList Applied { get; }
+
+    /// <summary>Whether the metadata is recent enough to judge by its ACLs. The first images of a node that was away may lack a DENY, or have a revoked ALLOW.</summary>
+    public bool IsLoaded
+    {
+        get
+        {
+            if (!_isLoaded && !Applied.Image.IsEmpty && _member?.HasCaughtUp != false)
+            {
+                _isLoaded = true;
+            }
+
+            return _isLoaded;
+        }
+    }
 
     /// <summary>Answer the other voters, on the controller listeners.</summary>
     public IReadOnlyList<IApiHandler> QuorumHandlers => _member?.Handlers ?? [];

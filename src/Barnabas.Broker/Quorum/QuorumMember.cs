@@ -26,6 +26,7 @@ internal sealed class QuorumMember : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly TimeSpan _patience;
     private readonly PeerNews _news;
+    private readonly QuorumNetwork _network;
     private readonly VacancyWatch _vacancy;
 
     /// <param name="options">Names the voters and their time limits.</param>
@@ -61,12 +62,13 @@ internal sealed class QuorumMember : IAsyncDisposable
             Contacts = [.. contacts.Keys.Order()],
             JoinsByItself = configuration is { IsController: true, JoinsQuorum: true },
         };
+        _network = new QuorumNetwork(_quorumLinks, self, _news);
         Quorum = new ReplicatedQuorum(
             new()
             {
                 Node = node,
                 Voters = [.. configuration.QuorumVoters.Select(static voter => voter.Id)],
-                Network = new QuorumNetwork(_quorumLinks, self, _news),
+                Network = _network,
                 Addresses = configuration.QuorumVoters.Select(static voter => KeyValuePair.Create(voter.Id, new NodeAddress(voter.Host, voter.Port))).Concat(contacts).ToDictionary(),
                 ListenerNames = configuration.ControllerListenerNames,
                 Threads = options.Threads,
@@ -92,6 +94,9 @@ internal sealed class QuorumMember : IAsyncDisposable
     }
 
     public ReplicatedQuorum Quorum { get; }
+
+    /// <summary>Whether the node has replayed everything that was committed before its start.</summary>
+    public bool HasCaughtUp => Quorum.Describe().HighWatermark >= _network.FirstHighWatermark;
 
     /// <summary>For the controller listeners.</summary>
     public IReadOnlyList<IApiHandler> Handlers { get; }

@@ -14,6 +14,11 @@ namespace Barnabas.Broker.Quorum;
 /// <summary>Sends the requests of this node's quorum machine to the other nodes, as Kafka's messages. Thread-safe.</summary>
 internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNews news) : IQuorumNetwork
 {
+    private long _firstHighWatermark = -1;
+
+    /// <summary>How much was committed when a leader first told this node; -1 until then.</summary>
+    public long FirstHighWatermark => Volatile.Read(ref _firstHighWatermark);
+
     public async Task<QuorumResponse> SendAsync(int nodeId, NodeAddress? address, QuorumRequest request)
     {
         try
@@ -35,6 +40,11 @@ internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNe
                 _ => throw new ArgumentException($"{request.GetType().Name} is not a request to other nodes.", nameof(request)),
             }).ConfigureAwait(false);
             news.OnHeard(nodeId);
+            if (response is FetchResponse { Error: ErrorCode.None, HighWatermark: > 0 } fetched)
+            {
+                Interlocked.CompareExchange(ref _firstHighWatermark, fetched.HighWatermark, -1);
+            }
+
             return response;
         }
         catch (Exception failure) when (failure is ProtocolException or BrokerLinkException { Code: ErrorCode.UnsupportedVersion })
