@@ -14,6 +14,7 @@ var size = new Option<int>("--size") { Description = "Bytes of a record's value.
 var codec = new Option<CompressionCodec>("--codec") { Description = "compression.type", DefaultValueFactory = _ => CompressionCodec.None };
 var batch = new Option<int>("--batch-size") { Description = "batch.size", DefaultValueFactory = _ => 16_384 };
 var linger = new Option<int>("--linger") { Description = "linger.ms", DefaultValueFactory = _ => 5 };
+var producers = new Option<int>("--producers") { Description = "How many run side by side.", DefaultValueFactory = _ => 1 };
 var rate = new Option<int>("--rate") { Description = "Records a second.", DefaultValueFactory = _ => 10_000 };
 var seconds = new Option<int>("--seconds") { Description = "How long is measured.", DefaultValueFactory = _ => 10 };
 var warmUpSeconds = new Option<int>("--warm-up-seconds") { Description = "How long it runs before.", DefaultValueFactory = _ => 5 };
@@ -53,4 +54,13 @@ latency.SetAction(async (parsed, _) =>
         parsed.GetValue(topic)!, parsed.GetValue(partitions), parsed.GetValue(rate), parsed.GetValue(seconds), parsed.GetValue(warmUpSeconds), parsed.GetValue(size)));
     return 0;
 });
-return await new RootCommand("Measures the client; librdkafka/ and java/ have the same loads for the others.") { produce, consume, latency }.Parse(args).InvokeAsync();
+
+var transact = new Command("transact", "Commits transactions of --records records, one after the other.") { bootstrap, topic, partitions, producers, records, size, seconds, warmUpSeconds };
+transact.SetAction(async (parsed, _) =>
+{
+    var load = new TransactionLoad(
+        new() { BootstrapServers = parsed.GetValue(bootstrap)!, ClientId = ClientId }, parsed.GetValue(topic)!, parsed.GetValue(partitions), parsed.GetValue(records), parsed.GetValue(size));
+    Console.WriteLine(await load.RunAsync(parsed.GetValue(producers), TimeSpan.FromSeconds(parsed.GetValue(warmUpSeconds)), TimeSpan.FromSeconds(parsed.GetValue(seconds))));
+    return 0;
+});
+return await new RootCommand("Measures the client; librdkafka/ and java/ have the same loads for the others.") { produce, consume, latency, transact }.Parse(args).InvokeAsync();
