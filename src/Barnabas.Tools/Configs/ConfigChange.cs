@@ -51,12 +51,13 @@ internal sealed partial record ConfigChange(IReadOnlyDictionary<string, string> 
     /// <summary>Parses <c>k1=v1,k2=[v1,v2]</c>. Inside brackets, commas and equals signs belong to the value; the brackets do not.</summary>
     private static IEnumerable<(string Key, string Value)> Parse(string text)
     {
-        foreach (string pair in Comma().Split(text))
+        foreach (var (index, pair) in Comma().Split(text).Index())
         {
             string[] sides = EqualsSign().Split(pair);
             if (sides.Length != 2)
             {
-                throw new UsageException($"--add-config is '{text}', in which '{pair}' is not key=value; a value with a comma stands in brackets: k1=v1,k2=[v1,v2].");
+                // The text is not repeated, because it may hold a password.
+                throw new UsageException($"Part {index + 1} of --add-config is not key=value; a value with a comma or an equals sign stands in brackets: k1=v1,k2=[v1,v2].");
             }
 
             yield return (sides[0].Trim(), sides[1].Replace("[", "", StringComparison.Ordinal).Replace("]", "", StringComparison.Ordinal).Trim());

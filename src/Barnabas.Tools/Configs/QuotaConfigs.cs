@@ -76,7 +76,11 @@ internal sealed class QuotaConfigs(Invocation run, IAdminClient admin, ConfigEnt
             throw new UsageException("Quotas and SCRAM credentials cannot be altered together: use two commands.");
         }
 
-        _ = (await admin.AlterUserScramCredentialsAsync(ScramConfigs.Alterations(entities[0].Name!, change), null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+        // A controller changes only one credential of a user in a request.
+        foreach (var alteration in ScramConfigs.Alterations(entities[0].Name!, change))
+        {
+            _ = (await admin.AlterUserScramCredentialsAsync([alteration], null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+        }
     }
 
     private async Task AlterQuotasAsync(ConfigChange change)

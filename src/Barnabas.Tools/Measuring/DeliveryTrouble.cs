@@ -10,11 +10,15 @@ internal sealed class DeliveryTrouble(TextWriter error)
 
     public long Count { get; private set; }
 
+    /// <summary>Whether a broker has refused the login, after which no record can be delivered.</summary>
+    public bool IsLockedOut { get; private set; }
+
     public void Report(KafkaException reason)
     {
         lock (_gate)
         {
             Count++;
+            IsLockedOut |= reason is KafkaAuthenticationException;
             if (_told.Add(reason.Message))
             {
                 error.WriteLine($"ERROR A record was not delivered: {reason.Message}");

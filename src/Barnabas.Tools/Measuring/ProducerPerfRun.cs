@@ -57,7 +57,7 @@ internal sealed class ProducerPerfRun(Invocation run, ProducePlan plan, Payloads
     private async Task SendAsync(KafkaProducer<byte[]?, byte[]> producer, MeasuredTransactions? transactions)
     {
         var pace = new Pace(plan.PerSecond, _time);
-        for (long i = 0; i < plan.Records && !_ended.IsCancellationRequested; i++)
+        for (long i = 0; i < plan.Records && !_ended.IsCancellationRequested && !_trouble.IsLockedOut; i++)
         {
             if (i == plan.WarmupRecords && i > 0)
             {

@@ -101,7 +101,7 @@ internal sealed class ConsoleProducerTool : Tool
         bool sync = run.Has(Sync);
         bool prompts = run.Context is { IsInputTerminal: true, IsTerminal: true };
         using var lines = new StreamReader(run.Context.Input, new UTF8Encoding(false), detectEncodingFromByteOrderMarks: false, bufferSize: 1 << 16, leaveOpen: true);
-        while (true)
+        while (!failures.IsLockedOut)
         {
             if (prompts)
             {

@@ -11,6 +11,9 @@ internal sealed class DeliveryFailures(TextWriter error, string topic)
 
     public int Count => Volatile.Read(ref _count);
 
+    /// <summary>Whether a broker has refused the login, after which no record can be delivered.</summary>
+    public bool IsLockedOut { get; private set; }
+
     /// <param name="keySize">The size of the key; -1 if there is none.</param>
     /// <param name="valueSize">The size of the value; -1 if there is none.</param>
     /// <param name="failure">The error, or null if the record was delivered.</param>
@@ -24,6 +27,7 @@ internal sealed class DeliveryFailures(TextWriter error, string topic)
         lock (_gate)
         {
             _count++;
+            IsLockedOut |= failure is KafkaAuthenticationException;
             error.WriteLine($"ERROR Error when sending message to topic {topic} with key: {SizeText(keySize)}, value: {SizeText(valueSize)} with error: {failure.Message}");
         }
     }

@@ -35,7 +35,7 @@ internal sealed class ProducerSearch(IAdminClient admin, CancellationToken cance
         foreach (var some in partitions.Chunk(PartitionsAtOnce))
         {
             var described = (await admin.DescribeProducersAsync(some, new() { BrokerId = broker }, cancellation).ConfigureAwait(false)).EnsureSuccess();
-            found.AddRange(from pair in described from producer in pair.Value.OrderBy(static producer => producer.ProducerId) select (pair.Key, producer));
+            found.AddRange(from pair in described from producer in pair.Value select (pair.Key, producer));
         }
 
         return found;

@@ -20,6 +20,7 @@ internal sealed class VerifiableProducerRun(Invocation run, NumberedRecords numb
     private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
     private long _sent;
     private long _acknowledged;
+    private volatile bool _isLockedOut;
 
     public async Task<int> RunAsync(ProducerOptions options)
     {
@@ -41,13 +42,13 @@ internal sealed class VerifiableProducerRun(Invocation run, NumberedRecords numb
             json.WritePropertyName("avg_throughput");
             json.WriteRawValue(JavaNumber.Of(average));
         });
-        return 0;
+        return _isLockedOut ? ToolRunner.Failure : 0;
     }
 
     private async Task SendAsync(KafkaProducer<string?, string?> producer)
     {
         var pace = new Pace(perSecond, _time);
-        while ((most < 0 || _sent < most) && !_ended.IsCancellationRequested)
+        while ((most < 0 || _sent < most) && !_isLockedOut && !_ended.IsCancellationRequested)
         {
             var record = numbers.Make(_sent, (long)_time.GetElapsedTime(_began).TotalMilliseconds);
             _sent++;
@@ -103,13 +104,21 @@ internal sealed class VerifiableProducerRun(Invocation run, NumberedRecords numb
         });
     }
 
-    private void Fail(ProducerRecord<string?, string?> record, KafkaException error) => _events.Write("producer_send_error", json =>
+    private void Fail(ProducerRecord<string?, string?> record, KafkaException error)
     {
-        json.WriteString("topic", record.Topic);
-        json.WriteString("key", record.Key);
-        json.WriteString("value", record.Value);
-        // Kafka's tool prints the name of a Java class here.
-        json.WriteString("exception", ErrorTable.Get(error.Code).Name);
-        json.WriteString("message", error.Message);
-    });
+        if (error is KafkaAuthenticationException)
+        {
+            _isLockedOut = true;
+        }
+
+        _events.Write("producer_send_error", json =>
+        {
+            json.WriteString("topic", record.Topic);
+            json.WriteString("key", record.Key);
+            json.WriteString("value", record.Value);
+            // Kafka's tool prints the name of a Java class here.
+            json.WriteString("exception", ErrorTable.Get(error.Code).Name);
+            json.WriteString("message", error.Message);
+        });
+    }
 }
