@@ -44,7 +44,7 @@ internal sealed class LibrdkafkaCopier(CopyJob job)
 
                 if (count > 0)
                 {
-                    producer.SendOffsetsToTransaction(next.Select(static offset => new TopicPartitionOffset(offset.Key, offset.Value)), consumer.ConsumerGroupMetadata, Patience);
+                    SendOffsets(producer, next, consumer.ConsumerGroupMetadata);
                     Commit(producer);
                 }
             }
@@ -61,6 +61,19 @@ internal sealed class LibrdkafkaCopier(CopyJob job)
                 Console.Error.WriteLine(failure);
                 return;
             }
+        }
+    }
+
+    /// <summary>librdkafka can overrun the time limit of this call after the group's coordinator has died, so the process then ends and is started again.</summary>
+    private static void SendOffsets(IProducer<byte[]?, byte[]> producer, Dictionary<TopicPartition, Offset> offsets, IConsumerGroupMetadata group)
+    {
+        using var watchdog = new Timer(GiveUp, null, Patience / 2, Timeout.InfiniteTimeSpan);
+        producer.SendOffsetsToTransaction(offsets.Select(static offset => new TopicPartitionOffset(offset.Key, offset.Value)), group, Patience / 3);
+
+        static void GiveUp(object? state)
+        {
+            Console.Error.WriteLine("SendOffsetsToTransaction has overrun its time limit.");
+            Environment.Exit(1);
         }
     }
 

@@ -1,5 +1,6 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Samples.Tests.Running;
+using Barnabas.Testing;
 
 namespace Barnabas.Samples.Tests;
 
@@ -74,5 +75,16 @@ public sealed class AdminSampleTests(SampleCluster cluster)
 
         Assert.Matches(@"^growing: 25\d\d bytes, 1 partitions, now 3$", line);
         Assert.Matches(@"^growing: 25\d\d bytes, 3 partitions$", again);
+    }
+
+    [Fact]
+    public async Task AllowConsumer_adds_the_acls_of_topic_and_group()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"), ("super.users", "User:ANONYMOUS"));
+
+        string[] lines = await SampleRun.OfAsync("AllowConsumer", kafka.BootstrapServers, "orders", "billing", "User:bob", "client.id=sample");
+
+        Assert.Equal(["User:bob may read orders", "User:bob may read billing"], lines);
+        await kafka.UntilAsync(async token => (await kafka.Admin.DescribeAclsAsync(new() { Principal = "User:bob" }, null, token)).Length == 2, "both ACLs are there");
     }
 }

@@ -8,7 +8,7 @@ using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Integration.Tests.Administration;
 
-/// <summary>Calls that our broker does not answer yet.</summary>
+/// <summary>Quotas, credentials, ACLs and elections.</summary>
 public abstract class FurtherAdminSuite(TargetCluster target) : ClusterSuite(target)
 {
     [Fact]

@@ -1,3 +1,4 @@
+using Barnabas.Client.Administration.Transactions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Integration.Tests.Targets;
@@ -161,6 +162,44 @@ public abstract class TransactionSuite(TargetCluster target) : ClusterSuite(targ
         }
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => producer.CommitTransactionAsync(Token));
+    }
+
+    [Fact]
+    public async Task An_administrator_sees_an_open_transaction_and_fences_its_producer()
+    {
+        string topic = await CreateTopicAsync("watched"), id = NewName("watched");
+        await using var producer = await StartAsync(id, isFull: true);
+        _ = producer.BeginTransaction();
+        await producer.SendAsync(new(topic, null, "open"), Token);
+
+        var described = await Admin.DescribeTransactionsAsync([id, "nobody"], null, Token);
+        var open = described[id].Value;
+        Assert.Equal(ErrorCode.TransactionalIdNotFound, described["nobody"].Error?.Code);
+        Assert.Equal((TransactionState.Ongoing, TimeSpan.FromMinutes(1), new TopicPartition(topic, 0)), (open.State, open.Timeout, Assert.Single(open.Partitions)));
+        var ongoing = new ListTransactionsOptions { ProducerIds = [open.ProducerId], States = [TransactionState.Ongoing] };
+        Assert.Equal(new(id, open.CoordinatorId, open.ProducerId, TransactionState.Ongoing), Assert.Single(await Admin.ListTransactionsAsync(ongoing, Token)));
+        Assert.Empty(await Admin.ListTransactionsAsync(ongoing with { OlderThan = TimeSpan.FromHours(1) }, Token));
+
+        var fence = (await Admin.FenceProducersAsync([id], null, Token))[id].Value;
+
+        Assert.True(fence.ProducerId == open.ProducerId && fence.ProducerEpoch > open.ProducerEpoch, $"{fence} after {open}");
+        Assert.Empty(await Admin.ListTransactionsAsync(ongoing, Token));
+        Assert.True((await Assert.ThrowsAsync<TransactionException>(() => producer.CommitTransactionAsync(Token))).IsFatal);
+    }
+
+    [Fact]
+    public async Task An_administrator_aborts_a_transaction_in_one_partition()
+    {
+        var partition = new TopicPartition(await CreateTopicAsync("stuck"), 0);
+        await using var producer = await StartAsync("stuck");
+        _ = producer.BeginTransaction();
+        await producer.SendAsync(new(partition.Topic, null, "stuck"), Token);
+        await ProduceAsync(partition.Topic, 0, ["behind"]);
+        var stuck = (await Admin.DescribeProducersAsync([partition], null, Token))[partition].Value.Single(static one => one.TransactionStartOffset == 0);
+
+        await Admin.AbortTransactionAsync(new(partition, stuck.ProducerId, stuck.ProducerEpoch, stuck.CoordinatorEpoch ?? 0), null, Token);
+
+        Assert.Equal(["behind"], await ReadCommittedAsync(partition.Topic, 1, 1));
     }
 
     private async Task<KafkaProducer<string?, string>> StartAsync(string name, bool isFull = false)

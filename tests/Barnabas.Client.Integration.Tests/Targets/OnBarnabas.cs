@@ -21,4 +21,6 @@ public static class OnBarnabas
     public sealed class Administration(BarnabasTarget target) : AdminSuite(target);
 
     public sealed class GroupAdministration(BarnabasTarget target) : GroupAdminSuite(target);
+
+    public sealed class FurtherAdministration(BarnabasTarget target) : FurtherAdminSuite(target);
 }

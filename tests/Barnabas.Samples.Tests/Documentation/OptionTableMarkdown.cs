@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text;
+using Barnabas.Client;
 using Barnabas.Client.Configuration;
 
 namespace Barnabas.Samples.Tests.Documentation;
@@ -7,9 +8,14 @@ namespace Barnabas.Samples.Tests.Documentation;
 /// <summary>The options of a client as the guide has them: what is acted on in a table, the rest by name. Stateless.</summary>
 internal static class OptionTableMarkdown
 {
-    public static string Render(ClientKind client, Type options)
+    public static string Render(ClientKind client, Type options) => Render(client, options, static key => SecurityPropertyOf(key) is null);
+
+    /// <summary>The keys of TLS and SASL, which are the same for all clients.</summary>
+    public static string RenderSecurity() => Render(ClientKind.Producer, typeof(ClientOptions), static key => SecurityPropertyOf(key) is not null);
+
+    private static string Render(ClientKind client, Type options, Func<ClientKey, bool> isShown)
     {
-        ClientKey[] keys = [.. ClientKeys.Of(client).Where(static key => key.Support != KeySupport.Refused)];
+        ClientKey[] keys = [.. ClientKeys.Of(client).Where(isShown).Where(static key => key.Support != KeySupport.Refused)];
         ILookup<bool, ClientKey> effective = keys.ToLookup(key => key.Support == KeySupport.ActedOn || (key.Support == KeySupport.SetInCode && TryPropertyOf(key, options) is not null));
         var text = new StringBuilder("\n| key | property | default | allowed | |\n|---|---|---|---|---|\n");
         foreach (ClientKey key in effective[true])
@@ -28,7 +34,16 @@ internal static class OptionTableMarkdown
     /// <summary>The property is the key in C#'s spelling, without the word class.</summary>
     /// <exception cref="InvalidDataException">There is none.</exception>
     private static string PropertyOf(ClientKey key, Type options) =>
-        TryPropertyOf(key, options) is { } name ? $"`{name}`" : throw new InvalidDataException($"{key.Name} is acted on, but {options.Name} has no property of that name.");
+        key.Name == "config.providers" ? "only in `FromProperties`"
+        : (SecurityPropertyOf(key) ?? TryPropertyOf(key, options)) is { } name ? $"`{name}`"
+        : throw new InvalidDataException($"{key.Name} is acted on, but {options.Name} has no property of that name.");
+
+    private static string? SecurityPropertyOf(ClientKey key) => key.Name.Split('.') switch
+    {
+        ["sasl", ..] => nameof(ClientOptions.Sasl),
+        ["ssl", ..] or [_, "ssl", ..] => nameof(ClientOptions.Tls),
+        _ => null,
+    };
 
     private static string? TryPropertyOf(ClientKey key, Type options)
     {

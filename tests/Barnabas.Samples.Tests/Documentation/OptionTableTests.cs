@@ -15,6 +15,7 @@ public sealed class OptionTableTests
         string wanted = Replace(page, "producer", OptionTableMarkdown.Render(ClientKind.Producer, typeof(ProducerOptions)));
         wanted = Replace(wanted, "consumer", OptionTableMarkdown.Render(ClientKind.Consumer, typeof(ConsumerOptions)));
         wanted = Replace(wanted, "admin", OptionTableMarkdown.Render(ClientKind.Admin, typeof(AdminOptions)));
+        wanted = Replace(wanted, "security", OptionTableMarkdown.RenderSecurity());
         wanted = Replace(wanted, "refused", OptionTableMarkdown.RenderRefused());
         if (Environment.GetEnvironmentVariable("BARNABAS_UPDATE") == "1")
         {

@@ -1,10 +1,11 @@
 using System.Text.Json;
 using Barnabas.Tools.Tests.Embedding;
 using Barnabas.Tools.Tests.Running;
+using Barnabas.Tools.Tests.Tokens;
 
 namespace Barnabas.Tools.Tests.Clusters;
 
-/// <summary>The tools on a cluster of Apache Kafka: above all what our broker does not answer yet. What Apache's tools say of the same stands in the tests.</summary>
+/// <summary>The tools on a cluster of Apache Kafka. What Apache's tools say of the same stands in the tests.</summary>
 public sealed class ApacheClusterTests(ApacheCluster cluster) : IClassFixture<ApacheCluster>
 {
     [Fact]
@@ -39,6 +40,25 @@ public sealed class ApacheClusterTests(ApacheCluster cluster) : IClassFixture<Ap
         Assert.Contains("cannot be altered together", (await RunAsync("configs", "--alter --user alice --add-config SCRAM-SHA-512=[password=x],producer_byte_rate=1")).Failed().Error);
         (await RunAsync("configs", "--alter --user alice --delete-config SCRAM-SHA-256")).Succeeded();
         await SaysSoonAsync("", "configs", "--describe --user alice");
+    }
+
+    [Fact]
+    public async Task Acls_are_added_listed_and_removed()
+    {
+        (await RunAsync("acls", "--add --deny-principal User:bob --operation Read --group team- --resource-pattern-type prefixed")).Succeeded();
+        await SaysSoonAsync(
+            "Current ACLs for resource `ResourcePattern(resourceType=GROUP, name=team-, patternType=PREFIXED)`:\n\t(principal=User:bob, host=*, operation=READ, permissionType=DENY)\n\n",
+            "acls",
+            "--list --group team-a --resource-pattern-type match");
+        (await AskControllerAsync("acls", "--remove --force --group team- --resource-pattern-type any")).Succeeded();
+        await SaysSoonAsync("", "acls", "--list");
+    }
+
+    [Fact]
+    public async Task Only_a_user_who_has_logged_in_gets_a_delegation_token()
+    {
+        Assert.Contains("give --command-config a SASL credential", (await RunAsync("delegation-tokens", "--create")).Failed().Error);
+        await TokenLife.CheckAsync(cluster.LogIn(), ApacheCluster.User);
     }
 
     [Fact]

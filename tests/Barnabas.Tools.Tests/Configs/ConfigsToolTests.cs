@@ -95,7 +95,7 @@ public sealed class ConfigsToolTests(ToolsCluster cluster)
     [InlineData("--describe --topic a --add-config a=b", "--add-config cannot be used with --describe.")]
     [InlineData("--alter --topic a", "At least one of --add-config")]
     [InlineData("--alter --entity-type topics --add-config a=b", "--entity-name is needed for topics")]
-    [InlineData("--alter --topic a --add-config a", "'a' is not key=value")]
+    [InlineData("--alter --topic a --add-config a", "Part 1 of --add-config is not key=value")]
     [InlineData("--alter --topic a --add-config a/b=1", "'a/b' is not the name of a configuration")]
     [InlineData("--alter --user u --add-config retention.ms=1", "retention.ms cannot be set here; known are producer_byte_rate")]
     [InlineData("--alter --user u --add-config producer_byte_rate=fast", "Cannot parse quota configuration value for producer_byte_rate: fast")]

@@ -22,7 +22,7 @@ public sealed partial class ToolsPageTests
     {
         string path = Path.Combine(Repository.Root, "docs", name);
         string page = await File.ReadAllTextAsync(path);
-        await using var cluster = ToolsCluster.Empty();
+        await using var cluster = ToolsCluster.Empty(ToolsCluster.Authorizer);
         await cluster.InitializeAsync();
         using var checkout = new Checkout();
         Directory.CreateSymbolicLink(Path.Combine(checkout.Root, "data"), cluster.LogDirectory);

@@ -16,10 +16,12 @@ public sealed class ApacheCluster : IAsyncLifetime
     public const string User = "carol";
 
     private const int ControllerPortDistance = 1000;
+    private const string ScramModule = "org.apache.kafka.common.security.scram.ScramLoginModule";
 
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(2);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("barnabas-apache-").FullName;
+    private readonly int _saslPort = Ports.Next();
     private string? _servers;
 
     /// <summary>Skips the test where there is no Apache Kafka.</summary>
@@ -34,6 +36,15 @@ public sealed class ApacheCluster : IAsyncLifetime
 
     /// <summary>Where its controller listens.</summary>
     public string BootstrapControllers => $"127.0.0.1:{int.Parse(BootstrapServers.Split(':')[1], CultureInfo.InvariantCulture) + ControllerPortDistance}";
+
+    /// <summary>The flags with which a tool logs in as <see cref="User"/>.</summary>
+    public string LogIn()
+    {
+        ApacheTool.Require();
+        string file = Path.Combine(_directory, "client.properties");
+        File.WriteAllLines(file, ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-512", $"sasl.jaas.config={ScramModule} required username={User} password=secret;"]);
+        return $"--bootstrap-server 127.0.0.1:{_saslPort} --command-config {file}";
+    }
 
     public async ValueTask InitializeAsync()
     {
@@ -79,9 +90,14 @@ public sealed class ApacheCluster : IAsyncLifetime
             $"""
             process.roles=broker,controller
             node.id={id}
-            listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{port + ControllerPortDistance}
+            listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{port + ControllerPortDistance},SASL://127.0.0.1:{(id == 1 ? _saslPort : Ports.Next())}
             controller.listener.names=CONTROLLER
-            listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
+            listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT
+            sasl.enabled.mechanisms=SCRAM-SHA-512
+            listener.name.sasl.scram-sha-512.sasl.jaas.config={ScramModule} required;
+            delegation.token.secret.key=for tests
+            authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+            super.users=User:ANONYMOUS;User:{User}
             controller.quorum.bootstrap.servers={BootstrapControllers}
             log.dirs={Path.Combine(node, "data")}
             offsets.topic.replication.factor=1

@@ -25,6 +25,10 @@ public sealed class ToolsCluster : IAsyncLifetime
     private KafkaCluster _kafka = null!;
     private bool _isEmpty;
     private string? _directory;
+    private (string Key, string Value)[] _settings = [];
+
+    /// <summary>The settings of a broker that keeps ACLs, and lets clients without a login do anything.</summary>
+    public static (string Key, string Value)[] Authorizer { get; } = [("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"), ("super.users", "User:ANONYMOUS")];
 
     public string BootstrapServers => _kafka.BootstrapServers;
 
@@ -33,14 +37,14 @@ public sealed class ToolsCluster : IAsyncLifetime
     public string LogDirectory => _directory ?? _kafka.DataDirectory;
 
     /// <summary>One with nothing in it, not started yet.</summary>
-    public static ToolsCluster Empty() => new() { _isEmpty = true };
+    public static ToolsCluster Empty(params (string Key, string Value)[] settings) => new() { _isEmpty = true, _settings = settings };
 
     /// <summary>One with the log directories a and b in <see cref="LogDirectory"/>, and nothing in them, not started yet.</summary>
     public static ToolsCluster WithTwoDirectories() => new() { _isEmpty = true, _directory = Directory.CreateTempSubdirectory("barnabas-tools-").FullName };
 
     public async ValueTask InitializeAsync()
     {
-        var configuration = new Dictionary<string, string> { ["log.retention.ms"] = "" };
+        var configuration = new Dictionary<string, string>(_settings.ToDictionary()) { ["log.retention.ms"] = "" };
         if (_directory is { } parent)
         {
             configuration["log.dirs"] = $"{parent}/a,{parent}/b";

@@ -45,6 +45,14 @@ internal static partial class Comparison
         return SameAsync(name, tool, words, words, "", exitCode, static text => text, (text, _) => text.Replace(directory, "{directory}", StringComparison.Ordinal));
     }
 
+    /// <summary>For arguments that say themselves how to connect.</summary>
+    public static Task<ToolResult> SameAsync(string name, string tool, string arguments, Func<string, string> shape)
+    {
+        return SameAsync(name, tool, By("them"), By("ours"), "", null, shape, static (text, by) => text.Replace("by-" + by, "by-{by}", StringComparison.Ordinal));
+
+        string[] By(string by) => OurTool.Words(arguments.Replace("{by}", by, StringComparison.Ordinal));
+    }
+
     private static async Task<ToolResult> SameAsync(string name, string tool, string[] theirs, string[] ours, string input, int? exitCode, Func<string, string> shape, Func<string, string, string> named)
     {
         if (Records)
