@@ -21,6 +21,7 @@ internal sealed class ControllerTerm
     private readonly ILogger _logger;
     private readonly int _epoch;
     private readonly Queue<Pending> _pending = new();
+    private Exception? _end;
 
     /// <param name="quorum">Led by this node.</param>
     /// <param name="controller">Takes over what is committed.</param>
@@ -68,6 +69,13 @@ internal sealed class ControllerTerm
                     return;
                 }
 
+                // The append may be what tells the quorum that its leadership is over, after a long pause for example.
+                if (_end is not null)
+                {
+                    work.Fail(_end);
+                    return;
+                }
+
                 _controller.Replay(batch, offset, _epoch, now);
             }
 
@@ -93,6 +101,7 @@ internal sealed class ControllerTerm
     /// <summary>Fails the decisions that are not committed. A later controller may still commit their records.</summary>
     public void End(Exception reason)
     {
+        _end = reason;
         while (_pending.TryDequeue(out Pending pending))
         {
             pending.Work?.Fail(reason);

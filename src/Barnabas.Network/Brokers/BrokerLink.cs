@@ -188,7 +188,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         await _options.Connection.Threads.CancelAsync(_closing).ConfigureAwait(false);
         if (connecting is not null)
         {
-            await ((Task)connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _options.Connection.Threads.Share((Task)connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (connecting.IsCompletedSuccessfully)
             {
                 await connecting.Result.Connection.DisposeAsync().ConfigureAwait(false);

@@ -10,8 +10,8 @@ public sealed class SimulatedTransactionsTests
     private const int SeedsToNotice = 10;
 
     [Theory]
-    [InlineData(2)]
-    [InlineData(3)]
+    [InlineData(101)]
+    [InlineData(197)]
     public void Transactions_keep_their_promises(int seed) => Assert.Null(TransactionRun.Run(seed).Failure);
 
     /// <summary>Two processes hash strings differently, which a run must not depend on.</summary>
