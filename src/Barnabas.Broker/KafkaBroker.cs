@@ -1,5 +1,6 @@
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Loggers;
+using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
@@ -46,6 +47,9 @@ public sealed class KafkaBroker : IAsyncDisposable
 
     /// <summary>The metadata that the broker has applied so far.</summary>
     internal MetadataImage Image => _parts.Image;
+
+    /// <summary>The node's metrics, history and readiness.</summary>
+    internal NodeMonitor Monitor => _parts.Monitor;
 
     /// <summary>Opens or formats the log directories, recovers logs if necessary, loads the metadata, and starts to listen.</summary>
     /// <exception cref="BrokerStartException">The configuration or the log directories do not allow the broker to start.</exception>

@@ -3,6 +3,7 @@ using Barnabas.Tools.Clusters;
 using Barnabas.Tools.Configs;
 using Barnabas.Tools.Consuming;
 using Barnabas.Tools.Dumping;
+using Barnabas.Tools.Explaining;
 using Barnabas.Tools.Features;
 using Barnabas.Tools.Groups;
 using Barnabas.Tools.LogDirs;
@@ -52,6 +53,7 @@ public static class ToolCatalog
         "verifiable-producer",
         "verifiable-consumer",
         "top",
+        "why",
     ];
 
     /// <summary>The tool with this name, or null if there is none.</summary>
@@ -83,6 +85,7 @@ public static class ToolCatalog
         "verifiable-producer" => new VerifiableProducerTool(),
         "verifiable-consumer" => new VerifiableConsumerTool(),
         "top" => new TopTool(),
+        "why" => new WhyTool(),
         _ => null,
     };
 }

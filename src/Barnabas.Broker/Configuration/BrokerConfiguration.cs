@@ -1,3 +1,4 @@
+using Barnabas.Broker.Monitoring;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Raft.Consensus;
@@ -115,6 +116,8 @@ public sealed class BrokerConfiguration
     public IReadOnlyList<string> LogDirs => NullableList("log.dirs") ?? List("log.dir");
     public long LogCacheBytes => Long("barnabas.log.cache.bytes");
     internal long LogFollowerCacheBytes => Long("barnabas.log.follower.cache.bytes");
+
+    internal MonitoringSettings Monitoring => new(name => _layers[name]);
     public long LogRetentionCheckIntervalMs => Long("log.retention.check.interval.ms");
     public int LogFlushOffsetCheckpointIntervalMs => Int("log.flush.offset.checkpoint.interval.ms");
     public int LogFlushStartOffsetCheckpointIntervalMs => Int("log.flush.start.offset.checkpoint.interval.ms");

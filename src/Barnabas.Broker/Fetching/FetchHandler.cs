@@ -33,6 +33,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
         short version = context.ApiVersion;
         bool claimsToFollow = ReplicaIdOf(request, version) >= 0;
         bool isFollower = claimsToFollow && context.May(Right.ClusterAction);
+        context.IsFromFollower = isFollower;
         var error = FetchContext.Resolve(sessions, SessionOf(request, version, isFollower, context.Connection.PrincipalText), out var fetch);
         if (fetch is null)
         {

@@ -8,6 +8,7 @@ using Barnabas.Broker.Groups;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Membership;
+using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Offsets;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Producing;
@@ -32,6 +33,7 @@ internal sealed class BrokerHandlers
     /// <param name="metadata">Has the metadata, and the way to the active controller.</param>
     /// <param name="groups">The groups that it coordinates.</param>
     /// <param name="transactions">The transactions that it coordinates.</param>
+    /// <param name="monitor">Has the history.</param>
     /// <param name="options">Clock and logging.</param>
     /// <param name="random">For the ids of fetch sessions.</param>
     public BrokerHandlers(
@@ -43,6 +45,7 @@ internal sealed class BrokerHandlers
         MetadataParts metadata,
         GroupCoordinator groups,
         TransactionParts transactions,
+        NodeMonitor monitor,
         BrokerOptions options,
         Random random)
     {
@@ -113,7 +116,7 @@ internal sealed class BrokerHandlers
                 .. handlers,
                 .. AdministrationBy(controller, isOfController: false),
                 .. metadata.VoterHandlers,
-                new DescribeClusterHandler(identity, image, ClusterEndpointType.Broker),
+                monitor.WithHistory(new DescribeClusterHandler(identity, image, ClusterEndpointType.Broker)),
                 new DescribeQuorumHandler(() => metadata.Loop.Quorum, image) { Leader = metadata.Controllers },
             ],
             image,

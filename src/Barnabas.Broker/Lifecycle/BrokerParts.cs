@@ -3,9 +3,11 @@ using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Groups;
+using Barnabas.Broker.History;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Membership;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
@@ -82,6 +84,8 @@ internal sealed class BrokerParts
 
     public BrokerHandlers Handlers { get; }
 
+    public required NodeMonitor Monitor { get; init; }
+
     /// <summary>Has the listeners of clients or, on a node that is only a controller, those of the other nodes.</summary>
     public SocketServer Server => _clientServer ?? _controllerServer!;
 
@@ -112,10 +116,12 @@ internal sealed class BrokerParts
         var tls = new NodeTls(current, options.Logging.CreateLogger<NodeTls>());
         var links = new NodeLinks(options, tls);
         var random = new Random(options.Seed);
+        var history = new NodeHistory(configuration.NodeId, options.Time);
+        var remembered = new HistoryLogging(options.Logging, history);
         var storage = new StorageContext(options.Time, new Random(random.Next()))
         {
             Disk = options.Disk,
-            Logger = options.Logging.CreateLogger<LogManager>(),
+            Logger = remembered.CreateLogger<LogManager>(),
             ProducerIdExpirationMs = () => current.Value.ProducerIdExpirationMs,
             CachedBytes = configuration.LogCacheBytes >= 0 ? configuration.LogCacheBytes : WriteBehindQueue.Unlimited,
             FollowerCachedBytes = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass) ? -1 : configuration.LogFollowerCacheBytes,
@@ -148,13 +154,16 @@ internal sealed class BrokerParts
             controller.Subscribe(current);
             var addresses = new AddressQuotas();
             controller.Subscribe(addresses);
-            var replication = new ReplicationParts(options, links, identity.NodeId, partitions, logs, metadata, current, new Random(random.Next()));
+            var monitor = new NodeMonitor(options, links, identity, history, partitions, controller);
+            undo.Push(monitor.DisposeAsync);
+            var replication = new ReplicationParts(options, links, identity.NodeId, partitions, logs, metadata, current, monitor, new Random(random.Next()));
             undo.Push(replication.DisposeAsync);
             undo.Push(metadata.DisposeAsync);
             var publisher = replication.Publisher;
             controller.Subscribe(replication.Throttles);
-            var groups = new GroupCoordinator(identity.NodeId, partitions, current, options.Threads, options.Time, new Random(random.Next()), options.Logging);
+            var groups = new GroupCoordinator(identity.NodeId, partitions, current, options.Threads, options.Time, new Random(random.Next()), remembered);
             var transactions = new TransactionParts(options, links, identity, partitions, groups, metadata, current, new Random(random.Next()));
+            transactions.Coordinator.Recorded = monitor.OnTransaction;
             var incarnation = KafkaUuid.Create(random);
             controller.Subscribe(new RegistrationGate(
                 identity.NodeId,
@@ -171,10 +180,11 @@ internal sealed class BrokerParts
                 controller.Subscribe(witness);
             }
 
+            controller.Subscribe(monitor);
             controller.Subscribe(metadata.Applied);
 
-            var handlers = new BrokerHandlers(identity, current, partitions, logs, replication, metadata, groups, transactions, options, new Random(random.Next()));
-            var listeners = new NodeListeners(options, current, tls, sasl, storage.Threads);
+            var handlers = new BrokerHandlers(identity, current, partitions, logs, replication, metadata, groups, transactions, monitor, options, new Random(random.Next()));
+            var listeners = new NodeListeners(options, current, tls, sasl, storage.Threads, monitor.Requests);
             SocketServer? controllerServer = null;
             undo.Push(() => controllerServer?.DisposeAsync() ?? ValueTask.CompletedTask);
             if (!preparation.IsAlone)
@@ -217,6 +227,7 @@ internal sealed class BrokerParts
                 await membership.UnfenceAsync().ConfigureAwait(false);
             }
 
+            monitor.Begin(logs, groups, transactions.Coordinator, sasl.Meter, clientServer, controllerServer);
             clientServer?.Start();
             if (!listensAlready)
             {
@@ -237,7 +248,7 @@ internal sealed class BrokerParts
                 cleaner.Start();
             }
 
-            return new(identity, handlers, logs, metadata, replication, membership, groups, transactions, sasl, clientServer, controllerServer, storageLoop, cleaner, failed, logger);
+            return new(identity, handlers, logs, metadata, replication, membership, groups, transactions, sasl, clientServer, controllerServer, storageLoop, cleaner, failed, logger) { Monitor = monitor };
         }
         catch (Exception failure)
         {
@@ -257,6 +268,7 @@ internal sealed class BrokerParts
 
     public async Task StopAsync(TimeSpan patience)
     {
+        await Monitor.DisposeAsync().ConfigureAwait(false);
         bool isAlone = _metadata.Controllers is null;
         if (!isAlone)
         {
@@ -288,6 +300,7 @@ internal sealed class BrokerParts
     {
         await StopAsync(_clientServer, TimeSpan.Zero).ConfigureAwait(false);
         await StopAsync(_controllerServer, TimeSpan.Zero).ConfigureAwait(false);
+        await Monitor.DisposeAsync().ConfigureAwait(false);
         await _transactions.DisposeAsync().ConfigureAwait(false);
         await _groups.StopAsync().ConfigureAwait(false);
         await _cleaner.DisposeAsync().ConfigureAwait(false);

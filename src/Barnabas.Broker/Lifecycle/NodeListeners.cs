@@ -1,6 +1,7 @@
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Listeners;
+using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Requests;
 using Barnabas.Network.Serving;
@@ -10,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Lifecycle;
 
 /// <summary>Binds a node's listeners with their TLS, SASL and limits. Each method returns null if the node has no such listener; the caller owns the server.</summary>
-internal sealed class NodeListeners(BrokerOptions options, CurrentConfiguration current, NodeTls tls, BrokerSasl sasl, DiskThreads threads)
+internal sealed class NodeListeners(BrokerOptions options, CurrentConfiguration current, NodeTls tls, BrokerSasl sasl, DiskThreads threads, RequestMetrics metrics)
 {
     public SocketServer? BindBroker(HandlerTable handlers, ClientQuotas quotas, AddressQuotas addresses) => Bind(ofController: false, handlers, quotas, addresses);
 
@@ -27,7 +28,7 @@ internal sealed class NodeListeners(BrokerOptions options, CurrentConfiguration 
 
         var server = new SocketServer(
             ListenerLimits.Of(configuration, addresses) with { Threads = options.Threads, Bind = options.Bind, Tls = name => tls.Of(name).Server!, ChecksLogins = true },
-            sasl.Guard(new RequestDispatcher(handlers, options.Logging.CreateLogger<RequestDispatcher>()) { Threads = threads, Quotas = quotas }),
+            sasl.Guard(new RequestDispatcher(handlers, options.Logging.CreateLogger<RequestDispatcher>()) { Threads = threads, Quotas = quotas, Metrics = metrics }),
             options.Time,
             options.Logging.CreateLogger<SocketServer>());
         current.Changed += changed => server.ChangeConnectionLimits(ListenerLimits.Of(changed, addresses));

@@ -1,6 +1,8 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Fetching;
+using Barnabas.Broker.History;
 using Barnabas.Broker.LogDirs;
+using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
@@ -24,11 +26,11 @@ internal sealed class ReplicationParts : IAsyncDisposable
     private readonly ITimer _check;
 
     public ReplicationParts(
-        BrokerOptions options, NodeLinks links, int brokerId, PartitionTable partitions, LogManager logs, MetadataParts metadata, CurrentConfiguration current, Random random)
+        BrokerOptions options, NodeLinks links, int brokerId, PartitionTable partitions, LogManager logs, MetadataParts metadata, CurrentConfiguration current, NodeMonitor monitor, Random random)
     {
         var configuration = options.Configuration;
         var time = options.Time;
-        var logger = options.Logging.CreateLogger<ReplicationParts>();
+        var logger = new HistoryLogging(options.Logging, monitor.History).CreateLogger<ReplicationParts>();
         _partitions = partitions;
         long Epoch() => Image().Cluster.Broker(brokerId)?.Epoch ?? -1;
         MetadataImage Image() => metadata.Loop.Image;
@@ -76,6 +78,8 @@ internal sealed class ReplicationParts : IAsyncDisposable
                 MaxLagMs = configuration.ReplicaLagTimeMaxMs,
                 ActiveEpochOf = id => Image().Cluster.Broker(id) is { Fenced: false, InControlledShutdown: false } broker ? broker.Epoch : null,
                 Propose = _proposals.Add,
+                Traffic = monitor.Traffic,
+                History = monitor.History,
                 Hurry = Followers.Hurry,
                 Throttle = Throttles.Leader,
                 ReplicaNear = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass)

@@ -17,6 +17,8 @@ internal sealed class HostedTopic(string name, Guid id, Partition?[] partitions,
 
     public IEnumerable<Partition> Hosted => partitions.OfType<Partition>();
 
+    public int OfflineCount => offline.Count + Hosted.Count(static partition => partition.Log.IsFailed);
+
     public Partition? Find(int index) => (uint)index < (uint)partitions.Length ? partitions[index] : null;
 
     /// <summary>Returns the error for a partition that <see cref="Find"/> did not find.</summary>

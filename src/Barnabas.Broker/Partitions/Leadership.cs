@@ -309,6 +309,10 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
                 if (leading.IsReplicated && context.ActiveEpochOf(context.BrokerId) is { } selfEpoch)
                 {
                     proposal = leading.Propose(_highWatermark, context.Time.MonotonicMs, context.MaxLagMs, context.ActiveEpochOf, selfEpoch);
+                    if (proposal is not null)
+                    {
+                        context.History?.OnProposed(partition.Id, leading, context.MaxLagMs);
+                    }
                 }
             }
         }

@@ -137,7 +137,7 @@ public sealed class Partition
     {
         var log = Log;
         bool appended = log.TryAppendAsLeader(batches, LeaderEpoch, AppendOrigin.Client, out var appending) && !IsReplaced(log, appending);
-        result = !appended ? default : appending.IsFlushDue ? new(ConcludeFlushedAsync(appending)) : new(Conclude(appending));
+        result = !appended ? default : appending.IsFlushDue ? new(ConcludeFlushedAsync(appending)) : new(Conclude(appending, batches.Span));
         return appended;
     }
 
@@ -171,7 +171,7 @@ public sealed class Partition
             return result;
         }
 
-        return Conclude(result);
+        return Conclude(result, batch.Span);
     }
 
     /// <summary>
@@ -254,6 +254,7 @@ public sealed class Partition
             }
 
             bytes = result.SizeInBytes;
+            _context.Traffic?.OnCopied(bytes);
         }
 
         if (!_leadership.TryTakeFromLeader(leaderEpoch, highWatermark, out bool moved))
@@ -348,7 +349,7 @@ public sealed class Partition
     {
         var log = Log;
         var result = log.AppendAsLeader(batches, leaderEpoch, origin);
-        return IsReplaced(log, result) ? Append(batches, leaderEpoch, origin) : Conclude(result);
+        return IsReplaced(log, result) ? Append(batches, leaderEpoch, origin) : Conclude(result, batches.Span);
     }
 
     /// <summary>Whether an append came too late, because another log has taken the place of this one meanwhile.</summary>
@@ -356,15 +357,20 @@ public sealed class Partition
 
     private async Task<AppendResult> ConcludeFlushedAsync(AppendResult appended) =>
         await Log.FlushAsync().ConfigureAwait(false) == ErrorCode.None
-            ? Conclude(appended)
+            ? Conclude(appended, [])
             : AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log of {Id} could not be flushed.");
 
     /// <summary>Called when the records are as durable as configured. Without followers they are committed, so that consumers can read them.</summary>
-    private AppendResult Conclude(in AppendResult result)
+    private AppendResult Conclude(in AppendResult result, ReadOnlySpan<byte> batches)
     {
         if (result.ErrorCode == ErrorCode.None && !result.IsDuplicate)
         {
+            _context.Traffic?.OnAppended(TopicId, result.SizeInBytes, result.LastOffset - result.BaseOffset + 1);
             _leadership.OnAppended(result.LastOffset + 1, result.SizeInBytes);
+        }
+        else
+        {
+            _context.History?.OnNotAppended(Id, batches, result);
         }
 
         return result;

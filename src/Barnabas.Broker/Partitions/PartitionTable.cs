@@ -42,6 +42,9 @@ public sealed class PartitionTable
         return error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId && IsElsewhere(null, topicId, index) ? ErrorCode.NotLeaderOrFollower : error;
     }
 
+    /// <summary>Finds a topic by its id or, if that is empty, by its name.</summary>
+    internal HostedTopic? FindTopic(string name, Guid id) => id == Guid.Empty ? _byName.GetValueOrDefault(name) : _byId.GetValueOrDefault(id);
+
     /// <summary>Finds a partition, and checks the leader epoch that the client knows (-1 if it does not send one).</summary>
     public ErrorCode FindLeader(string topic, int index, int knownLeaderEpoch, out Partition? partition)
     {

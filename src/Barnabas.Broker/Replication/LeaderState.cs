@@ -104,6 +104,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>Followers in the ISR that have not fetched in this leader epoch yet, so that nothing can be committed.</summary>
     public IEnumerable<int> Unheard => _followers.Where(follower => follower.End == Follower.Unknown && _isr.Contains(follower.BrokerId)).Select(static follower => follower.BrokerId);
 
+    /// <summary>Followers that the pending proposal removes from the ISR.</summary>
+    public IEnumerable<Follower> Leaving => _followers.Where(follower => _pending is not null && _isr.Contains(follower.BrokerId) && !_proposedIsr.Contains(follower.BrokerId));
+
     /// <summary>Followers in the ISR from which a consumer could read an offset, with the ends of their logs.</summary>
     public IEnumerable<(int BrokerId, long End)> Having(long offset) => _followers
         .Where(follower => _isr.Contains(follower.BrokerId) && follower.LogStart <= offset && offset <= follower.End)

@@ -1,3 +1,5 @@
+using Barnabas.Broker.History;
+using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Partitions;
 
 namespace Barnabas.Broker.Replication;
@@ -24,6 +26,12 @@ internal sealed record ReplicationContext
 
     /// <summary>Limits what followers get; null if nothing does.</summary>
     public ReplicationThrottle? Throttle { get; init; }
+
+    /// <summary>Counts what is appended; null if nothing does.</summary>
+    public TrafficMetrics? Traffic { get; init; }
+
+    /// <summary>Remembers refused batches and slow followers; null if nothing does.</summary>
+    public NodeHistory? History { get; init; }
 
     /// <summary>Makes a follower send its next request now.</summary>
     public Action<int> Hurry { get; init; } = static _ => { };

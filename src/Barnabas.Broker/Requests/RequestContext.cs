@@ -34,6 +34,9 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
     /// <summary>How many rights the authorizer has refused this request.</summary>
     internal int RefusalCount { get; set; }
 
+    /// <summary>Whether a fetch of partitions comes from a follower; null for other requests. Set by the handler, for the metrics.</summary>
+    internal bool? IsFromFollower { get; set; }
+
     /// <summary>Counts the request towards its client's quotas; null if there are none.</summary>
     internal MeteredRequest? Quotas { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Text;
+using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Quotas;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
@@ -28,6 +29,8 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
     /// <summary>The limits of clients; null on listeners that have none.</summary>
     internal ClientQuotas? Quotas { get; init; }
 
+    internal RequestMetrics? Metrics { get; init; }
+
     public void Process(InboundRequest request)
     {
         ReadOnlyMemory<byte> frame = request.Frame;
@@ -50,6 +53,7 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
 
         try
         {
+            long? began = Metrics?.Begin();
             var client = ClientOf(request.Connection);
             client.Principal = request.Connection.Principal;
             string? clientId = supported ? ReadHeader(ref frame, key, version, client) : null;
@@ -62,11 +66,11 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
             metered?.OnHandled();
             if (answer.IsCompletedSuccessfully)
             {
-                Complete(request, context, answer.Result);
+                Complete(request, context, answer.Result, began);
             }
             else
             {
-                _ = CompleteLaterAsync(request, context, answer);
+                _ = CompleteLaterAsync(request, context, answer, began);
             }
         }
         catch (Exception failure)
@@ -75,11 +79,11 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
         }
     }
 
-    private async Task CompleteLaterAsync(InboundRequest request, RequestContext context, ValueTask<IResponse?> answer)
+    private async Task CompleteLaterAsync(InboundRequest request, RequestContext context, ValueTask<IResponse?> answer, long? began)
     {
         try
         {
-            Complete(request, context, await answer.ConfigureAwait(false));
+            Complete(request, context, await answer.ConfigureAwait(false), began);
         }
         catch (Exception failure)
         {
@@ -87,15 +91,24 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
         }
     }
 
-    private static void Complete(InboundRequest request, RequestContext context, IResponse? response)
+    private void Complete(InboundRequest request, RequestContext context, IResponse? response, long? began)
     {
+        if (response is not null)
+        {
+            context.Quotas?.OnAnswered(response);
+        }
+
+        if (began is not null)
+        {
+            Metrics!.OnAnswered(context, response, began.Value);
+        }
+
         if (response is null)
         {
             request.CompleteWithoutResponse();
             return;
         }
 
-        context.Quotas?.OnAnswered(response);
         var writer = new MessageWriter();
         writer.WriteInt32(0);
         writer.WriteInt32(context.CorrelationId);

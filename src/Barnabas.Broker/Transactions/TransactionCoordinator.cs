@@ -56,7 +56,7 @@ internal sealed class TransactionCoordinator : IMetadataPublisher
         _configuration = configuration;
         _image = image;
         _runtime = new(
-            partition => new(() => _settings, ids.TryTake, (shard, prepared) => sendMarkers(new(_runtime!, partition, shard, prepared))),
+            partition => new(() => _settings, ids.TryTake, (shard, prepared) => sendMarkers(new(_runtime!, partition, shard, prepared))) { Recorded = Recorded },
             TransactionRecordTypes.Codec,
             new()
             {
@@ -68,6 +68,9 @@ internal sealed class TransactionCoordinator : IMetadataPublisher
             time,
             logging.CreateLogger<TransactionCoordinator>());
     }
+
+    /// <summary>Observes all coordinators: see <see cref="TransactionShard.Recorded"/>. Set it before the first metadata.</summary>
+    public Action<Transaction?, Transaction>? Recorded { get; set; }
 
     /// <summary>The cluster's transaction.version.</summary>
     public short Version => _settings.Version;

@@ -15,6 +15,7 @@ internal sealed class TransactionShard : ICoordinatorShard
     private readonly ProducerStarts _starts;
     private readonly TransactionSweep _sweep;
     private readonly Enlistments _enlistments;
+    private bool _isLoaded;
 
     /// <param name="settings">The current settings.</param>
     /// <param name="nextProducerId">Takes a new producer id; null if there is none at hand.</param>
@@ -29,6 +30,9 @@ internal sealed class TransactionShard : ICoordinatorShard
     }
 
     public TransactionEndings Endings { get; }
+
+    /// <summary>Gets the old and the new state of each change after loading. No decision depends on it.</summary>
+    public Action<Transaction?, Transaction>? Recorded { get; init; }
 
     /// <summary>All transactions of the shard, by transactional id.</summary>
     public IReadOnlyCollection<Transaction> Transactions => _transactions.All;
@@ -64,7 +68,13 @@ internal sealed class TransactionShard : ICoordinatorShard
         var key = (TransactionLogKey)record.Key;
         if (record.Value is TransactionLogValue value)
         {
-            _transactions.Put(Transaction.Of(key, value));
+            var next = Transaction.Of(key, value);
+            if (_isLoaded)
+            {
+                Recorded?.Invoke(_transactions.Find(next.Id), next);
+            }
+
+            _transactions.Put(next);
         }
         else
         {
@@ -79,6 +89,7 @@ internal sealed class TransactionShard : ICoordinatorShard
 
     public void OnLoaded(Decision decision)
     {
+        _isLoaded = true;
         Endings.OnLoaded(decision);
         _sweep.OnLoaded(decision);
     }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Constraints;
 using static Barnabas.Broker.Configuration.ConfigImportance;
 using static Barnabas.Broker.Configuration.ConfigUpdateMode;
 using static Barnabas.Broker.Configuration.Definitions.Declare;
@@ -25,5 +26,13 @@ internal static class MetricsConfigs
             .Doc("Interval between reports of kafka.metrics.reporters."),
         Int("telemetry.max.bytes", Low).Default(1_048_576).AtLeast(1)
             .Doc("Most bytes of metrics that a client may push in one request."),
+        Password("barnabas.metrics.token", Low).Internal().ActedOn()
+            .Doc("Bearer token that /metrics asks for. A node with TLS, SASL or ACLs serves no metrics without one."),
+        Int("barnabas.metrics.max.series", Low).Default(20_000).Between(1, 1_000_000).Internal().ActedOn()
+            .Doc("Most series of one metric of topics, partitions or groups."),
+        String("barnabas.metrics.otlp.endpoint", Low).Default("").Must(new HttpUrlConstraint()).Internal().ActedOn()
+            .Doc("URL to which metrics are pushed by OTLP over HTTP, such as http://localhost:4318/v1/metrics; empty for none."),
+        Int("barnabas.metrics.otlp.interval.ms", Low).Default(15_000).AtLeast(100).Internal().ActedOn()
+            .Doc("Interval between pushes of metrics."),
     ];
 }

@@ -46,10 +46,10 @@ internal sealed class ClassicLeaving(GroupTable groups, ClassicRebalancing rebal
             });
         }
 
-        int left = response.Members.Count(member => member.ErrorCode == ErrorCode.None);
-        if (group is { IsEmpty: false } && left > 0)
+        var left = response.Members.FindAll(member => member.ErrorCode == ErrorCode.None);
+        if (group is { IsEmpty: false } && left.Count > 0)
         {
-            rebalancing.PrepareOrComplete(group, $"{left} members left", decision);
+            rebalancing.PrepareOrComplete(group, left is [{ MemberId.Length: > 0 } only] ? $"member {only.MemberId} left" : $"{left.Count} of its members left", decision);
         }
 
         return response;

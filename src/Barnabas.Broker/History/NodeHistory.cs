@@ -1,0 +1,89 @@
+using System.Globalization;
+using System.Text;
+using Barnabas.Broker.Replication;
+using Barnabas.Network.Brokers;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
+using Barnabas.Protocol.Records;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.History;
+
+/// <summary>What this node remembers of its partitions, groups and producers. It is kept in memory, and no decision depends on it. Thread-safe.</summary>
+internal sealed class NodeHistory(int nodeId, TimeProvider time)
+{
+    private const int LongestText = 500;
+    private const int MiB = 1024 * 1024;
+
+    /// <summary>By <see cref="HistoryKind"/>. Each has its own budget, so that short-lived groups do not push out the partitions.</summary>
+    private readonly EventRings[] _rings = [new(8 * MiB), new(4 * MiB), new(MiB), new(MiB)];
+
+    public List<HistoryEvent> Find(HistoryQuery query) => Of(query.Kind).Find(query.Name, query.Partition);
+
+    /// <summary>Notes an event of a group or a transactional id.</summary>
+    public void Add(HistoryKind kind, string name, string text)
+    {
+        var happened = Now(text);
+        Of(kind).Add(name, -1, happened, happened.Text);
+    }
+
+    /// <summary>Notes an event of a replica on this broker. Of consecutive events of one sort, only the last is kept.</summary>
+    public void Add(TopicPartition id, string text, string sort) =>
+        Of(HistoryKind.Topic).Add(id.Topic, id.Partition, Now(text) with { Topic = id.Topic, Partition = id.Partition }, sort);
+
+    /// <summary>Notes a decision of the controller.</summary>
+    public void Add(HistoryEvent decision) => Of(HistoryKind.Topic).Add(decision.Topic!, decision.Partition, decision with { Text = Printable(decision.Text) }, sort: null);
+
+    /// <summary>Notes a batch that a partition refused or already had, both for the partition and for its producer.</summary>
+    public void OnNotAppended(TopicPartition id, ReadOnlySpan<byte> batch, in AppendResult result)
+    {
+        long producerId = batch.Length >= RecordBatchHeader.Size ? new RecordBatchHeader(batch).ProducerId : -1;
+        string what = producerId < 0 ? "a batch" : $"a batch of producer {producerId}";
+        string error = ErrorTable.Get(result.ErrorCode).Name;
+        string text = result.IsDuplicate ? $"ignored {what} that was sent again: it is already at offset {result.BaseOffset}" : $"refused {what} with {error}: {result.ErrorMessage}";
+        Add(id, text, nameof(OnNotAppended));
+        if (producerId >= 0)
+        {
+            Of(HistoryKind.Producer).Add($"{producerId}", -1, Now(text) with { Topic = id.Topic, Partition = id.Partition }, $"{id} {error}");
+        }
+    }
+
+    /// <summary>Notes how far behind the followers are that a leader has just proposed to remove from the ISR.</summary>
+    public void OnProposed(TopicPartition id, LeaderState leader, long maxLagMs)
+    {
+        foreach (var follower in leader.Leaving)
+        {
+            string trouble = follower.End == Follower.Unknown ? "has not fetched from this leader"
+                : follower.CaughtUpMs == Follower.Never ? "has never caught up with this leader"
+                : $"is {(time.MonotonicMs - follower.CaughtUpMs) / 1000} s behind, at offset {follower.End} of {leader.End}";
+            Add(id, $"asks to shrink the ISR because follower {follower.BrokerId} {trouble} (replica.lag.time.max.ms is {maxLagMs})", $"follower {follower.BrokerId}");
+        }
+    }
+
+    /// <summary>Clients choose member ids and reasons, which must not reach a terminal as control codes.</summary>
+    private static string Printable(string text)
+    {
+        if (text.Length <= LongestText && !text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+        {
+            return text;
+        }
+
+        var printable = new StringBuilder();
+        foreach (var rune in text.EnumerateRunes())
+        {
+            if (printable.Length >= LongestText)
+            {
+                return printable.Append('…').ToString();
+            }
+
+            bool isCode = Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
+            printable.Append(isCode ? $"\\u{rune.Value:x4}" : rune.ToString());
+        }
+
+        return printable.ToString();
+    }
+
+    private EventRings Of(HistoryKind kind) => _rings[(int)kind];
+
+    private HistoryEvent Now(string text) => new(time.GetUtcNow().ToUnixTimeMilliseconds(), nodeId, Printable(text));
+}

@@ -1,0 +1,93 @@
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.History;
+
+namespace Barnabas.Broker.History;
+
+/// <summary>Puts the controller's decisions about topics into words. The metadata log records no reasons, so they are read from the state of the brokers. Pure.</summary>
+internal static class TopicEvents
+{
+    public static IEnumerable<HistoryEvent> Of(MetadataChange change) => Describe(change).Select(
+        told => new HistoryEvent(change.Image.Provenance.LastTimestamp, HistoryEvent.Controller, told.Text)
+        {
+            Topic = told.Topic,
+            Partition = told.Partition,
+            MetadataOffset = change.Image.Provenance.LastOffset,
+        });
+
+    public static bool IsUncleanElection(PartitionRegistration old, PartitionRegistration now) =>
+        now is { Leader: not PartitionRegistration.NoLeader, LeaderRecoveryState: PartitionRegistration.Recovering }
+        && !old.Isr.Contains(now.Leader) && !old.EligibleLeaderReplicas.Contains(now.Leader);
+
+    private static IEnumerable<(string Topic, int Partition, string Text)> Describe(MetadataChange change)
+    {
+        var (before, after) = (change.Delta.Image, change.Image);
+        foreach (var topic in change.Delta.Topics?.DeletedTopics.Values ?? [])
+        {
+            yield return (topic.Name, -1, "the topic was deleted");
+        }
+
+        foreach (var topic in change.Delta.Topics?.ChangedTopics.Values ?? [])
+        {
+            int count = after.Topics.Find(topic.Id)?.Partitions.Length ?? 0;
+            if (topic.Image?.Partitions.Length != count)
+            {
+                yield return (topic.Name, -1, $"the topic {(topic.Image is null ? "was created with" : "grew to")} {count} {(count == 1 ? "partition" : "partitions")}");
+            }
+
+            foreach (var (index, now) in topic.PartitionChanges)
+            {
+                foreach (string text in topic.Image?.Partition(index) is { } old ? Describe(old, now, after.Cluster) : [])
+                {
+                    yield return (topic.Name, index, text);
+                }
+            }
+        }
+
+        foreach (var resource in change.Delta.Configurations?.ChangedResources ?? [])
+        {
+            // Keys and values are left out, because they need DESCRIBE_CONFIGS.
+            if (resource.Type == ConfigResourceType.Topic && before.Topics.Find(resource.Name) is not null && after.Topics.Find(resource.Name) is not null)
+            {
+                yield return (resource.Name, -1, "the topic's configuration was changed");
+            }
+        }
+    }
+
+    private static IEnumerable<string> Describe(PartitionRegistration old, PartitionRegistration now, ClusterImage cluster)
+    {
+        if (!old.Replicas.SequenceEqual(now.Replicas))
+        {
+            yield return $"a reassignment changed the replicas from {List(old.Replicas)} to {List(now.Replicas)}";
+        }
+
+        if (old.Isr.Except(now.Isr).ToArray() is [_, ..] left)
+        {
+            yield return $"the ISR shrank to {List(now.Isr)} because {string.Join(" and ", left.Select(id => TroubleOf(id) ?? $"broker {id} fell behind"))}";
+        }
+
+        if (now.Leader != old.Leader)
+        {
+            yield return now.Leader == PartitionRegistration.NoLeader ? $"there is no leader because {TroubleOf(old.Leader) ?? $"broker {old.Leader} left"} and no other replica is in sync"
+                : IsUncleanElection(old, now) ? $"broker {now.Leader} leads after an unclean election: it was not known to be in sync, so records may be lost"
+                : old.Leader == PartitionRegistration.NoLeader ? $"broker {now.Leader} is available again and leads"
+                : $"broker {now.Leader} leads because {TroubleOf(old.Leader) ?? (now.Leader == now.Replicas[0] ? "it is the preferred leader" : $"broker {old.Leader} left")}";
+        }
+
+        foreach (int joined in now.Isr.Where(id => id != now.Leader && !old.Isr.Contains(id)))
+        {
+            yield return $"the ISR grew to {List(now.Isr)} because broker {joined} caught up";
+        }
+
+        string? TroubleOf(int id) => cluster.Broker(id) switch
+        {
+            _ when !now.Replicas.Contains(id) => $"the replica on broker {id} was reassigned",
+            null => $"broker {id} was unregistered",
+            { InControlledShutdown: true } => $"broker {id} shut down",
+            { Fenced: true } => $"broker {id} stopped or lost contact with the controller",
+            var broker when !broker.IsOnline(now.DirectoryOf(id)) => $"a log directory of broker {id} failed",
+            _ => null,
+        };
+    }
+
+    private static string List(IEnumerable<int> brokers) => $"[{string.Join(',', brokers)}]";
+}

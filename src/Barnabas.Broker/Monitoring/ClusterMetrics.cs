@@ -1,0 +1,41 @@
+using Barnabas.Broker.History;
+using Barnabas.Broker.Metadata;
+using Barnabas.Metadata.Images;
+
+namespace Barnabas.Broker.Monitoring;
+
+/// <summary>The cluster and its quorum as this node sees them. Every node has the metadata, so brokers report the controller's metrics too. Thread-safe.</summary>
+internal sealed class ClusterMetrics(int nodeId, ControllerLoop loop)
+{
+    private const string Controller = "kafka.controller.kafkacontroller.";
+    private const string Raft = "kafka.server.raftmetrics.";
+
+    private long _uncleanElections;
+
+    private IEnumerable<PartitionRegistration> Partitions => loop.Image.Topics.ById.Values.SelectMany(static topic => topic.Partitions);
+
+    public void Declare(Instruments instruments)
+    {
+        instruments.Gauge(Controller + "activecontrollercount", "1 on the active controller, otherwise 0.", () => loop.Quorum.Leader.IsLeader(nodeId) ? 1 : 0);
+        instruments.Gauge(Controller + "activebrokercount", "Brokers in service.", () => loop.Image.Cluster.Brokers.Values.Count(static broker => !broker.Fenced));
+        instruments.Gauge(Controller + "fencedbrokercount", "Registered brokers that are out of service.", () => loop.Image.Cluster.Brokers.Values.Count(static broker => broker.Fenced));
+        instruments.Gauge(Controller + "globaltopiccount", "Topics in the cluster.", () => loop.Image.Topics.ById.Count);
+        instruments.Gauge(Controller + "globalpartitioncount", "Partitions in the cluster.", () => Partitions.Count());
+        instruments.Gauge(Controller + "offlinepartitionscount", "Partitions without a leader.", () => Partitions.Count(static partition => partition.Leader == PartitionRegistration.NoLeader));
+        instruments.Gauge(
+            Controller + "preferredreplicaimbalancecount", "Partitions not led by their first replica.", () => Partitions.Count(static partition => partition.Leader != partition.Replicas[0]));
+        instruments.Gauge(Controller + "lastappliedrecordoffset", "Last offset of the metadata log that this node has applied.", () => loop.Image.Provenance.LastOffset);
+        instruments.Total("kafka.controller.controllerstats.uncleanleaderelections", "Elections of a replica that was not in sync.", () => Interlocked.Read(ref _uncleanElections));
+        instruments.Gauge(Raft + "current_leader", "Node id of the quorum's leader; -1 if unknown.", () => loop.Quorum.Leader.LeaderId);
+        instruments.Gauge(Raft + "current_epoch", "Epoch of the quorum, which rises with each election.", () => loop.Quorum.Leader.Epoch);
+        instruments.Gauge(Raft + "high_watermark", "Committed end of the metadata log.", () => loop.Quorum.HighWatermark);
+    }
+
+    public void OnChanged(PartitionRegistration old, PartitionRegistration now)
+    {
+        if (TopicEvents.IsUncleanElection(old, now))
+        {
+            Interlocked.Increment(ref _uncleanElections);
+        }
+    }
+}

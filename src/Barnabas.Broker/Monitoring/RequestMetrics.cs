@@ -1,0 +1,57 @@
+using System.Diagnostics.Metrics;
+using Barnabas.Broker.Requests;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.Monitoring;
+
+/// <summary>Kafka's RequestMetrics. No label holds text that a client chose. Thread-safe.</summary>
+internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics traffic, TimeProvider time)
+{
+    private const string Prefix = "kafka.network.requestmetrics.";
+
+    private readonly Counter<long> _requests = instruments.Counter(Prefix + "requests", "Requests handled.");
+    private readonly Counter<long> _errors = instruments.Counter(Prefix + "errors", "Error codes in responses, one for each partition or other part that failed.");
+    private readonly Counter<long> _throttled = instruments.Counter(Prefix + "throttletimems", "Milliseconds for which quotas have held clients back.");
+    private readonly Histogram<double> _time = instruments.Meter.CreateHistogram<double>(
+        Prefix + "totaltimems",
+        unit: null,
+        "Milliseconds from a complete request until its response is ready, including waits for replicas and long polls.",
+        tags: null,
+        new() { HistogramBucketBoundaries = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000, 30_000] });
+
+    /// <summary>Returns the timestamp for <see cref="OnAnswered"/>, or null if nobody listens.</summary>
+    public long? Begin() => _requests.Enabled || _time.Enabled || _errors.Enabled || _throttled.Enabled || traffic.CountsFetches ? time.GetTimestamp() : null;
+
+    public void OnAnswered(RequestContext context, IResponse? response, long began)
+    {
+        KeyValuePair<string, object?> request = new("request", NameOf(context));
+        _requests.Add(1, request);
+        _time.Record(time.GetElapsedTime(began).TotalMilliseconds, request);
+        if (response is IThrottledResponse { ThrottleTimeMs: > 0 and var delayMs })
+        {
+            _throttled.Add(delayMs, request);
+        }
+
+        if (response is FetchResponse fetched && context.IsFromFollower is { } byFollower)
+        {
+            traffic.OnFetched(fetched, byFollower);
+        }
+
+        if (response is not null && _errors.Enabled && ResponseErrors.Of(response) is { } errors)
+        {
+            foreach (var error in errors)
+            {
+                _errors.Add(1, request, new("error", ErrorTable.Get(error).Name));
+            }
+        }
+    }
+
+    private static string NameOf(RequestContext context) => context.IsFromFollower switch
+    {
+        true => "FetchFollower",
+        false => "FetchConsumer",
+        null => Enum.GetName(context.ApiKey)!,
+    };
+}

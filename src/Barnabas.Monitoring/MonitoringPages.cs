@@ -1,0 +1,62 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Security.Cryptography;
+using System.Text;
+using Barnabas.Broker;
+using Barnabas.Broker.Authorization;
+using Barnabas.Broker.Configuration;
+using Barnabas.Network.Serving;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Monitoring;
+
+/// <summary>Answers /metrics, /health/live and /health/ready, from before the node starts until after it has stopped. Thread-safe.</summary>
+internal sealed class MonitoringPages(ILogger logger) : IDisposable
+{
+    private const string Starting = "the node is starting: it recovers its logs or waits for the quorum";
+
+    private volatile KafkaBroker? _broker;
+    private PrometheusText? _metrics;
+
+    private string? Failure => _broker?.Failed.IsFaulted == true ? "the node has failed; its log says why" : null;
+
+    /// <summary>Called once, when the node has started. Counting begins here.</summary>
+    public void Attach(KafkaBroker broker)
+    {
+        _metrics = new(broker.Monitor, logger);
+        _broker = broker;
+    }
+
+    /// <summary>Returns the page at a path, or null if the path is not one of ours.</summary>
+    /// <param name="path">The path of the request.</param>
+    /// <param name="authorization">Its Authorization header.</param>
+    public async Task<MonitoringPage?> FindAsync(string? path, string? authorization = null) => path switch
+    {
+        "/health/live" => Health(Failure),
+        "/health/ready" => Health(_broker is { } broker ? Failure ?? broker.Monitor.WhyNotReady : Starting),
+        "/metrics" when _broker is { } broker =>
+            Refusal(broker.Monitor.Configuration, authorization) ?? new(HttpStatusCode.OK, PrometheusText.ContentType, await _metrics!.ScrapeAsync().ConfigureAwait(false)),
+        "/metrics" => Health(Starting),
+        _ => null,
+    };
+
+    public void Dispose() => _metrics?.Dispose();
+
+    private static MonitoringPage Health(string? trouble) => MonitoringPage.Line(trouble is null ? HttpStatusCode.OK : HttpStatusCode.ServiceUnavailable, trouble ?? "ok");
+
+    /// <summary>Metrics name every topic and group, so they are public only if the node tells those to anybody anyway.</summary>
+    private static MonitoringPage? Refusal(BrokerConfiguration configuration, string? authorization)
+    {
+        if (configuration.Monitoring.Token is { Length: > 0 } token)
+        {
+            bool matches = AuthenticationHeaderValue.TryParse(authorization, out var given) && given.Scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)
+                && CryptographicOperations.FixedTimeEquals(Hash(given.Parameter ?? ""), Hash(token));
+            return matches ? null : MonitoringPage.Line(HttpStatusCode.Unauthorized, "Send the value of barnabas.metrics.token in the header 'Authorization: Bearer TOKEN'.");
+        }
+
+        bool isOpen = AuthorizerSettings.Of(configuration) is null && configuration.Listeners.All(static listener => listener.SecurityProtocol == SecurityProtocol.Plaintext);
+        return isOpen ? null : MonitoringPage.Line(HttpStatusCode.Forbidden, "This node uses TLS, SASL or ACLs, so its metrics need a token: set barnabas.metrics.token.");
+    }
+
+    private static byte[] Hash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
+}

@@ -1,0 +1,90 @@
+using System.Diagnostics.Metrics;
+using Barnabas.Broker;
+using Barnabas.Broker.Monitoring;
+using Microsoft.Extensions.Logging;
+using OpenTelemetry;
+using OpenTelemetry.Exporter;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Resources;
+
+namespace Barnabas.Monitoring;
+
+/// <summary>Pushes a node's metrics to an OpenTelemetry collector over HTTP, until it is disposed. Owned by whoever runs the node.</summary>
+internal sealed partial class OtlpExport : IAsyncDisposable
+{
+    private const int TimeoutMs = 5000;
+
+    private readonly KafkaBroker _broker;
+    private readonly Uri _endpoint;
+    private readonly ILogger _logger;
+    private readonly MeterProvider[] _providers;
+    private readonly PeriodicTimer _timer;
+    private readonly Task _pushing;
+
+    public OtlpExport(KafkaBroker broker, TimeProvider time, ILogger logger)
+    {
+        var endpoint = new Uri(broker.Monitor.Configuration.Monitoring.OtlpEndpoint);
+        (_broker, _endpoint, _logger) = (broker, endpoint.AbsolutePath == "/" ? new(endpoint, "/v1/metrics") : endpoint, logger);
+
+        // Gauges have no temporality on the wire, but only with Delta does the library free the series of deleted topics and groups.
+        _providers =
+        [
+            Provider(MetricReaderTemporalityPreference.Delta, static instrument => instrument is ObservableGauge<long>),
+            Provider(MetricReaderTemporalityPreference.Cumulative, static instrument => instrument is not ObservableGauge<long>),
+        ];
+        _timer = new(Node.Configuration.Monitoring.OtlpInterval, time);
+        _pushing = PushAsync();
+    }
+
+    private NodeMonitor Node => _broker.Monitor;
+
+    public async ValueTask DisposeAsync()
+    {
+        _timer.Dispose();
+        await _pushing.ConfigureAwait(false);
+        await Task.WhenAll(_providers.Select(static provider => Aside(() => provider.Shutdown(TimeoutMs)))).ConfigureAwait(false);
+        Array.ForEach(_providers, static provider => provider.Dispose());
+    }
+
+    /// <summary>The library blocks while it sends, which must not take a thread from the broker.</summary>
+    private static Task<bool> Aside(Func<bool> send) => Task.Factory.StartNew(send, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private MeterProvider Provider(MetricReaderTemporalityPreference temporality, Func<Instrument, bool> wanted)
+    {
+        var exporter = new OtlpMetricExporter(new() { Endpoint = _endpoint, Protocol = OtlpExportProtocol.HttpProtobuf, TimeoutMilliseconds = TimeoutMs });
+        return Sdk.CreateMeterProviderBuilder()
+            .ConfigureResource(resource => resource
+                .AddService("barnabas", serviceInstanceId: $"{Node.Configuration.NodeId}")
+                .AddAttributes([new("kafka.cluster.id", _broker.ClusterId)])
+                .AddEnvironmentVariableDetector())
+            .AddMeter(ExportedMetrics.RuntimeMeter, "Barnabas.*")
+            .AddView(instrument => !wanted(instrument) || !Node.Exports(instrument) ? MetricStreamConfiguration.Drop : new()
+            {
+                Name = ExportedMetrics.NameOf(instrument),
+                CardinalityLimit = Node.Instruments.IsWide(instrument) ? Node.Configuration.Monitoring.MaxSeries : instrument.IsObservable ? 10 : null,
+            })
+            .AddReader(new BaseExportingMetricReader(exporter) { TemporalityPreference = temporality })
+            .Build();
+    }
+
+    private async Task PushAsync()
+    {
+        bool worked = true;
+        while (await _timer.WaitForNextTickAsync().ConfigureAwait(false))
+        {
+            await Node.RefreshAsync().ConfigureAwait(false);
+            bool works = await Aside(() => _providers.All(static provider => provider.ForceFlush())).ConfigureAwait(false);
+            if (worked && !works)
+            {
+                LogRefused(_endpoint.Authority);
+            }
+
+            worked = works;
+        }
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The collector at {Address} does not take the metrics; the node keeps trying. barnabas.metrics.otlp.endpoint must name a receiver of OTLP over HTTP")]
+    private partial void LogRefused(string address);
+}

@@ -1,0 +1,46 @@
+using System.Diagnostics.Metrics;
+using Prometheus;
+
+namespace Barnabas.Monitoring;
+
+/// <summary>The series of one instrument in a registry. The first measurement determines the names of the labels. Thread-safe.</summary>
+internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry registry)
+{
+    private static readonly double[] DefaultBuckets = [1, 10, 100, 1000, 10_000];
+
+    private Collector? _collector;
+
+    public void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    {
+        string[] labels = tags.IsEmpty ? [] : new string[tags.Length];
+        for (int i = 0; i < labels.Length; i++)
+        {
+            labels[i] = tags[i].Value?.ToString() ?? "";
+        }
+
+        // Threads that race here get the same collector from the registry.
+        switch (_collector ??= Create([.. tags.ToArray().Select(static tag => tag.Key.Replace('.', '_'))]))
+        {
+            case Counter counter:
+                counter.WithLabels(labels).Inc(value);
+                break;
+            case Gauge gauge:
+                gauge.WithLabels(labels).Set(value);
+                break;
+            case Histogram histogram:
+                histogram.WithLabels(labels).Observe(value);
+                break;
+        }
+    }
+
+    private Collector Create(string[] labels)
+    {
+        var factory = Metrics.WithCustomRegistry(registry);
+        factory.ExemplarBehavior = ExemplarBehavior.NoExemplars();
+        string name = ExportedMetrics.PrometheusNameOf(instrument);
+        string help = instrument.Description ?? instrument.Name;
+        return ExportedMetrics.IsCounter(instrument) ? factory.CreateCounter(name, help, labels)
+            : instrument.IsObservable ? factory.CreateGauge(name, help, labels)
+            : factory.CreateHistogram(name, help, labels, new() { Buckets = (instrument as Histogram<double>)?.Advice?.HistogramBucketBoundaries?.ToArray() ?? DefaultBuckets });
+    }
+}

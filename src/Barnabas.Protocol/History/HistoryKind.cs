@@ -1,0 +1,16 @@
+namespace Barnabas.Protocol.History;
+
+/// <summary>The kinds of things whose last events brokers remember, numbered as on the wire.</summary>
+internal enum HistoryKind : sbyte
+{
+    /// <summary>A topic and its partitions.</summary>
+    Topic = 0,
+
+    Group = 1,
+
+    /// <summary>An idempotent or transactional producer, named by its producer id.</summary>
+    Producer = 2,
+
+    /// <summary>A transactional id.</summary>
+    Transaction = 3,
+}

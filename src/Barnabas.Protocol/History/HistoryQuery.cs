@@ -1,0 +1,43 @@
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Protocol.History;
+
+/// <summary>
+/// Asks a broker for the last events of something, in the whole cluster. It travels as a tagged field of DescribeCluster, which Apache Kafka ignores.
+/// Later releases may append to the field. Immutable.
+/// </summary>
+/// <param name="Kind">What the name stands for.</param>
+/// <param name="Name">A topic, group id, producer id or transactional id.</param>
+/// <param name="Partition">One partition of a topic, or -1 for all.</param>
+internal sealed record HistoryQuery(HistoryKind Kind, string Name, int Partition = -1)
+{
+    /// <summary>Far above the tags of Apache Kafka, which count from 0.</summary>
+    public const int Tag = 0xBA4A;
+
+    /// <summary>Set between brokers: the receiver answers for itself and asks nobody else.</summary>
+    public bool IsLocal { get; init; }
+
+    /// <summary>Returns the query in a request, or null if it has none.</summary>
+    /// <exception cref="ProtocolException">The field is malformed.</exception>
+    public static HistoryQuery? Of(DescribeClusterRequest request)
+    {
+        if (request.UnknownTaggedFields?.Find(static tagged => tagged.Tag == Tag) is not { Tag: Tag } found)
+        {
+            return null;
+        }
+
+        var reader = new MessageReader(found.Data);
+        return new((HistoryKind)reader.ReadInt8(), reader.ReadString(flexible: true, nameof(Name)), reader.ReadInt32()) { IsLocal = reader.ReadBoolean() };
+    }
+
+    public DescribeClusterRequest ToRequest()
+    {
+        using var writer = new MessageWriter();
+        writer.WriteInt8((sbyte)Kind);
+        writer.WriteString(Name, flexible: true, nameof(Name));
+        writer.WriteInt32(Partition);
+        writer.WriteBoolean(IsLocal);
+        return new() { UnknownTaggedFields = [new(Tag, writer.WrittenSpan.ToArray())] };
+    }
+}

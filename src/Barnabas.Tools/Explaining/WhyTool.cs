@@ -1,0 +1,124 @@
+using System.CommandLine;
+using System.Globalization;
+using Barnabas.Client.Clusters;
+using Barnabas.Client.Errors;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Presenting;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Explaining;
+
+/// <summary><c>barnabas why</c>: shows the last events of a topic, partition, group or producer, as the brokers remember them.</summary>
+internal sealed class WhyTool : Tool
+{
+    private const string Kinds = "topic, partition, group, producer or transaction";
+
+    internal override string Name => "why";
+
+    internal override string Summary => "Shows what last happened to a topic, partition, group or producer, and why.";
+
+    internal override string[] Examples => ["partition orders-0 --bootstrap-server localhost:9092", "group billing --bootstrap-server localhost:9092"];
+
+    internal override IEnumerable<Option> Options => Connection.All;
+
+    internal override IEnumerable<Argument> Arguments => [Kind, Subject];
+
+    private Connection Connection { get; } = new();
+
+    private Argument<string?> Kind { get; } = new("kind") { Description = $"One of {Kinds}.", Arity = ArgumentArity.ZeroOrOne };
+
+    private Argument<string?> Subject { get; } = new("name")
+    {
+        Description = "The topic, topic-partition, group id, producer id or transactional id.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    internal override async Task<int> RunAsync(Invocation run)
+    {
+        var (kind, name) = (run.Parsed.GetValue(Kind), run.Parsed.GetValue(Subject));
+        var query = QueryOf(kind, name ?? throw new UsageException($"Name a {Kinds}, for example: barnabas why group billing."));
+        var report = await AskAsync(run, query).ConfigureAwait(false);
+        if (report.Error != ErrorCode.None)
+        {
+            throw new ToolException($"The events of {kind} {name} were refused with {ErrorTable.Get(report.Error).Name}; reading them needs the Describe permission.");
+        }
+
+        Show(run, $"Events of {kind} {name}", report.Events);
+        if (report.Events.Count == 0)
+        {
+            run.Context.Error.WriteLine($"No events of {kind} {name} are known. Check the name; brokers also forget their events when they restart.");
+        }
+
+        foreach (int node in report.UnknownNodes)
+        {
+            run.Context.Error.WriteLine($"The events of broker {node} are unknown: it did not answer, or keeps none.");
+        }
+
+        return 0;
+    }
+
+    /// <summary>Tries one broker after another, because some may be down or run Apache Kafka.</summary>
+    private async Task<HistoryReport> AskAsync(Invocation run, HistoryQuery query)
+    {
+        var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
+        await using var cluster = new ClusterClient(options, run.Context.Random);
+        using var patience = new CancellationTokenSource(TimeSpan.FromMilliseconds(options.DefaultApiTimeoutMs), options.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, run.Cancellation);
+        string? trouble = null;
+        try
+        {
+            foreach (int broker in (await cluster.RequireBrokersAsync(either.Token).ConfigureAwait(false)).Brokers.Keys)
+            {
+                try
+                {
+                    using var answer = await cluster.AskAsync(broker, ApiKey.DescribeCluster, _ => query.ToRequest(), either.Token).ConfigureAwait(false);
+                    if (HistoryReport.Of(answer.Response) is { } report)
+                    {
+                        return report;
+                    }
+                }
+                catch (KafkaException failure)
+                {
+                    trouble = failure.Message;
+                }
+            }
+        }
+        catch (OperationCanceledException) when (patience.IsCancellationRequested)
+        {
+            trouble = $"No broker answered within {options.DefaultApiTimeoutMs} ms (default.api.timeout.ms).";
+        }
+
+        throw new ToolException(trouble ?? "This cluster keeps no events: its brokers run Apache Kafka or an older Barnabas.");
+    }
+
+    private static HistoryQuery QueryOf(string? kind, string name) => kind switch
+    {
+        "topic" => new(HistoryKind.Topic, name),
+        "partition" => name.LastIndexOfAny(['-', ':']) is > 0 and var end && int.TryParse(name.AsSpan(end + 1), out int index)
+            ? new(HistoryKind.Topic, name[..end], index)
+            : throw new UsageException($"'{name}' is not a partition: write its topic and number, for example orders-0."),
+        "group" => new(HistoryKind.Group, name),
+        "producer" => long.TryParse(name, out long id) ? new(HistoryKind.Producer, $"{id}") : new(HistoryKind.Transaction, name),
+        "transaction" => new(HistoryKind.Transaction, name),
+        _ => throw new UsageException($"'{kind}' is not one of {Kinds}."),
+    };
+
+    private static void Show(Invocation run, string title, IReadOnlyList<HistoryEvent> events)
+    {
+        var listing = new Listing(title, "Time", "Source", "Partition", "Event", "Count");
+        List<string> lines = [];
+        foreach (var happened in events)
+        {
+            string time = DateTimeOffset.FromUnixTimeMilliseconds(happened.TimeMs).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+            string source = happened.NodeId == HistoryEvent.Controller ? "controller" : $"broker {happened.NodeId}";
+            string? partition = happened.Partition < 0 ? null : $"{happened.Topic}-{happened.Partition}";
+            listing.Add(time, source, partition, happened.Text, happened.Count);
+            lines.Add($"{time}  {source,-10}  {(partition is null ? "" : $"{partition}: ")}{happened.Text}{(happened.Count > 1 ? $" (the last of {happened.Count})" : "")}");
+        }
+
+        run.Results.Show(listing, writer => lines.ForEach(writer.WriteLine));
+    }
+}

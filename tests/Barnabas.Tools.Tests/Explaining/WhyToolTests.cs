@@ -1,0 +1,121 @@
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Producing;
+using Barnabas.Network.Serving;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing.Clusters;
+using Barnabas.Testing.Fakes;
+using Barnabas.Testing.Security;
+using Barnabas.Tools.Tests.Monitoring;
+using Barnabas.Tools.Tests.Running;
+
+namespace Barnabas.Tools.Tests.Explaining;
+
+public sealed class WhyToolTests
+{
+    [Fact]
+    public async Task A_partition_tells_of_a_slow_follower_and_a_new_leader()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(3, ("replica.lag.time.max.ms", "1000"), ("broker.session.timeout.ms", "120000"));
+        int controller = (await cluster.Admin.DescribeMetadataQuorumAsync()).LeaderId;
+        var (leader, slow) = (cluster.Node((controller % 3) + 1), cluster.Node(((controller + 1) % 3) + 1));
+        string server = $"--bootstrap-server {leader.Address} --topic orders";
+        (await OurTool.RunAsync("topics", $"{server} --create --replica-assignment {leader.Id}:{controller}:{slow.Id}")).Succeeded();
+        (await OurTool.RunAsync("console-producer", server, "first\n")).Succeeded();
+
+        slow.CutOff();
+        (await OurTool.RunAsync("console-producer", server, "second\n")).Succeeded();
+        slow.Heal();
+        var told = await UntilToldAsync(cluster, "partition orders-0", $"because broker {slow.Id} caught up", $"asks to shrink the ISR because follower {slow.Id} ");
+        Assert.Contains($"broker {slow.Id} fell behind", told.Out);
+        Assert.Single(told.Lines, static line => line.EndsWith("controller  the topic was created with 1 partition", StringComparison.Ordinal));
+
+        await leader.StopAsync();
+        told = await UntilToldAsync(cluster, "topic orders", $"leads because broker {leader.Id} shut down");
+        Assert.Contains($"The events of broker {leader.Id} are unknown", told.Error);
+    }
+
+    [Theory]
+    [InlineData(GroupProtocol.Classic, @"prepares to rebalance after generation \d+: member red\\u001b\[31m\S+ left")]
+    [InlineData(GroupProtocol.Consumer, @"member \S+ leaves")]
+    public async Task A_group_tells_who_left_without_terminal_codes(GroupProtocol protocol, string pattern)
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        await cluster.CreateTopicAsync("orders");
+        (await OurTool.RunAsync("console-producer", $"--bootstrap-server {cluster.BootstrapServers} --topic orders", "a\n")).Succeeded();
+        ConsumerOptions options = new() { GroupId = "billing", GroupProtocol = protocol, ClientId = "red\e[31m", AutoOffsetReset = AutoOffsetReset.Earliest };
+        await using (var consumer = cluster.CreateConsumer<string, string>(options))
+        {
+            consumer.Subscribe(["orders"]);
+            await consumer.ReadAllAsync().FirstAsync();
+        }
+
+        string told = (await WhyAsync(cluster, "group billing")).Succeeded().Out;
+        Assert.Matches(pattern, told);
+        Assert.DoesNotContain('\e', told);
+    }
+
+    [Fact]
+    public async Task A_producer_tells_of_a_repeated_batch_and_of_being_fenced()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        using var scraper = new Scraper(cluster.Broker);
+        await cluster.CreateTopicAsync("orders");
+        await using var producer = cluster.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payments" });
+        await producer.InitTransactionsAsync();
+        producer.BeginTransaction();
+        cluster.Replies.Next(ApiKey.Produce, FakeReply.LoseAnswer);
+        await producer.SendAsync(new("orders", "key", "value"));
+        Assert.Equal(1, (await scraper.ScrapeAsync())["barnabas_transactions_open"]);
+        long id = (await cluster.Admin.FenceProducersAsync(["payments"]))["payments"].Value.ProducerId;
+
+        Assert.Contains($"orders-0: ignored a batch of producer {id} that was sent again", (await WhyAsync(cluster, $"producer {id}")).Out);
+        Assert.Matches("started with epoch 0\n.*was aborted.*\n.*fences every earlier producer", (await WhyAsync(cluster, "transaction payments")).Out);
+        Assert.Equal(1, (await scraper.ScrapeAsync())["""barnabas_transactions_ended_total{outcome="abort"}"""]);
+    }
+
+    [Fact]
+    public async Task Events_need_the_permission_to_describe()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(
+            new KafkaClusterOptions { SecurityProtocol = SecurityProtocol.SaslPlaintext, Users = [new TestUser("alice").Reads("orders", "billing")] });
+        await cluster.CreateTopicAsync("orders");
+        await cluster.CreateTopicAsync("salaries");
+        await using var producer = cluster.CreateProducer<string, string>();
+        foreach (string topic in (string[])["orders", "salaries"])
+        {
+            cluster.Replies.Next(ApiKey.Produce, FakeReply.LoseAnswer);
+            await producer.SendAsync(new(topic, "key", "value"));
+        }
+
+        string file = Path.Combine(cluster.DataDirectory, "alice.properties");
+        await File.WriteAllLinesAsync(file, cluster.ClientProperties("alice").Select(static property => $"{property.Key}={property.Value}"));
+        Assert.Contains("was created", (await AsAliceAsync("topic orders")).Succeeded().Out);
+        Assert.Contains("No events of group billing", (await AsAliceAsync("group billing")).Succeeded().Error);
+        Assert.Contains("orders-0", Assert.Single((await AsAliceAsync("producer 0")).Lines));
+        Assert.Contains("TOPIC_AUTHORIZATION_FAILED", (await AsAliceAsync("partition salaries-0")).Failed().Error);
+        Assert.Contains("GROUP_AUTHORIZATION_FAILED", (await AsAliceAsync("group payroll")).Failed().Error);
+        Assert.Contains("TRANSACTIONAL_ID_AUTHORIZATION_FAILED", (await AsAliceAsync("transaction payroll")).Failed().Error);
+
+        Task<ToolResult> AsAliceAsync(string arguments) => WhyAsync(cluster, $"{arguments} --command-config {file}");
+    }
+
+    [Fact]
+    public async Task Mistakes_and_brokers_without_a_history_are_explained()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        cluster.Replies.On(ApiKey.DescribeCluster, FakeReply.Answer(new DescribeClusterResponse()));
+        Assert.Contains("keeps no events", (await WhyAsync(cluster, "topic orders")).Failed().Error);
+        Assert.Contains("for example orders-0", (await WhyAsync(cluster, "partition orders")).Failed().Error);
+        Assert.Contains("Name a topic", (await WhyAsync(cluster, "")).Failed().Error);
+    }
+
+    private static Task<ToolResult> WhyAsync(KafkaCluster cluster, string arguments) => OurTool.RunAsync("why", $"{arguments} --bootstrap-server {cluster.BootstrapServers}");
+
+    private static async Task<ToolResult> UntilToldAsync(KafkaCluster cluster, string arguments, params string[] texts)
+    {
+        ToolResult? told = null;
+        await cluster.UntilAsync(async _ => texts.All((told = (await WhyAsync(cluster, arguments)).Succeeded()).Out.Contains), texts[0]);
+        return told!;
+    }
+}

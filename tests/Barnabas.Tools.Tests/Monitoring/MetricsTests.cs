@@ -1,0 +1,119 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using System.Net;
+using System.Text.RegularExpressions;
+using Barnabas.Client;
+using Barnabas.Client.Consuming;
+using Barnabas.Monitoring;
+using Barnabas.Network.Serving;
+using Barnabas.Testing.Clusters;
+using Barnabas.Tools.Tests.Running;
+
+namespace Barnabas.Tools.Tests.Monitoring;
+
+public sealed partial class MetricsTests
+{
+    [Fact]
+    public async Task Traffic_requests_and_logs_are_counted_for_their_own_broker()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        await using var other = await KafkaCluster.StartAsync();
+        using Scraper scraper = new(cluster.Broker), bystander = new(other.Broker);
+        await cluster.CreateTopicAsync("orders");
+        await RunAsync(cluster, "console-producer", "--topic orders", "a\nb\nc\n");
+        await RunAsync(cluster, "console-consumer", "--topic orders --partition 0 --offset 0 --max-messages 3");
+        await cluster.Admin.DeleteTopicsAsync(["missing"]);
+
+        var seen = await scraper.ScrapeAsync();
+        double size = seen["""kafka_log_log_size{topic="orders",partition="0"}"""];
+        Assert.Equal(3, seen["""kafka_server_brokertopicmetrics_messagesin_total{topic="orders"}"""]);
+        Assert.Equal(size, seen["""kafka_server_brokertopicmetrics_bytesin_total{topic="orders"}"""]);
+        Assert.Equal(size, seen["""kafka_server_brokertopicmetrics_bytesout_total{topic="orders"}"""]);
+        Assert.Equal(1, seen["""kafka_network_requestmetrics_totaltimems_count{request="CreateTopics"}"""]);
+        Assert.Equal(1, seen["""kafka_network_requestmetrics_errors_total{request="DeleteTopics",error="UNKNOWN_TOPIC_OR_PARTITION"}"""]);
+        Assert.DoesNotContain((await bystander.ScrapeAsync()).Keys, static series => series.Contains("orders") || series.Contains("Produce"));
+
+        await cluster.Admin.DeleteTopicsAsync(["orders"]);
+        Assert.DoesNotContain((await scraper.ScrapeAsync()).Keys, static series => series.Contains("orders"));
+    }
+
+    [Fact]
+    public async Task Series_are_limited_and_names_stay_text()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(("barnabas.metrics.max.series", "1"));
+        using var scraper = new Scraper(cluster.Broker);
+        await cluster.CreateTopicAsync("orders");
+        await RunAsync(cluster, "console-producer", "--topic orders", "a\nb\n");
+        await CommitAsync(cluster, "closer", partitions: 1, offset: 1);
+        await CommitAsync(cluster, "ü\\\"} 1\nforged", partitions: 1, offset: 0);
+
+        var seen = await scraper.ScrapeAsync();
+        Assert.Equal(
+            new("""kafka_consumergroup_lag{consumergroup="ü\\\"} 1\nforged",topic="orders"}""", 2),
+            Assert.Single(seen, static series => series.Key.StartsWith("kafka_consumergroup_lag", StringComparison.Ordinal)));
+        Assert.True(seen["barnabas_metrics_omitted_total"] > 0);
+    }
+
+    [Fact]
+    public async Task Lag_spans_brokers_and_a_stopped_broker_shows()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(3);
+        using Scraper first = new(cluster.Node(1).Broker), second = new(cluster.Node(2).Broker), third = new(cluster.Node(3).Broker);
+        await RunAsync(cluster, "topics", "--create --topic orders --replica-assignment 1:3,2:3,3:1");
+        await RunAsync(cluster, "console-producer", "--topic orders", "a\nb\nc\nd\n");
+        await CommitAsync(cluster, "billing", partitions: 3, offset: 0);
+        await UntilAsync("""kafka_consumergroup_lag{consumergroup="billing",topic="orders"}""", 4);
+        await UntilAsync("kafka_controller_kafkacontroller_activecontrollercount", 1);
+
+        await cluster.Node(3).StopAsync();
+        await UntilAsync("kafka_server_replicamanager_underminisrpartitioncount", 3);
+        await UntilAsync("""kafka_cluster_partition_underreplicated{topic="orders",partition="2"}""", 1);
+        Assert.Equal(HttpStatusCode.OK, await first.StatusAsync("/health/ready"));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await third.StatusAsync("/health/ready"));
+
+        Task UntilAsync(string series, double sum) => cluster.UntilAsync(
+            async _ => (await Task.WhenAll(first.ScrapeAsync(), second.ScrapeAsync(), third.ScrapeAsync())).Sum(seen => seen.GetValueOrDefault(series)) == sum, $"{series} is {sum}");
+    }
+
+    [Theory]
+    [InlineData("", HttpStatusCode.Forbidden, HttpStatusCode.Forbidden)]
+    [InlineData("sesame", HttpStatusCode.Unauthorized, HttpStatusCode.OK)]
+    public async Task A_secure_node_serves_metrics_only_for_its_token(string token, HttpStatusCode without, HttpStatusCode with)
+    {
+        await using var cluster = await StartSecureAsync(token);
+        using var scraper = new Scraper(cluster.Broker);
+        Assert.Equal(without, await scraper.StatusAsync("/metrics"));
+        Assert.Equal(without, await scraper.StatusAsync("/metrics", "Bearer sesam"));
+        Assert.Equal(with, await scraper.StatusAsync("/metrics", "Bearer sesame"));
+        Assert.Equal(HttpStatusCode.OK, await scraper.StatusAsync("/health/ready"));
+    }
+
+    [Fact]
+    public async Task The_manual_lists_exactly_the_exported_metrics_and_dashboard_and_alerts_use_no_others()
+    {
+        await using var cluster = await StartSecureAsync("");
+        ConcurrentBag<Instrument> instruments = [];
+        using var listener = new MeterListener { InstrumentPublished = (instrument, _) => instruments.Add(instrument) };
+        listener.Start();
+        HashSet<string> exported = [.. instruments.Where(instrument => cluster.Broker.Monitor.Exports(instrument)).Select(ExportedMetrics.PrometheusNameOf)];
+        Assert.Equal(exported.Order(), NamesIn("docs/monitoring.md").Order());
+        Assert.NotEmpty(NamesIn("config/grafana-dashboard.json"));
+        Assert.Subset(exported, NamesIn("config/grafana-dashboard.json"));
+        Assert.Subset(exported, NamesIn("docs/operations.md"));
+    }
+
+    private static HashSet<string> NamesIn(string path) =>
+        [.. MetricName().Matches(File.ReadAllText(Path.Combine(Repository.Root, path))).Select(static name => name.Value.Replace("_bucket", ""))];
+
+    private static Task<KafkaCluster> StartSecureAsync(string token) => KafkaCluster.StartAsync(
+        new KafkaClusterOptions { SecurityProtocol = SecurityProtocol.SaslPlaintext, Configuration = new Dictionary<string, string> { ["barnabas.metrics.token"] = token } });
+
+    private static async Task RunAsync(KafkaCluster cluster, string tool, string arguments, string input = "") =>
+        (await OurTool.RunAsync(tool, $"--bootstrap-server {cluster.BootstrapServers} {arguments}", input)).Succeeded();
+
+    private static async Task CommitAsync(KafkaCluster cluster, string group, int partitions, long offset) => (await cluster.Admin.AlterConsumerGroupOffsetsAsync(
+        group, Enumerable.Range(0, partitions).ToDictionary(static index => new TopicPartition("orders", index), _ => new OffsetAndMetadata(offset)))).EnsureSuccess();
+
+    [GeneratedRegex(@"(?<![\w.])(kafka|barnabas|dotnet)_[a-z_]+")]
+    private static partial Regex MetricName();
+}

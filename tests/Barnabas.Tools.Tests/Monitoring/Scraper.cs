@@ -1,0 +1,25 @@
+using System.Globalization;
+using System.Net;
+using System.Text;
+using Barnabas.Broker;
+using Barnabas.Monitoring;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Barnabas.Tools.Tests.Monitoring;
+
+/// <summary>Reads the monitoring pages of a node in this process.</summary>
+internal sealed class Scraper : IDisposable
+{
+    private readonly MonitoringPages _pages = new(NullLogger.Instance);
+
+    public Scraper(KafkaBroker broker) => _pages.Attach(broker);
+
+    public async Task<HttpStatusCode> StatusAsync(string path, string? authorization = null) => (await _pages.FindAsync(path, authorization))!.Status;
+
+    /// <summary>Returns the values by name and labels, as they are written.</summary>
+    public async Task<Dictionary<string, double>> ScrapeAsync(string? authorization = null) =>
+        Encoding.UTF8.GetString((await _pages.FindAsync("/metrics", authorization))!.Body.Span).Split('\n').Where(static line => line is [not '#', ..])
+            .ToDictionary(static line => line[..line.LastIndexOf(' ')], static line => double.Parse(line[line.LastIndexOf(' ')..], CultureInfo.InvariantCulture));
+
+    public void Dispose() => _pages.Dispose();
+}
