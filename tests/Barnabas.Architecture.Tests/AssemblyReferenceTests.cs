@@ -17,7 +17,7 @@ public sealed class AssemblyReferenceTests
         ["Broker"] = ["Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination"],
         ["Client"] = ["Protocol", "Network"],
         ["Client.Hosting"] = ["Protocol", "Network", "Client"],
-        ["Console"] = ["Client", "Protocol"],
+        ["Console"] = ["Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination", "Broker", "Client"],
         ["Testing"] = ["Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination", "Broker", "Client"],
         ["Tools"] = ["Protocol", "Network", "Metadata", "Client"],
         ["Cli"] = ["Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination", "Broker", "Client", "Client.Hosting", "Console", "Testing", "Tools"],

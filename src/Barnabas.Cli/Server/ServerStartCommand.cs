@@ -41,7 +41,13 @@ internal static class ServerStartCommand
         {
             var configuration = Configure(arguments, parsed);
             string? clusterId = container?.GetValueOrDefault(ContainerEnvironment.ClusterId);
+            await using var http = HttpService.Begin(configuration, logging);
             await using var broker = await KafkaBroker.StartAsync(new() { Configuration = configuration, Logging = logging, ClusterId = clusterId is "" ? null : clusterId }, stop.Token);
+            if (http is not null)
+            {
+                Console.WriteLine($"The console is at {await http.AttachAsync(broker)}");
+            }
+
             foreach (var listener in broker.Listeners)
             {
                 Console.WriteLine($"Barnabas listens on {listener}");

@@ -58,5 +58,7 @@ internal static class ListenersConfigs
             .Doc("How long a SASL session lasts before it must authenticate again; 0 means no limit."),
         Int("connection.failed.authentication.delay.ms", Low).Default(100).AtLeast(0).ActedOn()
             .Doc("Delay before a connection is closed after failed authentication."),
+        String("barnabas.http.listener", Medium).Default("").Internal().ActedOn()
+            .Doc("Where the web console, metrics and health checks are served: host:port or https://host:port. Empty for nowhere."),
     ];
 }

@@ -1,0 +1,36 @@
+using Barnabas.Broker;
+using Barnabas.Broker.Configuration;
+using Barnabas.WebConsole.Serving;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.WebConsole;
+
+/// <summary>Everything on a node's HTTP port. The port opens while the broker starts, so it answers during a long recovery too.</summary>
+internal sealed class ConsoleServer : IAsyncDisposable
+{
+    private readonly Func<KafkaBroker?> _broker;
+    private HttpPort _port = null!;
+
+    private ConsoleServer(Func<KafkaBroker?> broker) => _broker = broker;
+
+    /// <summary>With the actual port.</summary>
+    public HttpAddress Address => _port.Address;
+
+    /// <summary>Opens the port. <paramref name="broker"/> returns null until the broker has started.</summary>
+    public static async Task<ConsoleServer> StartAsync(HttpAddress address, BrokerConfiguration configuration, Func<KafkaBroker?> broker, TimeProvider time, ILoggerFactory logging)
+    {
+        var tls = address.HasTls ? new HttpsLayer(configuration, time, logging.CreateLogger<HttpsLayer>()) : null;
+        var server = new ConsoleServer(broker);
+        server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, logging);
+        return server;
+    }
+
+    public async ValueTask DisposeAsync() => await _port.DisposeAsync();
+
+    private Task ServeAsync(HttpContext http)
+    {
+        http.Response.StatusCode = _broker() is null ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status404NotFound;
+        return Task.CompletedTask;
+    }
+}

@@ -1,0 +1,30 @@
+using System.Globalization;
+using System.Net;
+using Barnabas.Broker.Configuration;
+
+namespace Barnabas.WebConsole.Serving;
+
+/// <summary>Where the HTTP port listens. An empty host means every interface.</summary>
+internal sealed record HttpAddress(bool HasTls, string Host, int Port)
+{
+    public const string Key = "barnabas.http.listener";
+
+    /// <exception cref="ConfigurationException">The text is not an address.</exception>
+    public static HttpAddress Parse(string text)
+    {
+        string[] parts = text.Trim().TrimEnd('/').Split("://", 2);
+        string scheme = parts.Length == 2 ? parts[0].ToLowerInvariant() : "http";
+        int colon = parts[^1].LastIndexOf(':');
+        string host = parts[^1][..Math.Max(colon, 0)].Trim('[', ']');
+        return scheme is "http" or "https" && colon >= 0 && (host.Length == 0 || Uri.CheckHostName(host) != UriHostNameType.Unknown)
+            && ushort.TryParse(parts[^1][(colon + 1)..], CultureInfo.InvariantCulture, out ushort port)
+            ? new(scheme == "https", host, port)
+            : throw new ConfigurationException($"Invalid value {text} for configuration {Key}: write host:port or https://host:port, for example 127.0.0.1:8080.");
+    }
+
+    public IPEndPoint Resolve() =>
+        new(Host.Length == 0 ? IPAddress.Any : IPAddress.TryParse(Host, out var literal) ? literal : Dns.GetHostAddresses(Host).MinBy(static address => address.AddressFamily)!, Port);
+
+    /// <summary>The address to open in a browser on this machine.</summary>
+    public override string ToString() => $"{(HasTls ? "https" : "http")}://{(Host is "" or "0.0.0.0" or "::" ? "localhost" : Host.Contains(':') ? $"[{Host}]" : Host)}:{Port}";
+}

@@ -1,0 +1,22 @@
+using System.Runtime.Loader;
+using Barnabas.Broker.Lifecycle;
+
+namespace Barnabas.WebConsole.Serving;
+
+/// <summary>Loads ASP.NET Core on demand. An executable that declared it as a framework would not start without it, even with the HTTP port closed.</summary>
+internal static class WebFramework
+{
+    /// <summary>Must be called before any method that mentions a type of ASP.NET Core.</summary>
+    /// <exception cref="BrokerStartException">It is not installed.</exception>
+    public static void Require()
+    {
+        var runtime = Environment.Version;
+        var versions = new DirectoryInfo(Path.Combine(typeof(object).Assembly.Location, "..", "..", "..", "Microsoft.AspNetCore.App"));
+        var newest = (versions.Exists ? versions.GetDirectories($"{runtime.Major}.{runtime.Minor}.*") : [])
+            .MaxBy(static directory => Version.TryParse(directory.Name, out var version) ? version : null)
+            ?? throw new BrokerStartException(
+                $"{HttpAddress.Key} needs the ASP.NET Core runtime, which is not in {versions.FullName}. Install aspnetcore-runtime-{runtime.ToString(2)}, or remove the key.");
+        AssemblyLoadContext.Default.Resolving += (context, name) =>
+            Path.Combine(newest.FullName, $"{name.Name}.dll") is var path && File.Exists(path) ? context.LoadFromAssemblyPath(path) : null;
+    }
+}
