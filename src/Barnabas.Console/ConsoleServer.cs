@@ -1,5 +1,7 @@
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
+using Barnabas.Monitoring;
+using Barnabas.WebConsole.Metrics;
 using Barnabas.WebConsole.Serving;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -17,20 +19,31 @@ internal sealed class ConsoleServer : IAsyncDisposable
     /// <summary>With the actual port.</summary>
     public HttpAddress Address => _port.Address;
 
+    /// <summary>Attach the broker when it has started.</summary>
+    public required MonitoringPages Monitoring { get; init; }
+
     /// <summary>Opens the port. <paramref name="broker"/> returns null until the broker has started.</summary>
     public static async Task<ConsoleServer> StartAsync(HttpAddress address, BrokerConfiguration configuration, Func<KafkaBroker?> broker, TimeProvider time, ILoggerFactory logging)
     {
         var tls = address.HasTls ? new HttpsLayer(configuration, time, logging.CreateLogger<HttpsLayer>()) : null;
-        var server = new ConsoleServer(broker);
+        var server = new ConsoleServer(broker) { Monitoring = new(logging.CreateLogger<MonitoringPages>()) };
         server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, logging);
         return server;
     }
 
-    public async ValueTask DisposeAsync() => await _port.DisposeAsync();
-
-    private Task ServeAsync(HttpContext http)
+    public async ValueTask DisposeAsync()
     {
+        await _port.DisposeAsync();
+        Monitoring.Dispose();
+    }
+
+    private async Task ServeAsync(HttpContext http)
+    {
+        if (await Monitoring.TryServeAsync(http))
+        {
+            return;
+        }
+
         http.Response.StatusCode = _broker() is null ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status404NotFound;
-        return Task.CompletedTask;
     }
 }

@@ -17,10 +17,11 @@ public sealed class AssemblyReferenceTests
         ["Broker"] = ["Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination"],
         ["Client"] = ["Protocol", "Network"],
         ["Client.Hosting"] = ["Protocol", "Network", "Client"],
-        ["Console"] = ["Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination", "Broker", "Client"],
+        ["Monitoring"] = ["Network", "Broker"],
+        ["Console"] = ["Monitoring", "Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination", "Broker", "Client"],
         ["Testing"] = ["Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination", "Broker", "Client"],
         ["Tools"] = ["Protocol", "Network", "Metadata", "Client"],
-        ["Cli"] = ["Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination", "Broker", "Client", "Client.Hosting", "Console", "Testing", "Tools"],
+        ["Cli"] = ["Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination", "Broker", "Client", "Client.Hosting", "Monitoring", "Console", "Testing", "Tools"],
     };
 
     /// <summary>Packages that an assembly may use beside the base class library. The protocol and the decisions above it stay free of them.</summary>

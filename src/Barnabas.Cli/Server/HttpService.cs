@@ -22,7 +22,7 @@ internal sealed class HttpService : IAsyncDisposable
     public async Task<string> AttachAsync(KafkaBroker broker)
     {
         _broker = broker;
-        await _opening;
+        ((ConsoleServer)await _opening).Monitoring.Attach(broker);
         return _address!;
     }
 

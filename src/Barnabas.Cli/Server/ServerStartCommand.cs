@@ -1,8 +1,11 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Monitoring;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Cli.Server;
 
@@ -43,6 +46,7 @@ internal static class ServerStartCommand
             string? clusterId = container?.GetValueOrDefault(ContainerEnvironment.ClusterId);
             await using var http = HttpService.Begin(configuration, logging);
             await using var broker = await KafkaBroker.StartAsync(new() { Configuration = configuration, Logging = logging, ClusterId = clusterId is "" ? null : clusterId }, stop.Token);
+            await using var otlp = configuration.Monitoring.OtlpEndpoint is "" ? null : PushMetrics(broker, logging);
             if (http is not null)
             {
                 Console.WriteLine($"The console is at {await http.AttachAsync(broker)}");
@@ -75,6 +79,10 @@ internal static class ServerStartCommand
             return ExitFailure;
         }
     }
+
+    /// <summary>A separate method, so that the exporter's assemblies are loaded only if it is configured.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static IAsyncDisposable PushMetrics(KafkaBroker broker, ILoggerFactory logging) => new OtlpExport(broker, TimeProvider.System, logging.CreateLogger<OtlpExport>());
 
     private static BrokerConfiguration Configure(ServerArguments arguments, ParseResult parsed)
     {

@@ -1,11 +1,12 @@
+using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Testing.Clusters;
+using Barnabas.Testing;
 using Barnabas.Testing.Fakes;
-using Barnabas.Testing.Security;
 using Barnabas.Tools.Tests.Monitoring;
 using Barnabas.Tools.Tests.Running;
 
@@ -33,6 +34,16 @@ public sealed class WhyToolTests
         await leader.StopAsync();
         told = await UntilToldAsync(cluster, "topic orders", $"leads because broker {leader.Id} shut down");
         Assert.Contains($"The events of broker {leader.Id} are unknown", told.Error);
+    }
+
+    [Fact]
+    public async Task A_partition_tells_where_its_records_went()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(("log.initial.task.delay.ms", "0"), ("log.retention.check.interval.ms", "100"));
+        await cluster.CreateTopicAsync("old-orders", 1, ("retention.ms", "1"));
+        (await OurTool.RunAsync("console-producer", $"--bootstrap-server {cluster.BootstrapServers} --topic old-orders", "a\n")).Succeeded();
+        var told = await UntilToldAsync(cluster, "partition old-orders-0", "the log starts at 1");
+        Assert.Matches("^.*was created.*\n.*old-orders-0: deleted 1 segments .*retention", told.Out);
     }
 
     [Theory]
@@ -96,6 +107,12 @@ public sealed class WhyToolTests
         Assert.Contains("TOPIC_AUTHORIZATION_FAILED", (await AsAliceAsync("partition salaries-0")).Failed().Error);
         Assert.Contains("GROUP_AUTHORIZATION_FAILED", (await AsAliceAsync("group payroll")).Failed().Error);
         Assert.Contains("TRANSACTIONAL_ID_AUTHORIZATION_FAILED", (await AsAliceAsync("transaction payroll")).Failed().Error);
+
+        // The query that brokers send each other is not filtered: kind 2 (producer), name "0", partition -1, local.
+        await using var alice = new ClusterClient(cluster.As("alice", new ConsumerOptions()), new Random(1));
+        using var answer = await alice.AskAnyAsync(
+            ApiKey.DescribeCluster, static _ => new DescribeClusterRequest { UnknownTaggedFields = [new(0xBA4A, Convert.FromHexString("020230FFFFFFFF01"))] }, default);
+        Assert.Equal([0, (byte)ErrorCode.ClusterAuthorizationFailed, 1, 1], answer.Response.UnknownTaggedFields![0].Data.ToArray());
 
         Task<ToolResult> AsAliceAsync(string arguments) => WhyAsync(cluster, $"{arguments} --command-config {file}");
     }

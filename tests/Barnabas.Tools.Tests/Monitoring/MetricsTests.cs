@@ -6,7 +6,7 @@ using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Monitoring;
 using Barnabas.Network.Serving;
-using Barnabas.Testing.Clusters;
+using Barnabas.Testing;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Monitoring;
