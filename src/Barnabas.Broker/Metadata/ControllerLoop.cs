@@ -228,6 +228,8 @@ public sealed class ControllerLoop : IQuorumListener, IAsyncDisposable
         }
         else if (_term is { } term)
         {
+            // A decision may have been queued before the activation, which writes the bootstrap records only to an empty log.
+            Activate(term);
             term.Decide(decision);
         }
         else
@@ -254,7 +256,7 @@ public sealed class ControllerLoop : IQuorumListener, IAsyncDisposable
 
     private void Activate(ControllerTerm term)
     {
-        if (term != _term)
+        if (term != _term || term.IsActive)
         {
             return;
         }
