@@ -35,6 +35,7 @@ internal static class ApacheKafka
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            Environment = { ["KAFKA_HEAP"] = "-Xmx512m -XX:TieredStopAtLevel=1" },
         };
         using Process process = Process.Start(start)!;
         Task<string> output = process.StandardOutput.ReadToEndAsync();
