@@ -24,11 +24,11 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, int samples, long 
     private readonly QuotaLedger<SampledRate> _busy = new("request_percentage", () => new(samples, sampleMs));
     private readonly long _windowMs = new SampledRate(samples, sampleMs).WindowMs;
 
-    /// <summary>Returns what counts a request; null if the cluster has no quotas, or the request is one between brokers.</summary>
+    /// <summary>Returns what counts a request; null if the cluster has no quotas.</summary>
     public MeteredRequest? Meter(ConnectionContext connection, ApiKey key, string? clientId)
     {
         ClientQuotasImage limits = image().ClientQuotas;
-        if (limits.Entities.IsEmpty || ApiTable.Find(key) is { IsClusterAction: true })
+        if (limits.Entities.IsEmpty)
         {
             return null;
         }

@@ -24,7 +24,7 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
     /// <summary>How long a consumer stays above its quota; until then it gets no records, on whichever connection it asks.</summary>
     public int FetchDelayMs => FetchQuota is { } quota && !_isExempt ? quotas.RecordFetched(quota, 0) : 0;
 
-    /// <summary>For fetches of followers, which have throttles of their own.</summary>
+    /// <summary>For requests of other brokers, once they are authorized.</summary>
     public void Exempt() => _isExempt = true;
 
     /// <summary>A producer is paused now and not with the response, because its next requests would be read while this one waits for replicas.</summary>
@@ -57,12 +57,13 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
     /// <summary>Puts the longest delay of all quotas into the response, and pauses the connection for it.</summary>
     public void OnAnswered(IResponse response)
     {
-        if (_isExempt || response is not IThrottleable throttled)
+        if (_isExempt)
         {
             return;
         }
 
-        int delayMs = throttled.ThrottleTimeMs;
+        var throttled = response as IThrottleable;
+        int delayMs = throttled?.ThrottleTimeMs ?? 0;
         if (FetchQuota is { } ofBytes && response is FetchResponse fetched)
         {
             delayMs = Math.Max(delayMs, quotas.RecordFetched(ofBytes, BytesOf(fetched)));
@@ -78,7 +79,7 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
             quotas.Pause(connection, delayMs);
         }
 
-        throttled.ThrottleTimeMs = Math.Max(delayMs, _delayAtArrivalMs);
+        throttled?.ThrottleTimeMs = Math.Max(delayMs, _delayAtArrivalMs);
     }
 
     private static long BytesOf(FetchResponse response) =>

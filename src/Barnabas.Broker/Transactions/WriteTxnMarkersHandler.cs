@@ -19,8 +19,11 @@ internal sealed class WriteTxnMarkersHandler(MarkerWriter writer) : GroupApiHand
     private protected override WriteTxnMarkersResponse? Authorize(RequestContext context, WriteTxnMarkersRequest request) =>
         context.Has(Right.AlterCluster) || context.May(Right.ClusterAction) ? null : new() { Markers = request.Markers.ConvertAll(Refuse) };
 
-    protected override async Task<WriteTxnMarkersResponse> AnswerAsync(RequestContext context, WriteTxnMarkersRequest request) =>
-        new() { Markers = [.. await Task.WhenAll(request.Markers.Select(WriteAsync)).ConfigureAwait(false)] };
+    protected override async Task<WriteTxnMarkersResponse> AnswerAsync(RequestContext context, WriteTxnMarkersRequest request)
+    {
+        context.Quotas?.Exempt();
+        return new() { Markers = [.. await Task.WhenAll(request.Markers.Select(WriteAsync)).ConfigureAwait(false)] };
+    }
 
     private async Task<WriteTxnMarkersResponse.WritableTxnMarkerResult> WriteAsync(WriteTxnMarkersRequest.WritableTxnMarker marker)
     {
