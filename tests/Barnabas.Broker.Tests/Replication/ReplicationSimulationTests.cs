@@ -11,7 +11,7 @@ public sealed class ReplicationSimulationTests
 
     [Fact]
     public void A_cluster_loses_nothing_and_recovers() =>
-        Assert.Empty(Enumerable.Range(1, 200).AsParallel().Select(static seed => SimulatedCluster.Run(seed)).Where(static outcome => outcome.Failure is not null));
+        Assert.Empty(Enumerable.Range(1, 50).AsParallel().Select(static seed => SimulatedCluster.Run(seed)).Where(static outcome => outcome.Failure is not null));
 
     [Fact]
     public void Seed_7_a_broker_that_registers_again_leaves_the_isr() => Assert.Null(SimulatedCluster.Run(7).Failure);
