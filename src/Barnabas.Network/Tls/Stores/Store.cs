@@ -43,7 +43,7 @@ internal sealed class Store
         try
         {
             byte[] bytes = SmallFile.Read(path);
-            return new(settings, key, bytes, SmallFile.TextOf(bytes));
+            return bytes.Length > 0 ? new(settings, key, bytes, SmallFile.TextOf(bytes)) : throw new SettingException($"{settings.Describe(key)} is empty: copy or export it again.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
