@@ -7,7 +7,7 @@ internal sealed class PlainLogin(SaslSettings settings) : SaslLogin(settings)
 {
     private readonly byte[] _message = Encoding.UTF8.GetBytes($"\0{settings.Jaas.Require("username")}\0{settings.Jaas.Require("password")}");
 
-    public override string Remedy => $"check the username and password in {Settings.Jaas.Source}";
+    public override string Remedy => $"check the username and password in {PasswordSource}";
 
     public override Task RunAsync(ISaslChannel channel, CancellationToken cancellation) => channel.ExchangeAsync(_message);
 }

@@ -13,6 +13,9 @@ internal abstract class SaslLogin(SaslSettings settings)
     /// <summary>What to do if a broker refuses the credentials.</summary>
     public abstract string Remedy { get; }
 
+    /// <summary>Where the password is set. A client's entry may have been made from librdkafka's keys.</summary>
+    protected string PasswordSource => Settings.Jaas.Source == "sasl.jaas.config" ? "sasl.jaas.config (or sasl.username and sasl.password)" : Settings.Jaas.Source;
+
     /// <exception cref="SettingException">The settings are incomplete, or ask for something that is not supported.</exception>
     public static SaslLogin Of(SaslSettings settings)
     {

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Net.Security;
-using System.Text;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.Kerberos;
 using Barnabas.Network.Security;
@@ -65,18 +64,13 @@ internal sealed class KerberosExchange(KerberosNames names, Threads threads, Act
     private LoginStep Conclude(NegotiateAuthentication context, byte[] message)
     {
         ArrayBufferWriter<byte> choice = new();
-        if (context.Unwrap(message, choice, out _) != NegotiateAuthenticationStatusCode.Completed || choice.WrittenSpan is not [KerberosSetup.NoSecurityLayer, _, _, _, .. var asked])
+        if (context.Unwrap(message, choice, out _) != NegotiateAuthenticationStatusCode.Completed || choice.WrittenSpan is not [KerberosSetup.NoSecurityLayer, _, _, _, ..])
         {
             return Refuse("the last message is malformed, or asks for a security layer");
         }
 
+        // Only the ticket names the client. The authorization id that follows the choice is ignored: kafka-python puts the broker's name there.
         string principal = context.RemoteIdentity.Name ?? "";
-        string role = Encoding.UTF8.GetString(asked);
-        if (role.Length > 0 && role != principal && !principal.StartsWith($"{role}@", StringComparison.Ordinal))
-        {
-            return LoginStep.Refused.Openly($"{principal} requested an authorization id that is different from its name");
-        }
-
         return names.UserOf(principal) is { } user
             ? new LoginStep.Accepted([], KafkaPrincipal.User(user))
             : LoginStep.Refused.Openly($"no rule in the broker's {KerberosNames.RulesKey} gives {principal} a user name");

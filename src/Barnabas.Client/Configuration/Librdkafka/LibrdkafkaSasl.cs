@@ -4,6 +4,7 @@ using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.Jaas;
 using Barnabas.Network.Sasl.Kerberos;
 using Barnabas.Network.Sasl.OAuth;
+using Barnabas.Network.Tls;
 
 namespace Barnabas.Client.Configuration.Librdkafka;
 
@@ -12,6 +13,9 @@ internal sealed class LibrdkafkaSasl(List<Setting> settings)
 {
     private const string Username = "sasl.username";
     private const string Password = "sasl.password";
+    private const string Extensions = "sasl.oauthbearer.extensions";
+    private const string Unsigned = "sasl.oauthbearer.config";
+    private const string Authorities = "https.ca.location";
 
     /// <summary>Changes the list in place.</summary>
     /// <exception cref="ClientConfigurationException">The settings are incomplete, or contradict each other.</exception>
@@ -32,7 +36,7 @@ internal sealed class LibrdkafkaSasl(List<Setting> settings)
 
         var (user, password) = (Take(Username), Take(Password));
         var (principal, keytab) = (Take("sasl.kerberos.principal"), Take("sasl.kerberos.keytab"));
-        var (extensions, unsigned) = (Take("sasl.oauthbearer.extensions"), Take("sasl.oauthbearer.config"));
+        var (extensions, unsigned, authorities) = (Take(Extensions), Take(Unsigned), Take(Authorities));
         if (user is not null && ValueOf(SaslOptions.MechanismKey) is null)
         {
             throw new ClientConfigurationException($"{Username} is set, but {SaslOptions.MechanismKey} is not: set it to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.");
@@ -48,11 +52,15 @@ internal sealed class LibrdkafkaSasl(List<Setting> settings)
                 settings.Insert(0, new(KerberosSetup.ServiceKey, KerberosSetup.ServiceKey, "kafka"));
                 AddEntry("sasl.kerberos.principal", SaslMechanisms.Gssapi, (keytab is null ? "useTicketCache" : "useKeyTab", "true"), ("keyTab", keytab), ("principal", principal ?? "kafkaclient"));
                 break;
-            case SaslMechanisms.OAuthBearer when (extensions ?? unsigned) is not null:
+            case SaslMechanisms.OAuthBearer when (extensions ?? unsigned ?? authorities) is not null:
                 AddEntry(
-                    extensions is null ? "sasl.oauthbearer.config" : "sasl.oauthbearer.extensions",
+                    extensions is not null ? Extensions : unsigned is not null ? Unsigned : Authorities,
                     SaslMechanisms.OAuthBearer,
-                    [.. Pairs(extensions, ',').Select(static pair => (TokenSources.ExtensionPrefix + pair.Key, (string?)pair.Value)), .. UnsignedOptions(Pairs(unsigned, ' '))]);
+                    [
+                        (TlsSettings.TrustedFile, authorities),
+                        .. Pairs(extensions, ',').Select(static pair => (TokenSources.ExtensionPrefix + pair.Key, (string?)pair.Value)),
+                        .. UnsignedOptions(Pairs(unsigned, ' ')),
+                    ]);
                 break;
         }
     }

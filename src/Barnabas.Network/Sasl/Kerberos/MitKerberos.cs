@@ -13,6 +13,9 @@ internal static unsafe partial class MitKerberos
     private const int Initiate = 1;
     private const int MechanismStatus = 2;
 
+    /// <summary>KRB5_FCC_NOFILE, which the library reports if it finds nothing to fill an empty cache with.</summary>
+    private const uint NoCache = unchecked((uint)-1765328189);
+
     /// <summary>The object identifier 1.2.840.113554.1.2.2.</summary>
     private static ReadOnlySpan<byte> KerberosV5 => [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x12, 0x01, 0x02, 0x02];
 
@@ -43,7 +46,7 @@ internal static unsafe partial class MitKerberos
                 // Asking for the lifetime makes the library contact the KDC now.
                 bool isFilled = ImportName(out uint minor, new((nuint)nameBytes.Length, (nint)nameText), 0, out name) == 0
                     && AcquireFrom(out minor, name, uint.MaxValue, new(1, (nint)(&mechanism)), Initiate, new((uint)pairs.Length / 2, (nint)store), out credential, 0, out _) == 0;
-                return isFilled ? null : Describe(minor);
+                return isFilled ? null : minor == NoCache ? "the keytab has no key of this principal" : Describe(minor);
             }
         }
         finally

@@ -1,5 +1,6 @@
 using System.Net;
 using Barnabas.Network.Security;
+using Barnabas.Network.Tls;
 
 namespace Barnabas.Network.Sasl.OAuth;
 
@@ -12,6 +13,7 @@ internal sealed class ProviderEndpoint
 
     private readonly string _key;
     private readonly Uri _url;
+    private readonly TlsTrust _trust;
     private readonly TimeSpan _connectTimeout;
     private readonly TimeSpan _readTimeout;
 
@@ -28,6 +30,8 @@ internal sealed class ProviderEndpoint
             throw new SettingException($"{this} is not listed in -D{AllowedUrls}: add it there, in KAFKA_OPTS.");
         }
 
+        // As in Kafka, the trust store for the provider is named in the JAAS entry.
+        _trust = TlsTrust.Load(new(option => settings.Jaas[option], option => $"{option} in {settings.Jaas.Source}"));
         _connectTimeout = TimeSpan.FromMilliseconds(settings.Number("sasl.login.connect.timeout.ms") is > 0 and double connect ? connect : DefaultTimeoutMs);
         _readTimeout = TimeSpan.FromMilliseconds(settings.Number("sasl.login.read.timeout.ms") is > 0 and double read ? read : DefaultTimeoutMs);
     }
@@ -58,7 +62,9 @@ internal sealed class ProviderEndpoint
     public async Task<(HttpStatusCode Status, byte[] Body)> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
         // Requests are minutes or hours apart, so there is no connection worth keeping. Redirects could lead past the list of allowed URLs.
-        using HttpClient client = new(new SocketsHttpHandler { ConnectTimeout = _connectTimeout, AllowAutoRedirect = false })
+        SocketsHttpHandler handler = new() { ConnectTimeout = _connectTimeout, AllowAutoRedirect = false };
+        handler.SslOptions.CertificateChainPolicy = _trust.IsOfSystem ? null : _trust.PolicyFor(TlsRole.Server, []);
+        using HttpClient client = new(handler)
         {
             Timeout = _connectTimeout + _readTimeout,
             MaxResponseContentBufferSize = LargestResponse,

@@ -22,7 +22,7 @@ internal sealed class ScramLogin(SaslSettings settings) : SaslLogin(settings)
 
     public override string Remedy => _isToken
         ? $"check the token id and HMAC in {Settings.Jaas.Source}, and that the token has not expired"
-        : $"check the username and password in {Settings.Jaas.Source}, and that the user has a credential for this mechanism";
+        : $"check the username and password in {PasswordSource}, and that the user has a credential for this mechanism";
 
     public override async Task RunAsync(ISaslChannel channel, CancellationToken cancellation)
     {
