@@ -1,0 +1,116 @@
+using Barnabas.Client.Administration;
+using Barnabas.Client.Security;
+
+namespace Barnabas.Broker.Tests.Authentication;
+
+/// <summary>Logins with the tokens of an identity provider.</summary>
+public sealed class OAuthTests : IAsyncLifetime
+{
+    private readonly SaslNode _node = new();
+    private readonly IdentityProvider _provider;
+
+    public OAuthTests() => _provider = new() { Time = _node.Time };
+
+    public async ValueTask InitializeAsync() => await _node.StartAsync(
+        ("sasl.enabled.mechanisms", "OAUTHBEARER"),
+        ("sasl.oauthbearer.jwks.endpoint.url", _provider.KeysUrl),
+        ("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", "300000"),
+        ("sasl.oauthbearer.expected.issuer", IdentityProvider.Issuer),
+        ("sasl.oauthbearer.expected.audience", $"other,{IdentityProvider.Audience}"));
+
+    public ValueTask DisposeAsync()
+    {
+        _provider.Dispose();
+        return _node.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Only_a_token_with_the_right_signature_issuer_audience_and_times_is_accepted()
+    {
+        long now = _node.Time.GetUtcNow().ToUnixTimeSeconds();
+        string[] good = _provider.Issue("alice").Split('.');
+        string none = IdentityProvider.Encode("""{"alg":"none"}""");
+        (string Token, string Reason)[] cases =
+        [
+            (_provider.Issue("alice", static claims => claims["iss"] = "https://other.test"), "sasl.oauthbearer.expected.issuer"),
+            (_provider.Issue("alice", static claims => claims.Remove("iss")), "sasl.oauthbearer.expected.issuer"),
+            (_provider.Issue("alice", static claims => claims["aud"] = "billing"), "sasl.oauthbearer.expected.audience"),
+            (_provider.Issue("alice", static claims => claims.Remove("aud")), "sasl.oauthbearer.expected.audience"),
+            (_provider.Issue("alice", claims => claims["exp"] = now - 31), "if a clock is off, set it right or raise sasl.oauthbearer.clock.skew.seconds"),
+            (_provider.Issue("alice", claims => claims["nbf"] = now + 900), "is valid from"),
+            (_provider.Issue("alice", static claims => claims.Remove("exp")), "no exp claim"),
+            (_provider.Issue(" "), "no sub claim"),
+            ($"{good[0]}.{_provider.Issue("admin").Split('.')[1]}.{good[2]}", "not signed by a key"),
+            ($"{none}.{good[1]}.{good[2]}", "not signed by a key"),
+            ($"{none}.{good[1]}.", "not a signed JSON Web Token"),
+            ("a.b.c", "not a signed JSON Web Token"),
+        ];
+
+        Assert.Equal("User:alice", await _node.LogInAsync(With(string.Join('.', good))));
+        foreach (var (token, reason) in cases)
+        {
+            Assert.Contains(reason, await _node.RefusalAsync(With(token)));
+        }
+    }
+
+    [Fact]
+    public async Task New_keys_are_fetched_but_not_for_every_login_and_old_ones_outlast_an_outage()
+    {
+        string old = _provider.Issue("alice");
+        await _node.LogInAsync(With(old));
+        _provider.ReplaceKey();
+        await _node.RefusalAsync(With(_provider.Issue("alice")));
+        Assert.Equal(1, _provider.KeyRequests);
+
+        _node.Time.Skip(300);
+        await _node.LogInAsync(With(_provider.Issue("alice")));
+        await _node.RefusalAsync(With(old));
+
+        _provider.IsDown = true;
+        _node.Time.Skip(3600);
+        await _node.LogInAsync(With(_provider.Issue("alice")));
+        Assert.Contains("answers with HTTP status 503", _node.Log);
+    }
+
+    [Fact]
+    public async Task A_client_keeps_its_token_while_it_is_young_or_the_provider_is_down()
+    {
+        await using AdminClient admin = _node.Admin(Credentials(IdentityProvider.Secret));
+        await admin.ListTopicsAsync();
+        _node.Broker.Disconnect();
+        await admin.ListTopicsAsync();
+        Assert.Equal(1, _provider.TokenRequests);
+
+        _provider.IsDown = true;
+        _node.Time.Skip(3100);
+        await admin.ListTopicsAsync();
+
+        _provider.IsDown = false;
+        _node.Time.Skip(501);
+        await admin.ListTopicsAsync();
+        Assert.Equal(2, _provider.TokenRequests);
+    }
+
+    [Fact]
+    public async Task A_client_without_a_token_says_why()
+    {
+        Assert.Contains("(invalid_client): check sasl.oauthbearer.client.credentials.client.id", await _node.RefusalAsync(Credentials("not-hunter2")));
+        Assert.Contains("The vault is sealed.", await _node.RefusalAsync(SaslOptions.OAuthBearer(static _ => throw new InvalidOperationException("The vault is sealed."))));
+        _provider.IsDown = true;
+        Assert.Contains($"sasl.oauthbearer.token.endpoint.url ({_provider.TokenUrl})", await _node.RefusalAsync(Credentials(IdentityProvider.Secret)));
+    }
+
+    [Fact]
+    public async Task A_token_can_come_from_a_file()
+    {
+        string file = Path.Combine(_node.Directory, "token");
+        File.WriteAllText(file, $"{_provider.Issue("pod")}\n");
+        Dictionary<string, string> properties = new() { ["security.protocol"] = "SASL_PLAINTEXT", ["sasl.mechanism"] = "OAUTHBEARER", ["sasl.oauthbearer.token.endpoint.url"] = $"file:{file}" };
+
+        Assert.Equal("User:pod", await _node.LogInAsync(AdminOptions.FromProperties(properties).Sasl!));
+    }
+
+    private static SaslOptions With(string token) => SaslOptions.OAuthBearer(_ => Task.FromResult(new OAuthToken(token, DateTimeOffset.MaxValue)));
+
+    private SaslOptions Credentials(string secret) => SaslOptions.OAuthClientCredentials(new(_provider.TokenUrl), "billing", secret, "kafka");
+}
