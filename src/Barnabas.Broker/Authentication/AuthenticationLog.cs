@@ -23,4 +23,7 @@ internal static partial class AuthenticationLog
 
     [LoggerMessage(6, LogLevel.Error, "The login on connection {Connection} could not be checked")]
     public static partial void LoginBroke(ILogger logger, Exception failure, string connection);
+
+    [LoggerMessage(7, LogLevel.Error, "A listener keeps its earlier SASL settings, because the dynamic ones cannot be used: {Reason}")]
+    public static partial void NotChanged(ILogger logger, string reason);
 }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Authentication.Kerberos;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Network.Sasl;
@@ -25,6 +26,10 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
 
     /// <summary>A JAAS key that is set without the prefix of a mechanism, and so has no effect; null if there is none.</summary>
     public string? IgnoredJaasKey => _settings.Text(PlainJaasKey) is null ? null : _settings.NameOf(PlainJaasKey);
+
+    /// <summary>The values that may change while the node runs. They include passwords.</summary>
+    public IEnumerable<string?> DynamicValues => Enabled.SelectMany(mechanism =>
+        new[] { mechanism, _settings.NameOf(PlainJaasKey, mechanism), _settings.Text(PlainJaasKey, mechanism), _settings.Text(KerberosNames.RulesKey, mechanism) });
 
     public string JaasKey(string mechanism) => ConfigTable.OfListener(name, $"{mechanism.ToLowerInvariant()}.{PlainJaasKey}");
 

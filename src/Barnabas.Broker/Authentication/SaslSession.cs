@@ -89,6 +89,8 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         {
             await ((_stage, key) switch
             {
+                // The listener applies this limit only to the first login.
+                _ when request.Frame.Length > listener.LargestFrame => FailAsync(request, null, "a request exceeds sasl.server.max.receive.size"),
                 (Stage.Handshake, ApiKey.SaslHandshake) => ShakeHandsAsync(request),
                 (Stage.Messages, ApiKey.SaslAuthenticate) => AuthenticateAsync(request),
                 (Stage.BareMessages, _) => ExchangeAsync(request, null, request.Frame.ToArray()),
@@ -118,9 +120,13 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
             return FailAsync(request, LoginFrames.Encode(header, response), $"sasl.enabled.mechanisms has {string.Join(',', response.Mechanisms)}, but the client asks for '{handshake.Mechanism}'");
         }
 
-        _mechanism ??= mechanism;
-        // As in Kafka, a change of mechanism is refused in the next step, whose response has room for the reason.
-        _exchange = _mechanism == mechanism ? mechanism.Begin() : null;
+        if (_mechanism is not null && _mechanism.Name != mechanism.Name)
+        {
+            return FailAsync(request, LoginFrames.Encode(header, response), $"a re-authentication cannot change the mechanism to {mechanism.Name}");
+        }
+
+        _mechanism = mechanism;
+        _exchange = mechanism.Begin();
         _stage = header.RequestApiVersion == 0 ? Stage.BareMessages : Stage.Messages;
         request.Complete(LoginFrames.Encode(header, response));
         return Task.CompletedTask;
@@ -138,7 +144,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         // The buffer goes back to a pool, and may hold a password.
         request.Frame.Span.Clear();
         request.Release();
-        LoginStep step = _exchange is null ? LoginStep.Refused.Openly("a re-authentication cannot change the mechanism") : await _exchange.AnswerAsync(message).ConfigureAwait(false);
+        LoginStep step = await _exchange!.AnswerAsync(message).ConfigureAwait(false);
         if (_renewalMs is not null && step is LoginStep.Accepted { Principal: var other } && other != connection.Principal)
         {
             step = LoginStep.Refused.Openly($"a re-authentication cannot change the principal from {connection.Principal} to {other}");

@@ -135,7 +135,7 @@ internal sealed class BrokerParts
         var undo = new Stack<Func<ValueTask>>();
         try
         {
-            var sasl = new BrokerSasl(options);
+            var sasl = new BrokerSasl(options, current);
             undo.Push(sasl.DisposeAsync);
             BrokerMembership? membership = null;
             var logs = OpenLogs(configuration, storage, failed, () => membership?.ReportLostDirectory());

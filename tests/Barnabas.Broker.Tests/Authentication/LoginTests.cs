@@ -4,6 +4,7 @@ using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Configuration;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
@@ -101,6 +102,27 @@ public sealed class LoginTests : IAsyncDisposable
 
         consumer.Subscribe(["payroll"]);
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, (await Assert.ThrowsAsync<KafkaException>(async () => await consumer.PollAsync(Bound))).Code);
+    }
+
+    [Fact]
+    public async Task Users_that_are_changed_dynamically_count_at_once_and_after_a_restart()
+    {
+        await _node.StartAsync();
+        await using AdminClient admin = new(new() { BootstrapServers = _node.OpenAddress });
+        async Task SetAsync(string entry) => (await admin.IncrementalAlterConfigsAsync(
+            new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
+            {
+                [ConfigResource.Broker(1)] = [ConfigAlteration.Set(PlainKey, entry)],
+            })).EnsureSuccess();
+
+        Assert.Contains("semicolon", (await Assert.ThrowsAsync<KafkaException>(() => SetAsync($"{PlainModule} required user_erin={Password}"))).Message);
+        await SetAsync($"{PlainModule} required user_erin={Password};");
+        await _node.RefusalAsync(Alice);
+        await _node.Broker.StopAsync();
+        await _node.StartAsync();
+
+        await _node.RefusalAsync(Alice);
+        Assert.Equal("User:erin", await _node.LogInAsync(SaslOptions.Plain("erin", Password)));
     }
 
     [Fact]

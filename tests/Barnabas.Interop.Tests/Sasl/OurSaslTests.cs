@@ -1,5 +1,7 @@
 using System.Text.Json;
 using Barnabas.Interop.Tests.Processes;
+using Barnabas.Interop.Tests.Wire;
+using Barnabas.Protocol.Messages;
 using Confluent.Kafka;
 using static Barnabas.Interop.Tests.Sasl.SaslBroker;
 
@@ -13,6 +15,22 @@ public sealed class OurSaslTests(SaslBroker.Ours broker) : SaslSuite(broker), IC
     {
         Assert.Contains("Listener SASL_SSL accepts UNSIGNED", Broker.Process.Log);
         Assert.DoesNotContain("Listener OIDC accepts UNSIGNED", Broker.Process.Log);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_oversized_message_closes_the_connection(bool isRenewal)
+    {
+        await using var wire = await WireConnection.ConnectAsync(Broker.PortOf(Open));
+        await wire.AskAsync(new SaslHandshakeRequest { Mechanism = "PLAIN" }, 1);
+        if (isRenewal)
+        {
+            await wire.AskAsync(PlainMessage("alice"), 2);
+            await wire.AskAsync(new SaslHandshakeRequest { Mechanism = "PLAIN" }, 1);
+        }
+
+        await Assert.ThrowsAsync<EndOfStreamException>(() => wire.AskAsync(new SaslAuthenticateRequest { AuthBytes = new byte[524_288] }, 2));
     }
 
     [Fact]

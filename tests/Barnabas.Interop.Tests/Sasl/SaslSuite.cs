@@ -156,8 +156,8 @@ public abstract class SaslSuite(SaslBroker broker)
     [Theory]
     [InlineData("PLAIN", "alice", ErrorCode.None)]
     [InlineData("PLAIN", "bob", ErrorCode.SaslAuthenticationFailed)]
-    [InlineData("SCRAM-SHA-256", "alice", ErrorCode.SaslAuthenticationFailed)]
-    public async Task A_session_is_renewed_only_with_the_same_mechanism_and_principal(string mechanism, string user, ErrorCode expected)
+    [InlineData("SCRAM-SHA-256", "alice", null)]
+    public async Task A_session_is_renewed_only_with_the_same_mechanism_and_principal(string mechanism, string user, ErrorCode? expected)
     {
         await using var wire = await WireConnection.ConnectAsync(broker.PortOf(Open));
         await wire.AskAsync(new SaslHandshakeRequest { Mechanism = "PLAIN" }, 1);
@@ -166,7 +166,14 @@ public abstract class SaslSuite(SaslBroker broker)
 
         await wire.AskAsync(new SaslHandshakeRequest { Mechanism = mechanism }, 1);
 
-        Assert.Equal(expected, (await wire.AskAsync(PlainMessage(user), 2)).ErrorCode);
+        if (expected is null)
+        {
+            await Assert.ThrowsAsync<EndOfStreamException>(() => wire.AskAsync(PlainMessage(user), 2));
+        }
+        else
+        {
+            Assert.Equal(expected, (await wire.AskAsync(PlainMessage(user), 2)).ErrorCode);
+        }
     }
 
     /// <summary>Sessions of two seconds take real time, and a loaded machine may miss their end.</summary>
@@ -175,5 +182,5 @@ public abstract class SaslSuite(SaslBroker broker)
     protected Task<ToolResult> ListTopicsAsync(Dictionary<string, string> properties, Dictionary<string, string> environment) => Tool.RunAsync(
         BrokerProcess.Executable(), ["topics", "--list", "--bootstrap-server", properties["bootstrap.servers"], "--command-config", broker.FileOf(properties)], environment: environment);
 
-    private static SaslAuthenticateRequest PlainMessage(string user) => new() { AuthBytes = Encoding.UTF8.GetBytes($"\0{user}\0{Password}") };
+    protected static SaslAuthenticateRequest PlainMessage(string user) => new() { AuthBytes = Encoding.UTF8.GetBytes($"\0{user}\0{Password}") };
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.OAuth;
@@ -44,7 +45,7 @@ internal sealed class SigningKeys
 
     /// <summary>Returns the keys to check a token with.</summary>
     /// <param name="id">The key that the token names, if any.</param>
-    /// <exception cref="IOException">No fetch has succeeded yet.</exception>
+    /// <exception cref="IOException">There are none.</exception>
     public async ValueTask<SecurityKey[]> GetAsync(string? id)
     {
         Task fetching;
@@ -69,7 +70,7 @@ internal sealed class SigningKeys
         await _settings.Threads.Share(fetching).ConfigureAwait(false);
         lock (_gate)
         {
-            return _keys.Length > 0 ? _keys : throw new IOException($"there are no keys from {_endpoint} yet");
+            return _keys.Length > 0 ? _keys : throw new IOException($"there are no keys from {_endpoint}");
         }
     }
 
@@ -100,10 +101,12 @@ internal sealed class SigningKeys
 
     private SecurityKey[] Parse(byte[] json)
     {
-        string problem = $"{_endpoint} holds no signing keys: set it to the provider's jwks_uri.";
+        string problem = $"{_endpoint} holds no key set: set it to the provider's jwks_uri.";
         try
         {
-            return new JsonWebKeySet(Encoding.UTF8.GetString(json).TrimStart('\uFEFF')).GetSigningKeys() is { Count: > 0 } keys ? [.. keys] : throw new IOException(problem);
+            // An empty set counts: the provider has withdrawn its keys.
+            string text = Encoding.UTF8.GetString(json).TrimStart('\uFEFF');
+            return JsonNode.Parse(text) is JsonObject set && set["keys"] is JsonArray ? [.. new JsonWebKeySet(text).GetSigningKeys()] : throw new IOException(problem);
         }
         catch (Exception e) when (e is ArgumentException or JsonException)
         {

@@ -31,6 +31,11 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     /// </summary>
     public (string User, string Password)? Own { private get; init; }
 
+    /// <summary>How an unknown user gets in, for the log.</summary>
+    public string Advice => Own is var (user, _)
+        ? $"controllers must all log in as one user ({user} here), because others are unknown until a leader is elected"
+        : "kafka-configs.sh --entity-type users adds one";
+
     public ScramAccount OfUser(string name)
     {
         UserScramCredentialRecord? record = image().Scram.Credentials.GetValueOrDefault((name, hash.Code));

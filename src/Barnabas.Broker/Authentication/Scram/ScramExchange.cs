@@ -64,7 +64,7 @@ internal sealed class ScramExchange(ScramAccounts accounts, string ownNonce) : I
         {
             return Refuse(_isToken
                 ? "the delegation token is unknown or has expired, or delegation.token.secret.key is not set"
-                : "the user has no credential for this mechanism; kafka-configs.sh --entity-type users adds one");
+                : $"the user has no credential for this mechanism; {accounts.Advice}");
         }
 
         string transcript = $"{_transcript},{message[..message.LastIndexOf(',')]}";
