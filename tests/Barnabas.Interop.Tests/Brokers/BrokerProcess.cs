@@ -49,6 +49,9 @@ public sealed class BrokerProcess : IAsyncDisposable
     /// <summary>How many files and connections the process may have open, if not as many as this one.</summary>
     public int? OpenFiles { get; init; }
 
+    /// <summary>Further flags for the JVM of Apache Kafka.</summary>
+    public List<string> JavaFlags { get; } = [];
+
     /// <summary>Where the process is, if not in the network of this machine.</summary>
     internal NetworkNamespace? Network { get; init; }
 
@@ -282,6 +285,6 @@ public sealed class BrokerProcess : IAsyncDisposable
             await ApacheFormat.FormatAsync(version, configuration, node, DataDirectory);
         }
 
-        return new ProcessStartInfo("java", await JavaCommand.DescribeAsync(version, "512m", "kafka.Kafka", configuration));
+        return new ProcessStartInfo("java", [.. JavaFlags, .. await JavaCommand.DescribeAsync(version, "512m", "kafka.Kafka", configuration)]);
     }
 }

@@ -106,6 +106,7 @@ public abstract class SaslBroker(BrokerKind kind) : IAsyncLifetime
         if (KeyDistributionCenter.IsInstalled)
         {
             await Kdc.StartAsync();
+            Process.JavaFlags.Add($"-Djava.security.krb5.conf={Kdc.Configuration}");
         }
 
         Configure();
