@@ -14,6 +14,7 @@ public sealed class JaasTests
     [InlineData("M REQUIRED password = 'a \"b\";' ;", "a \"b\";")]
     [InlineData("""M optional password="a\\b\"\t\101\q${x}";""", "a\\b\"\tAq${x}")]
     [InlineData("M required /* password=old */ \"password\"=\"//new\" // why\r\n;", "//new")]
+    [InlineData("# Zoë's\nM required password=new\n  # password=old\n;", "new")]
     public void Values_are_read_by_the_rules_of_Java(string text, string password) => Assert.Equal(password, JaasParser.ParseProperty(text, Key)["password"]);
 
     [Theory]

@@ -45,9 +45,9 @@ internal sealed class JaasScanner(string text, string source)
             {
                 _position += rest[2..].IndexOf("*/") is >= 0 and int length ? length + 4 : rest.Length;
             }
-            else if (rest[0] == '/')
+            else if (rest[0] == '/' || (rest[0] == '#' && text.AsSpan(0, _position).TrimEnd(" \t") is [] or [.., '\n']))
             {
-                // In Java a single slash starts a comment too.
+                // In Java a single slash starts a comment too. Java refuses a line that begins with #, but its meaning is clear.
                 _position += rest.IndexOfAny('\r', '\n') is >= 0 and int length ? length : rest.Length;
             }
             else if (rest[0] <= ' ' || char.IsWhiteSpace(rest[0]))
