@@ -38,7 +38,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     /// <summary>Why the last attempt to connect was refused; null if it was not.</summary>
     private AuthenticationException? _refusal;
 
-    // A listener that hangs up and has never answered may want a login.
+    // A listener that hangs up on a client's first request and has never answered may want a login.
     private volatile bool _hasHungUp;
     private volatile bool _hasAnswered;
 
@@ -304,7 +304,9 @@ internal sealed class BrokerLink : IAsyncDisposable
         {
             // The timeout grows with each attempt, in case the network is only slow (KIP-601).
             TimeSpan connectTime = TimeSpan.FromMilliseconds(_connectTimes.After(Volatile.Read(ref _failures) + 1));
-            var session = await BrokerSession.OpenAsync(Node, _options, connectTime, suspectsSasl: _hasHungUp && !_hasAnswered, _closing.Token).ConfigureAwait(false);
+            // Asked once for each hang-up, because a broker may hang up on the question too.
+            bool suspectsSasl = Interlocked.Exchange(ref _hasHungUp, false) && !_hasAnswered;
+            var session = await BrokerSession.OpenAsync(Node, _options, connectTime, suspectsSasl, _closing.Token).ConfigureAwait(false);
             lock (_gate)
             {
                 _connection = session.Connection;
@@ -392,7 +394,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
         catch (IOException e)
         {
-            _hasHungUp = true;
+            _hasHungUp |= key is ApiKey.Metadata or ApiKey.DescribeCluster;
             BrokerLinkLog.NotAnswered(_options.Logger, key, version, Node, Now - sentMs, e.Message);
             throw Lost(e);
         }
