@@ -1,0 +1,109 @@
+using Barnabas.Broker.Authentication.Kerberos;
+using Barnabas.Broker.Authentication.OAuth;
+using Barnabas.Broker.Authentication.Scram;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Credentials;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Metadata.Images;
+using Barnabas.Network.Sasl;
+using Barnabas.Network.Sasl.Kerberos;
+using Barnabas.Network.Sasl.Scram;
+using Barnabas.Network.Security;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Authentication;
+
+/// <summary>Sets up the broker's side of each mechanism from a listener's settings. Owned by <see cref="BrokerSasl"/>, which calls it under a lock.</summary>
+internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage> image, ILogger logger, CancellationToken stopping)
+{
+    private const string HandlerKey = "sasl.server.callback.handler.class";
+    private const string SignedHandler = "OAuthBearerValidatorCallbackHandler";
+    private const string UnsignedHandler = "OAuthBearerUnsecuredValidatorCallbackHandler";
+
+    /// <summary>The mechanisms whose keys and salts outlast a change of the configuration.</summary>
+    private readonly Dictionary<(string Listener, string Mechanism), Func<ILoginExchange>> _lasting = [];
+    private string? _keytab;
+    private Action<Action>? _kerberosPool;
+
+    /// <exception cref="SettingException">The listener's settings for the mechanism cannot be used.</exception>
+    public OfferedMechanism Offer(ListenerSasl listener, string mechanism)
+    {
+        SaslSettings settings = listener.SettingsOf(mechanism);
+        // Ignoring a handler or a principal builder could let in clients that it would refuse.
+        settings.BuiltInClass("principal.builder.class", "DefaultKafkaPrincipalBuilder");
+        string? handler = settings.BuiltInClass(HandlerKey, "PlainServerCallbackHandler", "ScramServerCallbackHandler", "SaslServerCallbackHandler", SignedHandler, UnsignedHandler);
+        Func<ILoginExchange> begin = settings.Mechanism switch
+        {
+            SaslMechanisms.Plain => OfferPlain(settings),
+            SaslMechanisms.Gssapi => OfferKerberos(settings),
+            SaslMechanisms.OAuthBearer when handler == SignedHandler || (handler != UnsignedHandler && settings[SigningKeys.UrlKey] is not null) => Once(OfferSigned),
+            SaslMechanisms.OAuthBearer => OfferUnsigned(listener, settings),
+            _ => Once(OfferScram),
+        };
+        return new(settings.Mechanism, begin, (long)(settings.Number("connections.max.reauth.ms") ?? 0));
+
+        Func<ILoginExchange> Once(Func<ListenerSasl, SaslSettings, Func<ILoginExchange>> offer) =>
+            _lasting.GetValueOrDefault((listener.Name, mechanism)) ?? (_lasting[(listener.Name, mechanism)] = offer(listener, settings));
+    }
+
+    private static Func<ILoginExchange> OfferPlain(SaslSettings settings)
+    {
+        PlainUsers users = new(settings.Jaas);
+        return () => users;
+    }
+
+    private Func<ILoginExchange> OfferScram(ListenerSasl listener, SaslSettings settings)
+    {
+        ScramAccounts accounts = new(ScramHash.Of(settings.Mechanism), image, options.Time)
+        {
+            Tokens = options.Configuration.TokenSettings,
+            Own = listener.IsOfControllers && (settings.Jaas["username"], settings.Jaas["password"]) is ({ } user, { Length: > 0 } password) ? (user, password) : null,
+        };
+        return () => new ScramExchange(accounts, ScramHash.NewNonce());
+    }
+
+    private Func<ILoginExchange> OfferSigned(ListenerSasl listener, SaslSettings settings)
+    {
+        settings.BuiltInClass("sasl.oauthbearer.jwt.validator.class", "DefaultJwtValidator", "BrokerJwtValidator");
+        SignedTokenValidator validator = new(settings, new(settings, logger, stopping));
+        foreach (string key in new[] { SignedTokenValidator.IssuerKey, SignedTokenValidator.AudienceKey }.Where(key => settings[key] is null))
+        {
+            AuthenticationLog.UncheckedClaim(logger, listener.Name, key);
+        }
+
+        return () => new OAuthExchange(validator.ValidateAsync);
+    }
+
+    private Func<ILoginExchange> OfferUnsigned(ListenerSasl listener, SaslSettings settings)
+    {
+        // Kafka does not start without an entry either. Enabling the mechanism alone must not open the listener to everybody.
+        if (listener.FindJaas(settings.Mechanism) is null)
+        {
+            throw new SettingException($"{settings.MechanismKey} has OAUTHBEARER, but nothing checks tokens: set {SigningKeys.UrlKey} or, for unsigned tokens in development, {settings.Jaas.Source}.");
+        }
+
+        AuthenticationLog.UnsignedTokens(logger, listener.Name);
+        UnsignedTokenValidator validator = new(settings.Jaas, options.Time);
+        return () => new OAuthExchange(validator.ValidateAsync);
+    }
+
+    private Func<ILoginExchange> OfferKerberos(SaslSettings settings)
+    {
+        if (settings.Jaas["principal"]?.Split('@') is not [_, var realm])
+        {
+            throw new SettingException(
+                $"{settings.MechanismKey} has GSSAPI, the default, but {settings.Jaas.Source} has no principal=\"kafka/host@REALM\": add it, or list the mechanisms that you mean.");
+        }
+
+        if (KerberosSetup.Prepare(settings) is { } keytab)
+        {
+            MitKerberos.AcceptWith((_keytab ??= keytab) == keytab
+                ? keytab
+                : throw new SettingException($"keyTab in {settings.Jaas.Source} is not {_keytab}, but all listeners share one keytab: merge the files with ktutil."));
+        }
+
+        KerberosNames names = new(ConfigValue.ParseList(settings[KerberosNames.RulesKey] ?? "DEFAULT"), realm);
+        Action<Action> pool = _kerberosPool ??= options.Threads.Pool("kerberos", static () => 2);
+        return () => new KerberosExchange(names, options.Threads, pool);
+    }
+}
