@@ -222,14 +222,18 @@ public sealed class ControllerLoop : IQuorumListener, IAsyncDisposable
 
     private void Do(Work work)
     {
+        if (work.Decision is not null && _term is { IsActive: false } fresh)
+        {
+            // A decision may have been queued before the activation, which writes the bootstrap records only to an empty log.
+            Activate(fresh);
+        }
+
         if (work.Decision is not { } decision)
         {
             work.Action!();
         }
         else if (_term is { } term)
         {
-            // A decision may have been queued before the activation, which writes the bootstrap records only to an empty log.
-            Activate(term);
             term.Decide(decision);
         }
         else
