@@ -1,5 +1,6 @@
 using Barnabas.Interop.Tests.Differential.Scenarios;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Interop.Tests.Differential.Access;
@@ -30,8 +31,9 @@ internal static class ClusterRows
         Row.Of(_ => new AlterClientQuotasRequest { Entries = [QuotaScenarios.Entry("user=nobody", ("producer_byte_rate", 1))], ValidateOnly = true }),
         Row.Of(_ => new DescribeUserScramCredentialsRequest { Users = [new() { Name = "nobody" }] }) with { IsJudgedByBroker = true },
         Row.Of(_ => new AlterUserScramCredentialsRequest { Deletions = [new() { Name = "nobody", Mechanism = 1 }] }),
-        Row.Of(_ => new CreateDelegationTokenRequest()),
-        Row.Of(_ => new CreateDelegationTokenRequest { OwnerPrincipalType = "User", OwnerPrincipalName = "other" }, "for another") with { Lowest = 3, Only = ApiListeners.Broker },
+        new("CreateDelegationToken", ApiKey.CreateDelegationToken, CreateTokenAsync) { Only = ApiListeners.Controller },
+        Row.Of(_ => InvalidToken(owner: ""), "for oneself") with { Only = ApiListeners.Broker },
+        Row.Of(_ => InvalidToken(owner: "other"), "for another") with { Only = ApiListeners.Broker, Lowest = 3 },
         Row.Of(cell => new RenewDelegationTokenRequest { Hmac = cell.Hmac }),
         Row.Of(cell => new ExpireDelegationTokenRequest { Hmac = cell.Hmac, ExpiryTimePeriodMs = 86_400_000 }),
         Row.Of(
@@ -60,6 +62,18 @@ internal static class ClusterRows
     private static DeleteTopicsRequest Deletion => new() { TopicNames = ["missing-topic"], TimeoutMs = 30_000 };
 
     private static void WithoutLists(ApiVersionsResponse versions) => (versions.ApiKeys, versions.SupportedFeatures, versions.FinalizedFeatures) = ([], [], []);
+
+    /// <summary>A broker refuses this renewer after it has checked the rights.</summary>
+    private static CreateDelegationTokenRequest InvalidToken(string owner) =>
+        new() { OwnerPrincipalType = owner.Length == 0 ? "" : "User", OwnerPrincipalName = owner, Renewers = [new() { PrincipalType = "Group" }] };
+
+    private static async Task CreateTokenAsync(Cell cell)
+    {
+        if (cell.Exists && await cell.Peer.AskAsync(new CreateDelegationTokenRequest(), cell.Version) is { ErrorCode: ErrorCode.None } token)
+        {
+            await TokenScenarios.DiscardAsync(cell.Peer, token);
+        }
+    }
 
     /// <summary>After a log-in, a handshake begins another one, so the connection is of no further use.</summary>
     private static async Task HandshakeAsync(Cell cell)

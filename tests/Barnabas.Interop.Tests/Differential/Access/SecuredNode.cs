@@ -70,7 +70,6 @@ internal sealed class SecuredNode(BrokerProcess process) : IAsyncDisposable
         process.Set("listeners", listeners);
         process.Set("advertised.listeners", listeners);
         process.Set("controller.listener.names", "CONTROLLER,OPEN");
-        process.Set("controller.quorum.append.linger.ms", "0");
         process.Set("offsets.topic.num.partitions", "1");
         process.Set("transaction.state.log.num.partitions", "1");
         process.Set("transaction.max.timeout.ms", Hour);

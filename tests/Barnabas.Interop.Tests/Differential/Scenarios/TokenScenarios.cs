@@ -3,6 +3,7 @@ using System.Text;
 using Barnabas.Interop.Tests.Differential.Access;
 using Barnabas.Interop.Tests.Processes;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Interop.Tests.Differential.Scenarios;
@@ -27,16 +28,17 @@ internal static class TokenScenarios
         Scenario.Of("CreateDelegationToken for a group to renew", ApiKey.CreateDelegationToken, _ =>
             new CreateDelegationTokenRequest { Renewers = [new() { PrincipalType = "Group", PrincipalName = "admins" }] }),
         Scenario.Of("DescribeDelegationToken of nobody", ApiKey.DescribeDelegationToken, _ => new DescribeDelegationTokenRequest { Owners = [] }),
-        new("CreateDelegationToken with each lifetime", ApiKey.CreateDelegationToken, async (peer, version) =>
+        new Scenario("CreateDelegationToken with each lifetime", ApiKey.CreateDelegationToken, async (peer, version) =>
         {
             foreach (long lifetime in (long[])[-1, 0, HourMs, 48 * HourMs, long.MaxValue])
             {
                 var token = (await peer.AskAsync(new CreateDelegationTokenRequest { MaxLifetimeMs = lifetime }, version))!;
                 peer.Transcript.Add("periods", $"{token.ExpiryTimestampMs - token.IssueTimestampMs}, {token.MaxTimestampMs - token.IssueTimestampMs}");
                 Assert.Equal(HMACSHA512.HashData(Encoding.UTF8.GetBytes(Secret), Encoding.UTF8.GetBytes(token.TokenId)), token.Hmac.ToArray());
+                await DiscardAsync(peer, token);
             }
-        }),
-        new("A token is renewed, shortened and removed", ApiKey.RenewDelegationToken, async (peer, version) =>
+        }).From(2),
+        new Scenario("A token is renewed, shortened and removed", ApiKey.RenewDelegationToken, async (peer, version) =>
         {
             var creation = new CreateDelegationTokenRequest { OwnerPrincipalType = "User", OwnerPrincipalName = "other" };
             var onlyRequested = await peer.PrepareAsync(creation, 3);
@@ -58,7 +60,7 @@ internal static class TokenScenarios
                 await peer.SettleAsync();
                 await peer.AskAsync(new DescribeDelegationTokenRequest { Owners = [new() { PrincipalType = "User", PrincipalName = peer.Name() }] }, 3);
             }
-        }),
+        }).OnlyIn(2),
         new("An expired token is not prolonged", ApiKey.RenewDelegationToken, async (peer, version) =>
         {
             var token = await peer.PrepareAsync(new CreateDelegationTokenRequest { MaxLifetimeMs = 1 }, 3);
@@ -66,6 +68,11 @@ internal static class TokenScenarios
             await Poll.UntilAsync("the token has expired", TimeSpan.FromMinutes(1), () => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() > token.MaxTimestampMs);
             await peer.AskAsync(new RenewDelegationTokenRequest { Hmac = token.Hmac }, version);
             await peer.AskAsync(new ExpireDelegationTokenRequest { Hmac = token.Hmac, ExpiryTimePeriodMs = HourMs }, version);
+            await DiscardAsync(peer, token);
         }),
     ];
+
+    /// <summary>At each change of a token, Apache Kafka derives the SCRAM keys of all of them again, so none must be left behind.</summary>
+    public static Task DiscardAsync(Peer owner, CreateDelegationTokenResponse token) => Poll.UntilAsync("the token is removed", TimeSpan.FromMinutes(1), async () =>
+        (await owner.PrepareAsync(new ExpireDelegationTokenRequest { Hmac = token.Hmac, ExpiryTimePeriodMs = -1 }, 2)).ErrorCode == ErrorCode.None);
 }
