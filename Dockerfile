@@ -6,7 +6,8 @@ WORKDIR /source
 COPY . .
 RUN packaging/install.sh /opt/kafka
 
-FROM mcr.microsoft.com/dotnet/runtime:10.0
+# ASP.NET Core is needed only for barnabas.http.listener; without that key, dotnet/runtime will do.
+FROM mcr.microsoft.com/dotnet/aspnet:10.0
 # With the system's codecs lz4 and zstd cost less.
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends liblz4-1 libzstd1 \

@@ -11,10 +11,10 @@ namespace Barnabas.WebConsole;
 /// <summary>Everything on a node's HTTP port. The port opens while the broker starts, so it answers during a long recovery too.</summary>
 internal sealed class ConsoleServer : IAsyncDisposable
 {
-    private readonly Func<KafkaBroker?> _broker;
+    private readonly ConsoleSite _site;
     private HttpPort _port = null!;
 
-    private ConsoleServer(Func<KafkaBroker?> broker) => _broker = broker;
+    private ConsoleServer(ConsoleSite site) => _site = site;
 
     /// <summary>With the actual port.</summary>
     public HttpAddress Address => _port.Address;
@@ -26,7 +26,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
     public static async Task<ConsoleServer> StartAsync(HttpAddress address, BrokerConfiguration configuration, Func<KafkaBroker?> broker, TimeProvider time, ILoggerFactory logging)
     {
         var tls = address.HasTls ? new HttpsLayer(configuration, time, logging.CreateLogger<HttpsLayer>()) : null;
-        var server = new ConsoleServer(broker) { Monitoring = new(logging.CreateLogger<MonitoringPages>()) };
+        var server = new ConsoleServer(new(address, tls, configuration, broker, time)) { Monitoring = new(logging.CreateLogger<MonitoringPages>()) };
         server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, logging);
         return server;
     }
@@ -34,6 +34,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _port.DisposeAsync();
+        await _site.DisposeAsync();
         Monitoring.Dispose();
     }
 
@@ -44,6 +45,6 @@ internal sealed class ConsoleServer : IAsyncDisposable
             return;
         }
 
-        http.Response.StatusCode = _broker() is null ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status404NotFound;
+        await _site.ServeAsync(http);
     }
 }

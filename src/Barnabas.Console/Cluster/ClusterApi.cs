@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using System.Net;
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Clusters;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Clusters;
+using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Sessions;
+using Barnabas.WebConsole.Surveys;
+
+namespace Barnabas.WebConsole.Cluster;
+
+/// <summary>The calls behind the page of the cluster. Stateless.</summary>
+internal static class ClusterApi
+{
+    private static readonly CallOptions Impatient = new() { Timeout = BrokerCalls.Patience };
+
+    public static async Task<object> DescribeAsync(ApiCall call)
+    {
+        var surveying = call.SurveyAsync();
+        QuorumDescription? quorum = null;
+        ImmutableArray<BrokerNode> fenced = [];
+        var moving = ImmutableDictionary<TopicPartition, PartitionReassignment>.Empty;
+        string?[] gaps = await Task.WhenAll(
+            GapAsync("Controllers", async () => quorum = await call.Admin.DescribeMetadataQuorumAsync(Impatient, call.Aborted)),
+            GapAsync("Reassignments", async () => moving = await call.Admin.ListPartitionReassignmentsAsync(null, Impatient, call.Aborted)),
+            GapAsync("Stopped brokers", async () => fenced = (await call.Admin.DescribeClusterAsync(new() { IncludeFencedBrokers = true, Timeout = Impatient.Timeout }, call.Aborted)).FencedNodes));
+        var survey = await surveying;
+        var replicas = survey.Partitions.SelectMany(static partition => partition.Replicas).CountBy(static broker => broker).ToDictionary();
+        var leaders = survey.Partitions.CountBy(static partition => partition.Leader).ToDictionary();
+        var brokers = survey.Brokers.Values.UnionBy(fenced.Select(static node => new BrokerFacts(node.Id, $"{node.Host}:{node.Port}", node.Rack)), static broker => broker.Id);
+        return new
+        {
+            survey.ClusterId,
+            gaps = survey.Gaps.Concat(gaps.OfType<string>()),
+            partitions = leaders.Values.Sum(),
+            controller = quorum?.LeaderId,
+            voters = quorum?.Voters.Select(voter => new
+            {
+                voter.Id,
+                behind = voter.LogEndOffset < 0 ? (long?)null : Math.Max(quorum.HighWatermark - voter.LogEndOffset, 0),
+                lastHeard = voter.LastFetchTimestamp,
+            }),
+            brokers = brokers.OrderBy(static broker => broker.Id).Select(broker => new
+            {
+                broker.Id,
+                broker.Address,
+                broker.Rack,
+                state = !survey.Brokers.ContainsKey(broker.Id) ? "Down" : broker.Fault is null ? "Up" : "Unknown",
+                replicas = replicas.GetValueOrDefault(broker.Id),
+                leaders = leaders.GetValueOrDefault(broker.Id),
+                broker.Directories,
+            }),
+            troubles = survey.Partitions.Where(static partition => partition.Leader < 0 || partition.OutOfSync.Length > 0).Select(partition => new
+            {
+                partition.Topic,
+                partition = partition.Index,
+                hasLeader = partition.Leader >= 0,
+                reasons = partition.OutOfSync.Union(partition.Offline).Select(broker => Explain(partition, broker, survey, moving.GetValueOrDefault(new(partition.Topic, partition.Index)))),
+            }),
+            moves = moving.Select(pair => Progress(pair.Key, pair.Value, survey.Find(pair.Key.Topic, pair.Key.Partition))),
+        };
+    }
+
+    public static async Task<object> PlanDrainAsync(ApiCall call)
+    {
+        int broker = call.Number("broker") ?? throw new Refusal("The parameter broker is missing.");
+        // A moving partition lists its old and new replicas together, and a plan would keep them all.
+        if (!(await call.Admin.ListPartitionReassignmentsAsync(null, null, call.Aborted)).IsEmpty)
+        {
+            throw new Refusal("Partitions are being moved. Wait for them, or cancel their moves.", HttpStatusCode.Conflict);
+        }
+
+        var survey = await Survey.TakeAsync(call.Session.Brokers);
+        return DrainPlan.Of(broker, [.. survey.Partitions], survey.Brokers.Values);
+    }
+
+    public static async Task MoveAsync(ApiCall call)
+    {
+        var targets = (await call.ReadAsync<Move[]>()).Select(static move => move ?? throw new Refusal("A move must not be null."))
+            .ToDictionary(static move => new TopicPartition(move.Topic, move.Partition), static move => move.To?.ToImmutableArray());
+        (await call.Admin.AlterPartitionReassignmentsAsync(targets, null, call.Aborted)).EnsureSuccess();
+    }
+
+    private static async Task<string?> GapAsync(string part, Func<Task> ask) => await BrokerCalls.TryAsync(ask) is { } fault ? $"{part} are unknown. {fault}" : null;
+
+    private static string Explain(PartitionFacts partition, int broker, Survey survey, PartitionReassignment? move) =>
+        !survey.Brokers.TryGetValue(broker, out var facts) ? $"Broker {broker} is down."
+        : partition.Offline.Contains(broker) ? $"Its log directory on broker {broker} has failed."
+        : facts.Fault is not null ? $"Broker {broker} cannot be reached."
+        : move?.Adding.Contains(broker) == true ? $"Broker {broker} is still copying it."
+        : $"Broker {broker} is behind.";
+
+    private static Move Progress(TopicPartition partition, PartitionReassignment move, PartitionFacts? facts) => new(
+        partition.Topic,
+        partition.Partition,
+        [.. move.Replicas.Except(move.Removing)],
+        [.. move.Replicas.Except(move.Adding)],
+        facts?.Bytes * move.Adding.Length,
+        move.Adding.Aggregate((long?)0, (sum, broker) => sum + facts?.BytesOn(broker)));
+}

@@ -1,0 +1,56 @@
+using System.Net;
+using Barnabas.Client;
+using Barnabas.Client.Administration.Groups;
+using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Surveys;
+
+namespace Barnabas.WebConsole.Groups;
+
+/// <summary>The calls behind the pages of groups. Stateless.</summary>
+internal static class GroupApi
+{
+    public static async Task<object> ListAsync(ApiCall call)
+    {
+        var survey = await call.SurveyAsync();
+        return new { survey.Gaps, groups = survey.Groups.Values };
+    }
+
+    public static async Task<object> DescribeAsync(ApiCall call)
+    {
+        string name = call["group"];
+        var group = (await call.Admin.DescribeConsumerGroupsAsync([name], null, call.Aborted))[name].Value;
+        if (group.State == GroupState.Dead)
+        {
+            throw new Refusal($"There is no group {name}.", HttpStatusCode.NotFound);
+        }
+
+        var committed = await CommittedAsync(call);
+        var owners = group.Members.SelectMany(static member => member.Assignment, static (member, partition) => (member, partition))
+            .ToLookup(static pair => pair.partition, static pair => pair.member.ClientId);
+        var read = committed.Keys.Union(owners.Select(static owner => owner.Key)).ToHashSet();
+
+        // Not from the survey: end offsets that are older than the commits would hide lag.
+        var metadata = await call.Session.Brokers.MetadataAsync([.. read.Select(static partition => partition.Topic).Distinct()]);
+        var partitions = metadata.Topics.SelectMany(static topic => new TopicFacts(topic).Partitions).OrderBy(static partition => partition.Topic, StringComparer.Ordinal)
+            .Where(partition => read.Contains(new(partition.Topic, partition.Index))).ToArray();
+        await call.Session.Brokers.FindBoundsAsync(partitions);
+        return new
+        {
+            group.State,
+            group.Type,
+            group.Assignor,
+            coordinator = group.Coordinator.Id,
+            members = group.Members.Select(static member => new { member.MemberId, member.InstanceId, member.ClientId, member.Host, member.Assignment }),
+            offsets =
+                from partition in partitions
+                let key = new TopicPartition(partition.Topic, partition.Index)
+                let offset = committed.GetValueOrDefault(key)
+                select new { key.Topic, key.Partition, committed = offset, partition.End, lag = partition.LagOf(offset), owner = owners[key].FirstOrDefault() },
+        };
+    }
+
+    public static async Task DeleteAsync(ApiCall call) => (await call.Admin.DeleteConsumerGroupsAsync([call["group"]], null, call.Aborted)).EnsureSuccess();
+
+    public static async Task<Dictionary<TopicPartition, long?>> CommittedAsync(ApiCall call) =>
+        (await call.Admin.ListConsumerGroupOffsetsAsync(call["group"], null, null, call.Aborted)).EnsureSuccess().ToDictionary(static pair => pair.Key, static pair => pair.Value?.Offset);
+}

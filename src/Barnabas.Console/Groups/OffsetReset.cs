@@ -1,0 +1,79 @@
+using System.Net;
+using Barnabas.Client;
+using Barnabas.Client.Consuming;
+using Barnabas.Protocol.Errors;
+using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Surveys;
+
+namespace Barnabas.WebConsole.Groups;
+
+/// <summary>Resets a group's offsets in two steps: the preview works out the offsets, and exactly those are committed. Stateless.</summary>
+internal static class OffsetReset
+{
+    private enum Target
+    {
+        Earliest,
+        Latest,
+        Time,
+        Offset,
+        Shift,
+    }
+
+    public static async Task<object> PreviewAsync(ApiCall call)
+    {
+        var wish = await call.ReadAsync<Wish>();
+        var committed = await GroupApi.CommittedAsync(call);
+        var all = await call.Session.Brokers.PartitionsAsync(wish.Topic);
+        var partitions = wish.Partition is { } only ? [all.ElementAtOrDefault(only) ?? throw new Refusal($"Topic {wish.Topic} has no partition {only}.")] : all;
+        await call.Session.Brokers.FindBoundsAsync(partitions);
+        var atTime = new long?[all.Length];
+        if (wish.To == Target.Time)
+        {
+            await call.Session.Brokers.ListOffsetsAsync(partitions, Math.Max(wish.Value, 0), (partition, offset) => atTime[partition.Index] = offset < 0 ? partition.End : offset);
+        }
+
+        return Array.ConvertAll(partitions, partition => Plan(wish, partition, committed.GetValueOrDefault(new(wish.Topic, partition.Index)), atTime[partition.Index]));
+    }
+
+    public static async Task ApplyAsync(ApiCall call)
+    {
+        var steps = await call.ReadAsync<Step[]>();
+        if (steps.Any(static step => step is not { To: >= 0 }))
+        {
+            throw new Refusal("Each partition needs an offset of 0 or more.");
+        }
+
+        var offsets = steps.ToDictionary(static step => new TopicPartition(step.Topic, step.Partition), static step => new OffsetAndMetadata(step.To));
+        var outcomes = await call.Admin.AlterConsumerGroupOffsetsAsync(call["group"], offsets, null, call.Aborted);
+        if (outcomes.Failures.Any(static failure => failure.Value.Code == ErrorCode.UnknownMemberId))
+        {
+            throw new Refusal("The group has members. Stop its consumers, then reset the offsets.", HttpStatusCode.Conflict);
+        }
+
+        outcomes.EnsureSuccess();
+    }
+
+    private static Step Plan(Wish wish, PartitionFacts partition, long? committed, long? atTime)
+    {
+        long? wanted = wish.To switch
+        {
+            Target.Earliest => partition.Start,
+            Target.Latest => partition.End,
+            Target.Time => atTime,
+            Target.Offset => wish.Value,
+            _ => long.CreateSaturating((Int128)wish.Value + (committed ?? throw new Refusal($"The group has no offset to shift in partition {partition.Index}."))),
+        };
+        if (wanted is null || partition is not { Start: { } start, End: { } end })
+        {
+            throw new Refusal($"The leader of partition {partition.Index} cannot be reached.", HttpStatusCode.ServiceUnavailable);
+        }
+
+        long Within(long offset) => Math.Max(start, Math.Min(offset, end));
+        return new(wish.Topic, partition.Index, Within(wanted.Value), committed, committed is { } from ? Within(wanted.Value) - Within(from) : null);
+    }
+
+    private sealed record Wish(string Topic, Target To, long Value = 0, int? Partition = null);
+
+    /// <summary>A positive change skips records, and a negative one reads them again. Records that retention has deleted do not count.</summary>
+    private sealed record Step(string Topic, int Partition, long To, long? From = null, long? Change = null);
+}

@@ -1,0 +1,9 @@
+namespace Barnabas.WebConsole.Records;
+
+/// <summary>The unread part of a partition. The browser holds it between pages, so the node keeps nothing.</summary>
+/// <param name="Partition">The partition's number.</param>
+/// <param name="Low">The first offset.</param>
+/// <param name="High">The offset after the last.</param>
+/// <param name="Time">The timestamp that reading has reached, by which partitions take turns.</param>
+/// <param name="Window">How many offsets the next step backwards covers.</param>
+internal readonly record struct OffsetRange(int Partition, long Low, long High, double? Time = null, int Window = RecordSearch.PageSize);

@@ -1,0 +1,29 @@
+namespace Barnabas.WebConsole.Records;
+
+/// <summary>Which records a page shows.</summary>
+internal sealed record RecordQuery
+{
+    internal enum Origin
+    {
+        Newest,
+        Oldest,
+        Offset,
+        Time,
+    }
+
+    public Origin From { get; init; }
+
+    /// <summary>The offset, or the time in milliseconds since 1970.</summary>
+    public long At { get; init; }
+
+    public int? Partition { get; init; }
+
+    /// <summary>See <see cref="RecordFilter"/>.</summary>
+    public string Filter { get; init; } = "";
+
+    /// <summary>What the previous page left unread.</summary>
+    public OffsetRange[]? Rest { get; init; }
+
+    /// <summary>For a live tail: the end of each partition at the previous call.</summary>
+    public Dictionary<int, long>? After { get; init; }
+}

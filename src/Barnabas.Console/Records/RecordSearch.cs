@@ -1,0 +1,55 @@
+using Barnabas.Client.Errors;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
+
+namespace Barnabas.WebConsole.Records;
+
+/// <summary>Merges partitions by timestamp into one page, until the page is full or its time or memory is used up. Stateless.</summary>
+internal static class RecordSearch
+{
+    public const int PageSize = 50;
+
+    private const int MostBytes = 4 << 20;
+
+    private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(1);
+
+    /// <summary>Partitions that cannot be read are added to <paramref name="gaps"/>, and stay unread.</summary>
+    public static async Task<List<FoundRecord>> RunAsync(PartitionScan[] scans, ReadBudget budget, List<string> gaps)
+    {
+        var deadline = budget.Now + LongestCall;
+        var waiting = new PriorityQueue<PartitionScan, (double, bool)>(scans.Where(static scan => !scan.IsDone).Select(static scan => (scan, scan.Rank)));
+        List<FoundRecord> page = [];
+        long bytes = 0;
+        while (page.Count < PageSize && waiting.TryDequeue(out var scan, out _))
+        {
+            if (scan.Take() is { } record)
+            {
+                page.Add(record);
+            }
+            else if (bytes > MostBytes || budget.Now > deadline)
+            {
+                break;
+            }
+            else
+            {
+                try
+                {
+                    await scan.StepAsync();
+                    bytes += scan.HeldBytes;
+                }
+                catch (Exception e) when (e is InvalidRecordsException or KafkaException { Code: not ErrorCode.TopicAuthorizationFailed })
+                {
+                    gaps.Add($"Partition {scan.Rest.Partition} cannot be read. {e.Message}");
+                    continue;
+                }
+            }
+
+            if (!scan.IsDone)
+            {
+                waiting.Enqueue(scan, scan.Rank);
+            }
+        }
+
+        return page;
+    }
+}

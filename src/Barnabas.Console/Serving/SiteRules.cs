@@ -1,0 +1,66 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+
+namespace Barnabas.WebConsole.Serving;
+
+/// <summary>Keeps other machines and other web sites from using the console. Stateless.</summary>
+internal static class SiteRules
+{
+    private const string ContentPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
+        "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
+
+    public static IPAddress PeerOf(HttpContext http) => http.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : http.Connection.RemoteIpAddress!;
+
+    public static void Protect(HttpResponse response)
+    {
+        response.Headers.ContentSecurityPolicy = ContentPolicy;
+        response.Headers.XContentTypeOptions = "nosniff";
+        response.Headers.CacheControl = "no-store";
+        response.Headers["Referrer-Policy"] = "same-origin";
+        response.Headers["Cross-Origin-Resource-Policy"] = "same-origin";
+    }
+
+    /// <summary>Other machines need a login, and TLS for its password.</summary>
+    public static void CheckPeer(HttpContext http, bool hasLogin, bool hasTls)
+    {
+        // A proxy on this machine connects from loopback on behalf of anybody.
+        bool isProxied = http.Request.Headers.ContainsKey("X-Forwarded-For") || http.Request.Headers.ContainsKey("Forwarded");
+        bool isLocal = IPAddress.IsLoopback(PeerOf(http));
+        if (!hasLogin && (isProxied || !isLocal))
+        {
+            throw new Refusal("This cluster has no passwords, so its console answers only on loopback. Use an SSH tunnel, or add a listener with SASL.", HttpStatusCode.Forbidden);
+        }
+
+        if (!isLocal && !hasTls)
+        {
+            throw new Refusal($"Your password would cross the network unencrypted. Begin {HttpAddress.Key} with https://, or use an SSH tunnel.", HttpStatusCode.Forbidden);
+        }
+    }
+
+    /// <summary>Any site can point its own name at this address (DNS rebinding), so only the node's names are accepted.</summary>
+    public static void CheckHost(HttpRequest request, Predicate<string> isOwnName)
+    {
+        string host = request.Host.Host;
+        if (!host.Equals("localhost", StringComparison.OrdinalIgnoreCase) && !IPAddress.TryParse(host, out _) && !isOwnName(host))
+        {
+            throw new Refusal($"{host} is not a name of this node. Use its IP address, the name in {HttpAddress.Key}, or a name in its certificate.", HttpStatusCode.MisdirectedRequest);
+        }
+    }
+
+    /// <summary>Browsers say which site makes a call, and no form can send JSON.</summary>
+    public static void CheckCaller(HttpRequest request)
+    {
+        bool isOwn = (string?)request.Headers["Sec-Fetch-Site"] is { } site
+            ? site is "same-origin" or "none"
+            : (string?)request.Headers.Origin is not { } origin || origin == $"http://{request.Host}" || origin == $"https://{request.Host}";
+        if (!isOwn)
+        {
+            throw new Refusal("The console takes no calls from other sites.", HttpStatusCode.Forbidden);
+        }
+
+        if (!HttpMethods.IsGet(request.Method) && !request.HasJsonContentType())
+        {
+            throw new Refusal("Send the header Content-Type: application/json.", HttpStatusCode.UnsupportedMediaType);
+        }
+    }
+}

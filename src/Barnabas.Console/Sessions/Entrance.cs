@@ -1,0 +1,89 @@
+using System.Net;
+using Barnabas.Broker.Configuration;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Security;
+using Barnabas.Metadata.Images;
+using Barnabas.Network.Brokers;
+using Barnabas.Network.Sasl;
+using Barnabas.Network.Serving;
+using Barnabas.Network.Tls;
+using Barnabas.WebConsole.Serving;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Barnabas.WebConsole.Sessions;
+
+/// <summary>The Kafka listener through which the console's users reach the brokers, like any other client. Immutable.</summary>
+internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage cluster, Endpoint listener)
+{
+    private const int CallTimeoutMs = 15_000;
+
+    private static readonly string[] PasswordMechanisms = [SaslMechanisms.ScramSha512, SaslMechanisms.ScramSha256, SaslMechanisms.Plain];
+
+    public int NodeId => configuration.NodeId;
+
+    public bool HasLogin => Protocol.HasSasl;
+
+    private SecurityProtocol Protocol => (SecurityProtocol)listener.SecurityProtocol;
+
+    private ListenerSettings Settings => configuration.OfListener(listener.Name);
+
+    private bool IsBetweenBrokers => listener.Name == configuration.InterBrokerListenerName;
+
+    private bool Authenticates => HasLogin || (Protocol.HasTls && "required".Equals(Settings.Text("ssl.client.auth"), StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>A node that is only a controller does not know which mechanisms the brokers offer.</summary>
+    private IEnumerable<string> Mechanisms =>
+        configuration.IsBroker ? PasswordMechanisms.Intersect((IReadOnlyList<string>?)Settings.Value("sasl.enabled.mechanisms") ?? []) : PasswordMechanisms;
+
+    /// <summary>
+    /// Prefers a listener with passwords. If clients authenticate in other ways only, an open listener is not used instead: it is usually the brokers' own,
+    /// where ANONYMOUS is a super user.
+    /// </summary>
+    public static Entrance Choose(BrokerConfiguration configuration, ClusterImage cluster)
+    {
+        var broker = cluster.Broker(configuration.NodeId) ?? cluster.Brokers.Values.MinBy(static other => other.Fenced)
+            ?? throw new Refusal("No broker has joined the cluster yet.", HttpStatusCode.ServiceUnavailable);
+        Entrance[] all = [.. broker.Endpoints.Select(endpoint => new Entrance(configuration, cluster, endpoint))];
+        if (all.Where(static entrance => entrance.HasLogin && entrance.Mechanisms.Any()).MinBy(static entrance => entrance.IsBetweenBrokers) is { } withPasswords)
+        {
+            return withPasswords;
+        }
+
+        // Nor can a controller tell whether the brokers' TLS listeners ask for certificates.
+        return all.Any(entrance => entrance.Authenticates || (!configuration.IsBroker && entrance.Protocol.HasTls))
+            ? throw new Refusal("The console signs users in by password. Enable SCRAM-SHA-512, SCRAM-SHA-256 or PLAIN on a listener.", HttpStatusCode.Forbidden)
+            : all.MinBy(static entrance => (entrance.Protocol.HasTls, entrance.IsBetweenBrokers))!;
+    }
+
+    /// <summary>The ways in which a password may be valid, strongest first.</summary>
+    public IEnumerable<SaslOptions> LoginsOf(string user, string password) => Mechanisms.Select(mechanism => mechanism switch
+    {
+        SaslMechanisms.ScramSha512 => SaslOptions.ScramSha512(user, password),
+        SaslMechanisms.ScramSha256 => SaslOptions.ScramSha256(user, password),
+        _ => SaslOptions.Plain(user, password),
+    });
+
+    public AdminOptions OptionsOf(SaslOptions? login, TimeProvider time) => new()
+    {
+        BootstrapServers = string.Join(',', cluster.Brokers.Values.Select(broker => broker.Endpoint(listener.Name)).OfType<Endpoint>()
+            .Select(static endpoint => $"{(endpoint.Host.Contains(':') ? $"[{endpoint.Host}]" : endpoint.Host)}:{endpoint.Port}")),
+        ClientId = "barnabas-console",
+        // The dialer adds TLS.
+        SecurityProtocol = HasLogin ? SecurityProtocol.SaslPlaintext : SecurityProtocol.Plaintext,
+        Dialer = Protocol.HasTls ? CreateTlsDialer(time) : null,
+        Sasl = login,
+        RequestTimeoutMs = CallTimeoutMs,
+        DefaultApiTimeoutMs = CallTimeoutMs,
+        Time = time,
+        // Failures are shown to the user.
+        Logging = NullLoggerFactory.Instance,
+    };
+
+    /// <summary>Trusts what the node trusts, but never shows the node's certificate, which would lend users the node's rights.</summary>
+    private TlsDialer CreateTlsDialer(TimeProvider time)
+    {
+        var settings = HttpsLayer.SettingsOf(Settings);
+        var client = new TlsClient(settings, identity: null, TlsTrust.Load(settings));
+        return new(new SocketDialer(time), () => client, time);
+    }
+}

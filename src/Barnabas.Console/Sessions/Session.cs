@@ -1,0 +1,42 @@
+using Barnabas.Client.Administration;
+using Barnabas.WebConsole.Surveys;
+
+namespace Barnabas.WebConsole.Sessions;
+
+/// <summary>A user's connections to the brokers, shared by all tabs of a browser. Thread-safe.</summary>
+internal sealed class Session : IAsyncDisposable
+{
+    private readonly Lazy<AdminClient> _admin;
+
+    public Session(string? user, int nodeId, AdminOptions options)
+    {
+        User = user;
+        Began = LastUsed = options.Time.GetUtcNow();
+        Brokers = new(nodeId, options);
+        Surveys = new(Brokers, options.Time);
+        _admin = new(() => new(options));
+    }
+
+    /// <summary>Null in a cluster without authentication.</summary>
+    public string? User { get; }
+
+    public DateTimeOffset Began { get; }
+
+    /// <summary>Guarded by the lock of the <see cref="SessionTable"/>.</summary>
+    public DateTimeOffset LastUsed { get; set; }
+
+    public BrokerCalls Brokers { get; }
+
+    public SurveyCache Surveys { get; }
+
+    public AdminClient Admin => _admin.Value;
+
+    public async ValueTask DisposeAsync()
+    {
+        await Brokers.DisposeAsync();
+        if (_admin.IsValueCreated)
+        {
+            await Admin.DisposeAsync();
+        }
+    }
+}

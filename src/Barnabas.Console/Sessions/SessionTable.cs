@@ -1,0 +1,139 @@
+using System.Net;
+using System.Security.Cryptography;
+using Barnabas.Client.Errors;
+using Barnabas.Protocol.Errors;
+using Barnabas.WebConsole.Serving;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Barnabas.WebConsole.Sessions;
+
+/// <summary>Signs users in and out, and finds their sessions by cookie. Thread-safe.</summary>
+internal sealed class SessionTable : IAsyncDisposable
+{
+    private const int MostSessions = 64, MostOfOneUser = 8, MostLoginsAtOnce = 2, LongestLoginBytes = 8192;
+    private const string AnonymousToken = "";
+
+    private static readonly TimeSpan LongestIdle = TimeSpan.FromMinutes(30), LongestLife = TimeSpan.FromHours(12), SweepInterval = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<string, Session> _sessions = [];
+    private readonly Lock _gate = new();
+    private readonly SemaphoreSlim _logins = new(MostLoginsAtOnce);
+    private readonly CookieOptions _cookie;
+    private readonly TimeProvider _time;
+    private readonly ITimer _sweeper;
+
+    public SessionTable(bool hasTls, TimeProvider time)
+    {
+        _time = time;
+        _cookie = new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = hasTls };
+        _sweeper = time.CreateTimer(state => _ = CloseAsync(IsExpired), null, SweepInterval, SweepInterval);
+    }
+
+    /// <summary>POST signs in and DELETE signs out. Every method answers with who is signed in.</summary>
+    public async Task<object> ServeAsync(HttpContext http, Entrance entrance)
+    {
+        var session = Find(http, entrance);
+        if (entrance.HasLogin && http.Request.Method is "POST" or "DELETE")
+        {
+            await CloseAsync(other => other == session);
+            session = http.Request.Method == "POST" ? await SignInAsync(http, entrance) : null;
+        }
+
+        return new { user = session?.User, needsLogin = session is null, node = entrance.NodeId };
+    }
+
+    public Session Require(HttpContext http, Entrance entrance) => Find(http, entrance) ?? throw new Refusal("Sign in first.", HttpStatusCode.Unauthorized);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _sweeper.DisposeAsync();
+        await CloseAsync(static _ => true);
+    }
+
+    /// <summary>Browsers share cookies between ports, and one machine may run several nodes.</summary>
+    private static string CookieOf(Entrance entrance) => $"barnabas-{entrance.NodeId}";
+
+    private bool IsExpired(Session session) => _time.GetUtcNow() - session.LastUsed > LongestIdle || (session.User is not null && _time.GetUtcNow() - session.Began > LongestLife);
+
+    private Session? Find(HttpContext http, Entrance entrance)
+    {
+        lock (_gate)
+        {
+            var session = !entrance.HasLogin
+                ? _sessions.GetValueOrDefault(AnonymousToken) ?? (_sessions[AnonymousToken] = new(null, entrance.NodeId, entrance.OptionsOf(null, _time)))
+                : http.Request.Cookies[CookieOf(entrance)] is { Length: > 0 } token ? _sessions.GetValueOrDefault(token) : null;
+            session = session is { User: not null } && IsExpired(session) ? null : session;
+            session?.LastUsed = _time.GetUtcNow();
+            return session;
+        }
+    }
+
+    private async Task<Session> SignInAsync(HttpContext http, Entrance entrance)
+    {
+        http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize = LongestLoginBytes;
+        var session = await OpenAsync(await ApiCall.ReadAsync<Credentials>(http), entrance, http.RequestAborted);
+        string token = RandomNumberGenerator.GetHexString(64);
+        Session? evicted;
+        lock (_gate)
+        {
+            Session[] own = [.. _sessions.Values.Where(other => other.User == session.User)];
+            Session[] crowded = own.Length >= MostOfOneUser ? own : _sessions.Count >= MostSessions ? [.. _sessions.Values] : [];
+            evicted = crowded.MinBy(static other => other.LastUsed);
+            _sessions[token] = session;
+        }
+
+        await CloseAsync(other => other == evicted);
+        http.Response.Cookies.Append(CookieOf(entrance), token, _cookie);
+        return session;
+    }
+
+    /// <summary>A broker checks the password. Few logins run at once, because each costs this node a SCRAM hash.</summary>
+    private async Task<Session> OpenAsync(Credentials credentials, Entrance entrance, CancellationToken cancellation)
+    {
+        await _logins.WaitAsync(cancellation);
+        try
+        {
+            foreach (var login in entrance.LoginsOf(credentials.User, credentials.Password))
+            {
+                var session = new Session(credentials.User, entrance.NodeId, entrance.OptionsOf(login, _time));
+                try
+                {
+                    await session.Brokers.ConnectAsync();
+                    return session;
+                }
+                catch (KafkaException e)
+                {
+                    await session.DisposeAsync();
+                    if (e.Code is not (ErrorCode.SaslAuthenticationFailed or ErrorCode.UnsupportedSaslMechanism))
+                    {
+                        throw;
+                    }
+                }
+            }
+
+            throw new Refusal("The user name or the password is wrong.", HttpStatusCode.Unauthorized);
+        }
+        finally
+        {
+            _logins.Release();
+        }
+    }
+
+    private async Task CloseAsync(Func<Session, bool> ends)
+    {
+        KeyValuePair<string, Session>[] ended;
+        lock (_gate)
+        {
+            ended = [.. _sessions.Where(pair => ends(pair.Value))];
+            Array.ForEach(ended, pair => _sessions.Remove(pair.Key));
+        }
+
+        await Task.WhenAll(ended.Select(static pair => pair.Value.DisposeAsync().AsTask()));
+    }
+
+    private sealed record Credentials(string User, string Password)
+    {
+        public override string ToString() => User;
+    }
+}

@@ -1,0 +1,35 @@
+using Barnabas.Protocol.Messages;
+
+namespace Barnabas.WebConsole.Surveys;
+
+/// <summary>What the brokers have told about a partition. Null stands for unknown.</summary>
+internal sealed class PartitionFacts(string topic, MetadataResponse.MetadataResponsePartition metadata)
+{
+    public string Topic => topic;
+
+    public int Index { get; } = metadata.PartitionIndex;
+
+    /// <summary>-1 if there is none.</summary>
+    public int Leader { get; } = metadata.LeaderId;
+
+    public int[] Replicas { get; } = [.. metadata.ReplicaNodes];
+
+    public int[] OutOfSync { get; } = metadata.IsrNodes.Count == metadata.ReplicaNodes.Count ? [] : [.. metadata.ReplicaNodes.Except(metadata.IsrNodes)];
+
+    public int[] Offline { get; } = metadata.OfflineReplicas.ToArray();
+
+    /// <summary>In the order of <see cref="Replicas"/>.</summary>
+    public long?[] ReplicaBytes { get; } = new long?[metadata.ReplicaNodes.Count];
+
+    public long? Start { get; set; }
+
+    /// <summary>The high watermark.</summary>
+    public long? End { get; set; }
+
+    public long? Bytes => BytesOn(Leader);
+
+    public long? BytesOn(int broker) => Array.IndexOf(Replicas, broker) is >= 0 and var at ? ReplicaBytes[at] : null;
+
+    /// <summary>A commit may be newer than <see cref="End"/>, which was read separately.</summary>
+    public long? LagOf(long? committed) => End - committed is { } lag ? Math.Max(lag, 0) : null;
+}

@@ -1,0 +1,97 @@
+import { render, type FunctionComponent } from "preact";
+import { useEffect, useLayoutEffect, useState } from "preact/hooks";
+import { Access } from "./access/access";
+import { Cluster } from "./cluster/cluster";
+import { Why } from "./cluster/why";
+import { Group } from "./groups/group";
+import { Groups } from "./groups/groups";
+import { call, messageOf } from "./page/api";
+import { Field, submitting, type Values } from "./page/forms";
+import { Heading, Notice } from "./page/layout";
+import { page, parameter } from "./page/route";
+import { Topic } from "./topics/topic";
+import { Topics } from "./topics/topics";
+
+interface Session {
+    user: string | null;
+    needsLogin: boolean;
+    node: number;
+}
+
+const pages = new Map<string, FunctionComponent>(
+    Object.entries({ topics: Topics, topic: Topic, groups: Groups, group: Group, access: Access, cluster: Cluster, why: Why }),
+);
+
+const NotFound = () => <Heading title="There is no such page" />;
+
+function App() {
+    const [session, setSession] = useState<Session>();
+    const [error, setError] = useState("");
+    const [, setHash] = useState(location.hash);
+
+    function ask(method: string, credentials?: Values) {
+        setError("");
+        call<Session>(method, "session", credentials).then(setSession, (failure) => setError(messageOf(failure)));
+    }
+
+    useLayoutEffect(() => {
+        addEventListener("hashchange", () => setHash(location.hash));
+        addEventListener("signedout", () => setSession((old) => old && { ...old, user: null, needsLogin: true }));
+        ask("GET");
+    }, []);
+    useEffect(() => addEventListener("keydown", focusSearch), []);
+
+    const Page = pages.get(page()) ?? NotFound;
+    return (
+        <>
+            <header>
+                <strong>
+                    <img src="icon.svg" alt="" width="24" height="24" />
+                    Barnabas
+                </strong>
+                {session?.needsLogin === false && (
+                    <nav aria-label="Main">
+                        {["Topics", "Groups", "Access", "Cluster", "Why"].map((name) => (
+                            <a href={`#/${name.toLowerCase()}`} aria-current={name.toLowerCase().startsWith(page()) ? "page" : undefined}>
+                                {name}
+                            </a>
+                        ))}
+                    </nav>
+                )}
+                <div class="row">
+                    {session && (
+                        <span class="muted">
+                            {session.user ? `${session.user} on node` : "Node"} {session.node}
+                        </span>
+                    )}
+                    {session?.user && <button onClick={() => ask("DELETE")}>Sign out</button>}
+                </div>
+            </header>
+            <main>
+                {session?.needsLogin ? (
+                    <form class="card stack login" onSubmit={submitting((credentials) => ask("POST", credentials))}>
+                        <Heading title="Sign in" />
+                        <p class="muted">Use the name and password with which you connect to Kafka.</p>
+                        <Field label="User" name="user" autocomplete="username" required />
+                        <Field label="Password" name="password" type="password" autocomplete="current-password" required />
+                        <Notice tone="bad">{error}</Notice>
+                        <button class="primary">Sign in</button>
+                    </form>
+                ) : (
+                    <>
+                        <Notice tone="bad">{error}</Notice>
+                        {session && <Page key={parameter(page())} />}
+                    </>
+                )}
+            </main>
+        </>
+    );
+}
+
+function focusSearch(event: KeyboardEvent) {
+    if (event.key !== "/" || (event.target as Element).closest("input, textarea, dialog")) return;
+    event.preventDefault();
+    document.querySelector<HTMLElement>("[type=search]")?.focus();
+}
+
+render(<App />, document.body);

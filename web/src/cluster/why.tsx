@@ -1,0 +1,71 @@
+import { url, useResource } from "../page/api";
+import { Field, submitting, valuesOf } from "../page/forms";
+import { Await, Badge, Heading } from "../page/layout";
+import { parameter, setParameters } from "../page/route";
+import { Table, text } from "../page/table";
+import { time, visible } from "../page/words";
+
+interface Entry {
+    time: number;
+    node: number;
+    topic: string | null;
+    partition: number;
+    text: string;
+    count: number;
+}
+
+export function Events({ kind, name, partition }: { kind: string; name: string; partition?: string }) {
+    return (
+        <Await resource={useResource<{ events: Entry[] }>(url("why", { kind, name, partition: partition || "-1" }))}>
+            {({ events }) => (
+                <Table<Entry>
+                    label="Events"
+                    rows={events}
+                    empty={`The nodes remember no events of this ${kind}.`}
+                    columns={[
+                        { title: "Time", cell: (entry) => <time>{time(entry.time).slice(0, -4)}</time> },
+                        text("Where", (entry) => (entry.node < 0 ? "Controller" : `Broker ${entry.node}`), "minor"),
+                        ...(kind !== "group"
+                            ? [text<Entry>("Partition", (entry) => (entry.partition < 0 ? "–" : `${entry.topic ?? name}-${entry.partition}`), "short")]
+                            : []),
+                        {
+                            title: "What happened",
+                            style: "prose",
+                            cell: (entry) => (
+                                <>
+                                    {visible(entry.text)} {entry.count > 1 && <Badge>{entry.count} times</Badge>}
+                                </>
+                            ),
+                        },
+                    ]}
+                />
+            )}
+        </Await>
+    );
+}
+
+export function Why() {
+    const kind = parameter("kind") || "topic",
+        name = parameter("name");
+    return (
+        <>
+            <Heading title="Why" />
+            <form class="fields" onSubmit={submitting(setParameters)} onChange={(event) => setParameters(valuesOf(event.currentTarget))}>
+                <Field
+                    label="Kind"
+                    name="kind"
+                    options={{ topic: "Topic", group: "Group", producer: "Producer id", transaction: "Transactional id" }}
+                    initial={kind}
+                />
+                <Field label="Name" name="name" type="search" initial={name} required />
+                {kind === "topic" && <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={parameter("partition")} />}
+                <button class="primary">Show events</button>
+            </form>
+            {name ? (
+                <Events kind={kind} name={name} partition={kind === "topic" ? parameter("partition") : ""} />
+            ) : (
+                <p class="card empty">Why did a leader change, a group rebalance or a producer fail? Name one to see its last events on all nodes.</p>
+            )}
+        </>
+    );
+}

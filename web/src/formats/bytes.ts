@@ -1,0 +1,53 @@
+const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+export const toText = (bytes: Uint8Array) => utf8.decode(bytes);
+
+export const fromText = (text: string) => new TextEncoder().encode(text);
+
+export const toBase64 = (bytes: Uint8Array) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+
+export function fromBase64(text: string) {
+    const binary = atob(text);
+    return new Uint8Array(binary.length).map((_, at) => binary.charCodeAt(at));
+}
+
+export const toHex = (bytes: Uint8Array) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join(" ");
+
+export function fromHex(text: string) {
+    if (!/^(\s*[\da-f]{2})*\s*$/i.test(text)) throw new Error("Write hex as pairs of digits, such as 00 ff 1a.");
+    return Uint8Array.from(text.match(/\S\S/g) ?? [], (pair) => parseInt(pair, 16));
+}
+
+/** Reads bytes from front to back, and throws at their end. */
+export class Reader {
+    constructor(private rest: Uint8Array) {}
+
+    get left() {
+        return this.rest.length;
+    }
+
+    take(count: number | bigint) {
+        if (!(count >= 0 && count <= this.left)) throw new Error("The data ends too early.");
+        const taken = this.rest.subarray(0, Number(count));
+        this.rest = this.rest.subarray(taken.length);
+        return taken;
+    }
+
+    view(count: number) {
+        return new DataView(this.take(count).slice().buffer);
+    }
+
+    varint() {
+        for (let value = 0n, shift = 0n; shift < 70n; shift += 7n) {
+            const [byte] = this.take(1);
+            value |= BigInt(byte & 0x7f) << shift;
+            if (byte < 0x80) return value;
+        }
+        throw new Error("A number is longer than ten bytes.");
+    }
+
+    zigzag() {
+        const value = this.varint();
+        return (value >> 1n) ^ -(value & 1n);
+    }
+}

@@ -1,0 +1,21 @@
+// JSON.parse and JSON.stringify would round 64-bit identifiers, so these work on the text.
+
+const deepestIndent = 32;
+
+/** Objects are given as maps. */
+export function toJson(value: unknown): string {
+    if (value instanceof Map) return `{${[...value].map(([name, field]) => `${JSON.stringify(String(name))}:${toJson(field)}`)}}`;
+    if (Array.isArray(value)) return `[${value.map(toJson)}]`;
+    if (typeof value === "number" && !isFinite(value)) return `"${value}"`;
+    return typeof value === "bigint" ? String(value) : JSON.stringify(value ?? null);
+}
+
+export function indent(json: string) {
+    let depth = 0;
+    const line = (step: number) => `\n${"  ".repeat(Math.min((depth += step), deepestIndent))}`;
+    return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[{}[\],:]|\s+/g, (token) => {
+        if (token === "{" || token === "[") return token + line(1);
+        if (token === "}" || token === "]") return line(-1) + token;
+        return token === "," ? token + line(0) : token === ":" ? ": " : token.trim();
+    });
+}

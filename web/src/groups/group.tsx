@@ -1,0 +1,157 @@
+import { Events } from "../cluster/why";
+import { change, url, useResource, type Figure } from "../page/api";
+import { Dialog, Opens } from "../page/forms";
+import { Await, Facts, figure, Heading, link, Tabs } from "../page/layout";
+import { href, parameter } from "../page/route";
+import { amount, minor, Table, text } from "../page/table";
+import { number, spaced, total, visible } from "../page/words";
+import { LagChart } from "./chart";
+import { Reset } from "./reset";
+
+interface Member {
+    memberId: string;
+    instanceId: string | null;
+    clientId: string;
+    host: string;
+    assignment: { topic: string; partition: number }[];
+}
+
+interface Offset {
+    topic: string;
+    partition: number;
+    committed: number | null;
+    end: Figure;
+    lag: Figure;
+    owner: string | null;
+}
+
+interface Description {
+    state: string;
+    type: string;
+    assignor: string;
+    coordinator: number;
+    members: Member[];
+    offsets: Offset[];
+}
+
+const refreshMs = 2000;
+
+const topicsOf = (partitions: { topic: string }[]) => [...new Set(partitions.map(({ topic }) => topic))];
+
+export function Group() {
+    const group = parameter("group"),
+        path = url("group", { group });
+    const resource = useResource<Description>(path, refreshMs),
+        { data } = resource;
+    const lags = data?.offsets.filter((offset) => offset.committed !== null).map((offset) => offset.lag);
+    const lag = lags?.length ? total(lags) : null;
+    const remove = (
+        <Dialog title={`Delete ${group}?`} action="Delete" isDangerous submit={() => change("DELETE", path).then(() => (location.hash = "/groups"))}>
+            <p>This deletes the group's offsets. If its consumers return, they start where their auto.offset.reset says.</p>
+        </Dialog>
+    );
+    return (
+        <>
+            <Heading title={group}>
+                {data && (
+                    <Opens style="danger" dialog={remove}>
+                        Delete group
+                    </Opens>
+                )}
+                {!!data?.offsets.length && (
+                    <Opens style="primary" dialog={<Reset group={group} topics={topicsOf(data.offsets)} isActive={data.members.length > 0} />}>
+                        Reset offsets
+                    </Opens>
+                )}
+            </Heading>
+            <Await resource={resource}>
+                {({ state, type, assignor, coordinator, members, offsets }) => (
+                    <>
+                        <Facts
+                            facts={{
+                                Lag: figure(lag),
+                                State: spaced(state),
+                                Members: members.length,
+                                Protocol: type,
+                                Assignor: visible(assignor) || "–",
+                                Coordinator: `Broker ${coordinator}`,
+                            }}
+                        />
+                        <LagChart group={group} lag={lag} reading={offsets} />
+                        <Tabs
+                            query={{ group }}
+                            tabs={{ Offsets: <Offsets offsets={offsets} />, Members: <Members members={members} />, Why: <Events kind="group" name={group} /> }}
+                        />
+                    </>
+                )}
+            </Await>
+        </>
+    );
+}
+
+const Offsets = ({ offsets }: { offsets: Offset[] }) => (
+    <Table<Offset>
+        label="Offsets"
+        rows={offsets}
+        sort="Topic"
+        empty="The group has no offsets."
+        columns={[
+            { title: "Topic", order: (row) => row.topic, cell: (row) => link("topic", row.topic) },
+            { title: "Partition", order: (row) => row.partition, cell: (row) => row.partition },
+            minor(text("Read by", (row) => row.owner ?? "–", "short")),
+            {
+                title: "Committed",
+                style: "number",
+                cell: ({ topic, partition, committed }) =>
+                    committed === null ? (
+                        "–"
+                    ) : (
+                        <a
+                            title="Show the records that the group reads next"
+                            href={href("topic", { topic, partition: `${partition}`, from: "offset", at: `${committed}` })}
+                        >
+                            {number(committed)}
+                        </a>
+                    ),
+            },
+            minor(amount("End offset", (row) => row.end)),
+            amount("Lag", (row) => row.lag),
+        ]}
+    />
+);
+
+const Members = ({ members }: { members: Member[] }) => (
+    <Table<Member>
+        label="Members"
+        rows={members}
+        empty="No consumer is running in this group."
+        columns={[
+            {
+                title: "Client",
+                style: "prose",
+                cell: (member) => (
+                    <>
+                        {visible(member.clientId)}
+                        <small>{visible(member.instanceId ?? member.memberId)}</small>
+                    </>
+                ),
+            },
+            text("Host", (member) => member.host.replace(/^\//, "")),
+            {
+                title: "Assignment",
+                style: "prose",
+                cell: ({ assignment }) =>
+                    topicsOf(assignment).map((topic) => (
+                        <div>
+                            {visible(topic)}:{" "}
+                            {assignment
+                                .filter((held) => held.topic === topic)
+                                .map((held) => held.partition)
+                                .sort((a, b) => a - b)
+                                .join(", ")}
+                        </div>
+                    )),
+            },
+        ]}
+    />
+);

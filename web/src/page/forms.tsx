@@ -1,0 +1,142 @@
+import { render, type ComponentChildren, type VNode } from "preact";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { messageOf } from "./api";
+import { Notice, type Parent } from "./layout";
+import { visible } from "./words";
+
+export type Values = Record<string, string>;
+
+export const valuesOf = (form: HTMLFormElement) => Object.fromEntries(new FormData(form)) as Values;
+
+export const optionalNumber = (text?: string) => (text ? Number(text) : undefined);
+
+/** Handles a form in the page instead of sending it. */
+export const submitting = (handle: (values: Values) => void) => (event: Event) => {
+    event.preventDefault();
+    handle(valuesOf(event.currentTarget as HTMLFormElement));
+};
+
+interface FieldProps {
+    label: string;
+    name: string;
+    initial?: string;
+    hint?: string;
+    /** Makes a drop-down list of values with their labels. */
+    options?: Values;
+    /** Makes a text area. */
+    rows?: number;
+    type?: "number" | "password" | "search" | "datetime-local";
+    min?: number;
+    step?: string;
+    required?: boolean;
+    placeholder?: string;
+    autocomplete?: string;
+}
+
+let fields = 0;
+
+export function Field({ label, initial, hint, options, ...rest }: FieldProps) {
+    const id = useMemo(() => `field-${fields++}`, []);
+    const shared: object = { id, spellcheck: false, autocomplete: "off", "aria-describedby": hint && `${id}-hint`, ...rest };
+    useLayoutEffect(() => {
+        if (initial !== undefined) (document.getElementById(id) as HTMLInputElement).value = initial;
+    }, [initial]);
+    return (
+        <div class="field">
+            <label for={id}>{label}</label>
+            {options ? (
+                <select {...shared}>
+                    {Object.entries(options).map(([value, text]) => (
+                        <option key={value} value={value}>
+                            {text}
+                        </option>
+                    ))}
+                </select>
+            ) : rest.rows ? (
+                <textarea {...shared} />
+            ) : (
+                <input {...shared} />
+            )}
+            {hint && <small id={`${id}-hint`}>{hint}</small>}
+        </div>
+    );
+}
+
+/** A button that opens a dialog. The dialog lives outside the page, so a refresh cannot change which row it acts on. */
+export function Opens({ dialog, label, style, children }: Parent & { dialog: VNode; label?: string; style?: string }) {
+    function open() {
+        const host = document.body.appendChild(document.createElement("dialog"));
+        const closed = new AbortController();
+        host.setAttribute("aria-labelledby", "dialog-title");
+        host.onclose = () => {
+            closed.abort();
+            render(null, host);
+            host.remove();
+        };
+        for (const event of ["popstate", "signedout"]) addEventListener(event, () => host.close(), { signal: closed.signal });
+        render(dialog, host);
+        host.showModal();
+    }
+    return (
+        <button type="button" class={style} aria-label={label} aria-haspopup="dialog" onClick={open}>
+            {children}
+        </button>
+    );
+}
+
+interface DialogProps {
+    title: string;
+    action?: string;
+    isDangerous?: boolean;
+    isReady?: (values: Values) => boolean;
+    submit?: (values: Values) => unknown;
+    onValues?: (values: Values) => void;
+    children: ComponentChildren | ((values: Values) => ComponentChildren);
+}
+
+/** The content of a dialog. It closes when its action succeeds, and shows the error otherwise. */
+export function Dialog({ title, action, isDangerous, isReady, submit, onValues, children }: DialogProps) {
+    const form = useRef<HTMLFormElement>(null);
+    const [values, setValues] = useState<Values>({});
+    const [error, setError] = useState("");
+    const [isBusy, setBusy] = useState(false);
+    const close = () => form.current?.closest("dialog")?.close();
+
+    function read() {
+        const current = valuesOf(form.current!);
+        if (JSON.stringify(current) === JSON.stringify(values)) return;
+        setValues(current);
+        onValues?.(current);
+    }
+
+    async function run(values: Values) {
+        setBusy(true);
+        try {
+            await submit?.(values);
+            close();
+        } catch (failure) {
+            setError(messageOf(failure));
+            setBusy(false);
+        }
+    }
+
+    // Fields come and go with the values of other fields.
+    useLayoutEffect(read);
+    return (
+        <form class="stack" ref={form} onInput={read} onSubmit={submitting(run)}>
+            <h2 id="dialog-title">{visible(title)}</h2>
+            {typeof children === "function" ? children(values) : children}
+            <Notice tone="bad">{error}</Notice>
+            <div class="row end">
+                <button type="button" onClick={close}>
+                    {action ? "Cancel" : "Close"}
+                </button>
+                {action && (
+                    <button class={isDangerous ? "primary danger" : "primary"} disabled={isBusy || isReady?.(values) === false}>
+                        {action}
+                    </button>
+                )}
+            </div>
+        </form>
+    );
+}

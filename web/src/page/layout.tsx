@@ -1,0 +1,108 @@
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import type { Figure, Loaded } from "./api";
+import { href, page, parameter, setParameters } from "./route";
+import { number, visible } from "./words";
+
+export interface Parent {
+    children?: ComponentChildren;
+}
+
+type Toned = Parent & { tone?: "good" | "warn" | "bad" };
+
+export const Badge = ({ tone, children }: Toned) => <span class={`badge ${tone ?? ""}`}>{children}</span>;
+
+export const Notice = ({ tone, children }: Toned) =>
+    children ? (
+        <p class={`notice ${tone ?? ""}`} role={tone === "bad" ? "alert" : "status"}>
+            {children}
+        </p>
+    ) : null;
+
+export const Gaps = ({ gaps = [] }: { gaps?: string[] }) => (
+    <Notice tone="warn">{gaps.slice(0, 4).join(" ") + (gaps.length > 4 ? ` And ${gaps.length - 4} more.` : "")}</Notice>
+);
+
+export const figure = (value: Figure, format = number) => (value === null ? <span class="muted">unknown</span> : format(value));
+
+export const link = (kind: "topic" | "group", name: string) => <a href={href(kind, { [kind]: name })}>{visible(name) || "(no name)"}</a>;
+
+/** Takes the focus, so that keyboards and screen readers start at the new page. */
+export function Heading({ title, children }: Parent & { title: string }) {
+    const heading = useRef<HTMLHeadingElement>(null);
+    useLayoutEffect(() => {
+        document.title = `${visible(title)} · Barnabas`;
+        heading.current!.focus();
+    }, [title]);
+    return (
+        <div class="row">
+            <h1 ref={heading} tabIndex={-1}>
+                {visible(title)}
+            </h1>
+            <div class="row">{children}</div>
+        </div>
+    );
+}
+
+export function Await<T extends object>({ resource: { data, error }, children }: { resource: Loaded<T>; children: (data: T) => ComponentChildren }) {
+    return (
+        <>
+            <Notice tone="bad">{error && data ? `${error} What you see may be out of date.` : error}</Notice>
+            {data && "gaps" in data && <Gaps gaps={data.gaps as string[]} />}
+            {data
+                ? children(data)
+                : !error && (
+                      <p class="empty" aria-busy="true">
+                          Loading…
+                      </p>
+                  )}
+        </>
+    );
+}
+
+export const Facts = ({ facts }: { facts: Record<string, ComponentChildren> }) => (
+    <dl class="card facts">
+        {Object.entries(facts).map(([name, value]) => (
+            <div>
+                <dt>{name}</dt>
+                <dd>{value}</dd>
+            </div>
+        ))}
+    </dl>
+);
+
+export function Tabs({ query = {}, tabs }: { query?: Record<string, string>; tabs: Record<string, ComponentChildren> }) {
+    const names = Object.keys(tabs);
+    const open = names.find((name) => name.toLowerCase() === parameter("tab")) ?? names[0];
+    return (
+        <>
+            <nav aria-label="Sections">
+                {names.map((name) => (
+                    <a href={href(page(), { ...query, tab: name.toLowerCase() })} aria-current={name === open ? "page" : undefined}>
+                        {name}
+                    </a>
+                ))}
+            </nav>
+            <div class="stack" key={open}>
+                {tabs[open]}
+            </div>
+        </>
+    );
+}
+
+export const Search = ({ label }: { label: string }) => (
+    <input
+        type="search"
+        aria-label={label}
+        placeholder={label}
+        aria-keyshortcuts="/"
+        value={parameter("q")}
+        onInput={(event) => setParameters({ q: event.currentTarget.value })}
+    />
+);
+
+/** The rows that contain every word in the search box. */
+export function searched<T>(rows: T[], textOf: (row: T) => string) {
+    const words = parameter("q").toLowerCase().split(" ");
+    return rows.filter((row) => words.every((word) => textOf(row).toLowerCase().includes(word)));
+}

@@ -1,0 +1,17 @@
+// The page, its tab, search and order live in the URL's fragment, so that every view can be bookmarked and shared.
+import { url } from "./api";
+
+const current = () => new URL(`page:${location.hash.replace(/^#\/*/, "")}`);
+
+export const page = () => current().pathname || "topics";
+
+export const parameter = (name: string) => current().searchParams.get(name) ?? "";
+
+export const href = (page: string, query: Record<string, string>) => `#/${url(page, query)}`;
+
+/** Changes parameters without a new entry in the history. Empty ones are dropped. */
+export function setParameters(values: Record<string, string>) {
+    const merged = Object.entries({ ...Object.fromEntries(current().searchParams), ...values });
+    history.replaceState(null, "", href(page(), Object.fromEntries(merged.filter(([, value]) => value))));
+    dispatchEvent(new Event("hashchange"));
+}

@@ -1,0 +1,42 @@
+const numbers = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
+
+export const number = (value: number) => numbers.format(value);
+
+export const count = (value: number, noun: string) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
+
+export function bytes(value: number) {
+    const power = Math.min(Math.floor(Math.log2(Math.max(value, 1)) / 10), 4);
+    return `${number(value / 1024 ** power)} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
+}
+
+export function duration(ms: number) {
+    const [unit, size] = Object.entries({ day: 86_400_000, hour: 3_600_000, minute: 60_000 }).find(([, size]) => ms >= size) ?? ["second", 1000];
+    return count(ms / size, unit);
+}
+
+/** Local time, as 2026-01-31 14:05:09.123. A producer may send any number as a timestamp. */
+export function time(ms: number) {
+    const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
+    return ms < 0 || isNaN(+local) ? String(ms) : local.toISOString().replace("T", " ").slice(0, -1);
+}
+
+/** Turns PreparingRebalance into "Preparing rebalance". */
+export const spaced = (name: string) => name.replace(/\B[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+
+/** Spells out characters that would steer a terminal or reverse the text around them. Valid JSON stays valid. */
+export const visible = (text: string) =>
+    text.replace(/(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}]/gu, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
+/** Sums figures; unknown if any of them is. */
+export const total = (figures: (number | null)[]) => figures.reduce((sum, figure) => (sum === null || figure === null ? null : sum + figure), 0);
+
+/** Reads lines of name=value. */
+export const pairs = (text: string) =>
+    text
+        .split("\n")
+        .filter((line) => line.trim())
+        .map((line) => {
+            const at = line.indexOf("=");
+            if (at < 1) throw new Error(`Write "${line}" as name=value.`);
+            return [line.slice(0, at).trim(), line.slice(at + 1).trim()];
+        });

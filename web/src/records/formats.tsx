@@ -1,0 +1,50 @@
+import { decoderOf, formatNames, type Format } from "../formats/decode";
+import { Dialog, Field, type Values } from "../page/forms";
+
+type Choice = Record<"key" | "value", Format>;
+
+export const savedFormats = (topic: string): Choice =>
+    JSON.parse(localStorage.getItem(`formats/${topic}`) ?? "null") ?? { key: { name: "Detect" }, value: { name: "Detect" } };
+
+export function Formats({ topic, onSave }: { topic: string; onSave: (choice: Choice) => void }) {
+    const saved = savedFormats(topic);
+
+    function save(values: Values) {
+        const read = (part: string) => ({ name: values[part], schema: values[`${part}Schema`], message: values[`${part}Message`] });
+        const choice = { key: read("key"), value: read("value") };
+        // Throws if a schema is malformed.
+        Object.values(choice).forEach(decoderOf);
+        localStorage.setItem(`formats/${topic}`, JSON.stringify(choice));
+        onSave(choice);
+    }
+
+    const fields = (title: string, part: keyof Choice, name: string) => (
+        <>
+            <Field label={`${title} format`} name={part} options={formatNames} initial={saved[part].name} />
+            {["Avro", "Protobuf"].includes(name) && (
+                <Field
+                    label={`${title} schema`}
+                    name={`${part}Schema`}
+                    rows={7}
+                    initial={saved[part].schema}
+                    hint={`Paste the ${name === "Avro" ? ".avsc" : ".proto"} file that the producer uses.`}
+                    required
+                />
+            )}
+            {name === "Protobuf" && (
+                <Field label={`${title} message`} name={`${part}Message`} initial={saved[part].message} placeholder="The first in the schema" />
+            )}
+        </>
+    );
+    return (
+        <Dialog title="Formats" action="Save" submit={save}>
+            {(values: Values) => (
+                <>
+                    <p class="muted">This browser remembers them for {topic}.</p>
+                    {fields("Key", "key", values.key)}
+                    {fields("Value", "value", values.value)}
+                </>
+            )}
+        </Dialog>
+    );
+}

@@ -1,0 +1,67 @@
+import { useState } from "preact/hooks";
+import { fromBase64 } from "../formats/bytes";
+import { detect, type Decoders } from "../formats/decode";
+import { indent } from "../formats/json";
+import { Dialog } from "../page/forms";
+import { Badge, Notice } from "../page/layout";
+import { Table, text } from "../page/table";
+import { bytes, time, visible } from "../page/words";
+import { download } from "./download";
+import type { KafkaRecord } from "./search";
+
+export function RecordDetail({ topic, record, decoders }: { topic: string; record: KafkaRecord; decoders: Decoders }) {
+    const [outcome, setOutcome] = useState("");
+
+    function section(title: string, part: keyof Decoders) {
+        const { text, format, fault } = decoders[part](record[part]);
+        if (text === null)
+            return (
+                <p>
+                    <b>{title}</b> <span class="muted">null</span>
+                </p>
+            );
+        const raw = fromBase64(record[part]!);
+        const copy = () =>
+            navigator.clipboard.writeText(visible(text)).then(
+                () => setOutcome(`Copied the ${part}.`),
+                () => setOutcome("The browser does not allow copying."),
+            );
+        return (
+            <>
+                <div class="row">
+                    <p>
+                        <b>{title}</b>{" "}
+                        <Badge>
+                            {format} · {bytes(raw.length)}
+                        </Badge>
+                    </p>
+                    <button type="button" onClick={copy}>
+                        Copy {part}
+                    </button>
+                    <button type="button" onClick={() => download(`${topic}-${record.partition}-${record.offset}-${part}.bin`, raw)}>
+                        Download {part}
+                    </button>
+                </div>
+                <Notice tone="warn">{fault}</Notice>
+                <pre tabIndex={0}>{visible(["JSON", "Avro", "Protobuf"].includes(format) ? indent(text) : text)}</pre>
+            </>
+        );
+    }
+
+    return (
+        <Dialog title={`Partition ${record.partition}, offset ${record.offset}`}>
+            <p class="muted">{time(record.timestamp)}</p>
+            <Notice tone="warn">{record.transaction && `Consumers with read_committed do not see this record: it is ${record.transaction}.`}</Notice>
+            {section("Key", "key")}
+            {section("Value", "value")}
+            {record.headers.length > 0 && (
+                <Table<KafkaRecord["headers"][number]>
+                    label="Headers"
+                    rows={record.headers}
+                    columns={[text("Header", (row) => row.key, "prose"), text("Value", (row) => detect(row.value).text ?? "null", "prose")]}
+                />
+            )}
+            <Notice>{outcome}</Notice>
+        </Dialog>
+    );
+}

@@ -1,0 +1,110 @@
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { call, messageOf, url } from "../page/api";
+
+/** Keys and values are in Base64. */
+export interface KafkaRecord {
+    partition: number;
+    offset: number;
+    timestamp: number;
+    key: string | null;
+    value: string | null;
+    headers: { key: string; value: string | null }[];
+    transaction: string | null;
+}
+
+export interface Query {
+    from: string;
+    at?: number;
+    partition?: number;
+    filter: string;
+}
+
+interface Range {
+    low: number;
+    high: number;
+}
+
+interface Page {
+    records: KafkaRecord[];
+    rest: Range[];
+    ends: Record<number, number>;
+    bytesRead: number;
+    gaps: string[];
+}
+
+interface Found extends Omit<Page, "rest" | "ends"> {
+    rest?: Range[];
+    ends?: Page["ends"];
+    skipped: number;
+    isBusy: boolean;
+    error?: string;
+}
+
+const pageSize = 50,
+    tailSize = 200,
+    tailIntervalMs = 1000;
+
+const nothing: Found = { records: [], bytesRead: 0, gaps: [], skipped: 0, isBusy: true };
+
+export const offsetsIn = (ranges: Range[] = []) => ranges.reduce((sum, range) => sum + range.high - range.low, 0);
+
+const append = (found: Found, page: Page): Found => ({
+    ...found,
+    ...page,
+    records: [...found.records, ...page.records],
+    bytesRead: found.bytesRead + page.bytesRead,
+});
+
+/** A tail stays at the end of a busy topic, and counts what it passes over. */
+const prepend = (found: Found, page: Page): Found => ({
+    ...found,
+    gaps: page.gaps,
+    error: undefined,
+    records: [...page.records, ...found.records].slice(0, tailSize),
+    ends: { ...found.ends, ...page.ends },
+    skipped: found.skipped + (found.ends ? offsetsIn(page.rest) : 0),
+});
+
+/** The node reads for about a second a call, so this calls again until a page is full, or for ever in a live tail. */
+export function useSearch(topic: string, query: Query) {
+    const [state, setState] = useState(nothing);
+    const running = useRef(new AbortController());
+    const isLive = query.from === "live";
+
+    async function run(start: Found) {
+        running.current.abort();
+        const { signal } = (running.current = new AbortController());
+        const ask = (more: object) => call<Page>("POST", url("records/search", { topic }), { ...query, ...more }, signal);
+        let found: Found = { ...start, error: undefined, isBusy: true };
+        setState(found);
+        while (found.isBusy) {
+            try {
+                const before = found;
+                found = isLive ? prepend(found, await ask({ from: "newest", after: found.ends })) : append(found, await ask({ rest: found.rest }));
+                const isStuck = found.gaps.length > 0 && offsetsIn(found.rest) === offsetsIn(before.rest);
+                found.isBusy = isLive || (!isStuck && offsetsIn(found.rest) > 0 && found.records.length < start.records.length + pageSize);
+            } catch (failure) {
+                found = { ...found, error: messageOf(failure), isBusy: isLive };
+            }
+            if (signal.aborted) return;
+            setState(found);
+            if (isLive) await new Promise((resume) => setTimeout(resume, tailIntervalMs));
+        }
+    }
+
+    function stop() {
+        running.current.abort();
+        setState((found) => ({ ...found, isBusy: false }));
+    }
+
+    const restart = () => run(nothing);
+    useLayoutEffect(() => {
+        restart();
+        addEventListener("produced", restart);
+        return () => {
+            removeEventListener("produced", restart);
+            running.current.abort();
+        };
+    }, [topic, JSON.stringify(query)]);
+    return { ...state, isLive, stop, restart, resume: () => run(state) };
+}

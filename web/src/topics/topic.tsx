@@ -1,0 +1,124 @@
+import { Reassign } from "../cluster/moves";
+import { Events } from "../cluster/why";
+import { GroupTable, type GroupSummary } from "../groups/groups";
+import { change, url, useResource, type Figure } from "../page/api";
+import { Dialog, Field, Opens } from "../page/forms";
+import { Await, Badge, Facts, figure, Heading, Tabs } from "../page/layout";
+import { parameter } from "../page/route";
+import { actions, amount, Table, text } from "../page/table";
+import { bytes, count } from "../page/words";
+import { Produce } from "../records/produce";
+import { Records } from "../records/records";
+import { Configuration } from "./configuration";
+import { rate, type TopicSummary } from "./topics";
+
+interface Partition {
+    index: number;
+    leader: number;
+    replicas: number[];
+    outOfSync: number[];
+    start: Figure;
+    end: Figure;
+    bytes: Figure;
+}
+
+export function Topic() {
+    const topic = parameter("topic");
+    const resource = useResource<{ summary: TopicSummary; partitions: Partition[]; groups: GroupSummary[] }>(url("topic", { topic }));
+    return (
+        <>
+            <Heading title={topic}>
+                {resource.data && (
+                    <Opens style="danger" dialog={<Delete topic={resource.data.summary} />}>
+                        Delete topic
+                    </Opens>
+                )}
+                {resource.data && (
+                    <Opens style="primary" dialog={<Produce topic={topic} />}>
+                        Produce a record
+                    </Opens>
+                )}
+            </Heading>
+            <Await resource={resource}>
+                {({ summary, partitions, groups }) => (
+                    <>
+                        <Facts
+                            facts={{
+                                Records: figure(summary.records),
+                                Size: figure(summary.bytes, bytes),
+                                "Records/s": rate(summary.rate, summary.records),
+                                Partitions: summary.partitions,
+                                Replicas: summary.replicas,
+                                "Worst lag": summary.groups === 0 ? "–" : figure(summary.lag),
+                            }}
+                        />
+                        <Tabs
+                            query={{ topic }}
+                            tabs={{
+                                Records: <Records topic={topic} />,
+                                Partitions: <Partitions topic={topic} partitions={partitions} />,
+                                Groups: <GroupTable groups={groups} empty="No group has committed offsets for this topic." />,
+                                Configuration: <Configuration topic={topic} />,
+                                Why: <Events kind="topic" name={topic} />,
+                            }}
+                        />
+                    </>
+                )}
+            </Await>
+        </>
+    );
+}
+
+function Partitions({ topic, partitions }: { topic: string; partitions: Partition[] }) {
+    const grow = (
+        <Dialog title="Add partitions" action="Add" submit={({ total }) => change("PUT", url("topic/partitions", { topic }), Number(total))}>
+            <p>
+                The topic has {count(partitions.length, "partition")}. With more, new records of a key may go to another partition than its old ones. Partitions
+                cannot be removed.
+            </p>
+            <Field label="New total" name="total" type="number" min={partitions.length + 1} required />
+        </Dialog>
+    );
+    return (
+        <>
+            <Table<Partition>
+                label="Partitions"
+                rows={partitions}
+                sort="Partition"
+                columns={[
+                    { title: "Partition", order: (row) => row.index, cell: (row) => row.index },
+                    { title: "Leader", order: (row) => row.leader, cell: (row) => (row.leader < 0 ? <Badge tone="bad">None</Badge> : row.leader) },
+                    text("Replicas", (row) => row.replicas.join(", ")),
+                    { title: "Out of sync", cell: (row) => (row.outOfSync.length ? <Badge tone="warn">{row.outOfSync.join(", ")}</Badge> : "–") },
+                    amount("First offset", (row) => row.start),
+                    amount("End offset", (row) => row.end),
+                    amount("Size", (row) => row.bytes, bytes),
+                    actions((row) => (
+                        <Opens label={`Reassign partition ${row.index}`} dialog={<Reassign topic={topic} partition={row.index} from={row.replicas} />}>
+                            Reassign
+                        </Opens>
+                    )),
+                ]}
+            />
+            <div class="row end">
+                <Opens dialog={grow}>Add partitions</Opens>
+            </div>
+        </>
+    );
+}
+
+function Delete({ topic }: { topic: TopicSummary }) {
+    async function remove() {
+        await change("DELETE", url("topic", { topic: topic.name }));
+        location.hash = "/topics";
+    }
+    return (
+        <Dialog title={`Delete ${topic.name}?`} action="Delete" isDangerous isReady={({ name }) => name === topic.name} submit={remove}>
+            <p>
+                This deletes {topic.records === null ? "all its records" : count(topic.records, "record")} and cannot be undone.{" "}
+                {!!topic.groups && `The topic is read by ${count(topic.groups, "group")}.`}
+            </p>
+            <Field label="Type the topic's name to confirm" name="name" />
+        </Dialog>
+    );
+}

@@ -1,0 +1,123 @@
+import { change, url, useResource, type Figure } from "../page/api";
+import { Dialog, Field, Opens, optionalNumber, type Values } from "../page/forms";
+import { Await, Badge, Facts, figure, Heading, link, Search, searched } from "../page/layout";
+import { parameter, setParameters } from "../page/route";
+import { amount, minor, Table } from "../page/table";
+import { bytes, number, pairs, total } from "../page/words";
+
+export interface TopicSummary {
+    name: string;
+    isInternal: boolean;
+    partitions: number;
+    replicas: number;
+    outOfSync: number;
+    leaderless: number;
+    records: Figure;
+    bytes: Figure;
+    rate: Figure;
+    groups: Figure;
+    lag: Figure;
+}
+
+/** A rate needs two readings, so at first there is none. */
+export const rate = (value: Figure, records: Figure) =>
+    value === null && records !== null ? (
+        <span class="muted" title="Being measured">
+            …
+        </span>
+    ) : (
+        figure(value)
+    );
+
+const health = (topic: TopicSummary) =>
+    topic.leaderless ? (
+        <Badge tone="bad">{topic.leaderless} offline</Badge>
+    ) : topic.outOfSync ? (
+        <Badge tone="warn">{topic.outOfSync} out of sync</Badge>
+    ) : (
+        <Badge tone="good">In sync</Badge>
+    );
+
+export function Topics() {
+    const resource = useResource<{ topics: TopicSummary[] }>("topics");
+    const showsInternal = !!parameter("internal");
+    const topics = resource.data?.topics.filter((topic) => showsInternal || !topic.isInternal) ?? [];
+    const rows = searched(topics, (topic) => topic.name);
+    const sum = (name: "partitions" | "records" | "bytes" | "rate") => total(rows.map((topic) => topic[name]));
+    return (
+        <>
+            <Heading title="Topics">
+                <Opens style="primary" dialog={<Create />}>
+                    Create topic
+                </Opens>
+            </Heading>
+            <Await resource={resource}>
+                {() => (
+                    <>
+                        <Facts
+                            facts={{
+                                Topics: number(rows.length),
+                                Partitions: figure(sum("partitions")),
+                                Size: figure(sum("bytes"), bytes),
+                                "Records/s": rate(sum("rate"), sum("records")),
+                            }}
+                        />
+                        <div class="row">
+                            <Search label="Search topics" />
+                            <label class="row">
+                                <input type="checkbox" checked={showsInternal} onChange={() => setParameters({ internal: showsInternal ? "" : "1" })} />
+                                Show internal topics
+                            </label>
+                        </div>
+                        <Table<TopicSummary>
+                            label="Topics"
+                            keyOf={(row) => row.name}
+                            rows={rows}
+                            sort="Name"
+                            empty="No topics to show yet."
+                            columns={[
+                                { title: "Name", style: "prose", order: (topic) => topic.name, cell: (topic) => link("topic", topic.name) },
+                                { title: "Replicas", order: (topic) => (topic.leaderless ? -Infinity : -topic.outOfSync), cell: health },
+                                minor(amount("Partitions", (topic) => topic.partitions)),
+                                minor(amount("Records", (topic) => topic.records)),
+                                minor(amount("Size", (topic) => topic.bytes, bytes)),
+                                {
+                                    title: "Records/s",
+                                    style: "number minor",
+                                    order: (topic) => topic.rate ?? 0,
+                                    cell: (topic) => rate(topic.rate, topic.records),
+                                },
+                                minor(amount("Groups", (topic) => topic.groups)),
+                                {
+                                    title: "Worst lag",
+                                    style: "number",
+                                    order: (topic) => (topic.groups === 0 ? -1 : (topic.lag ?? Infinity)),
+                                    cell: (topic) => (topic.groups === 0 ? <span class="muted">–</span> : figure(topic.lag)),
+                                },
+                            ]}
+                        />
+                    </>
+                )}
+            </Await>
+        </>
+    );
+}
+
+function Create() {
+    const create = ({ topic, partitions, replicas, config }: Values) =>
+        change("POST", url("topic", { topic }), {
+            partitions: optionalNumber(partitions),
+            replicas: optionalNumber(replicas),
+            config: Object.fromEntries(pairs(config)),
+        });
+    return (
+        <Dialog title="Create a topic" action="Create" submit={create}>
+            <Field label="Name" name="topic" required />
+            <div class="fields">
+                <Field label="Partitions" name="partitions" type="number" min={1} placeholder="Cluster default" />
+                <Field label="Replication factor" name="replicas" type="number" min={1} placeholder="Cluster default" />
+            </div>
+            <Field label="Configuration" name="config" rows={3} hint="Optional. One setting a line, such as cleanup.policy=compact." />
+        </Dialog>
+    );
+}
