@@ -1,0 +1,86 @@
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Producing;
+using Barnabas.WebConsole.Tests.Fixtures;
+using Microsoft.Playwright;
+
+namespace Barnabas.ConsoleLoad;
+
+/// <summary>Ten tabs of Chromium on the topic list of a large cluster: how soon each is usable, and what they cost the broker.</summary>
+internal static class LargeCluster
+{
+    private const int Topics = 5000, Groups = 10_000, Tabs = 10;
+
+    /// <summary>Milliseconds from the navigation to the first frame that shows a topic's lag.</summary>
+    private const string Usable = """
+        window.usable = new Promise(function look(done) {
+            requestAnimationFrame(() => document.querySelector('td:last-child')?.textContent === '1' ? setTimeout(() => done(performance.now())) : look(done));
+        });
+        """;
+
+    /// <summary>The longest time from a letter in the search box to the next frame.</summary>
+    private const string Typing = """
+        async () => {
+            const box = document.querySelector('[type=search]'), times = [];
+            for (const letter of 'topic-4321') {
+                const began = performance.now();
+                box.value += letter;
+                box.dispatchEvent(new Event('input'));
+                await new Promise(done => requestAnimationFrame(() => setTimeout(done)));
+                times.push(performance.now() - began);
+            }
+            if (document.querySelectorAll('tbody tr').length !== 1) throw new Error('The list did not follow.');
+            return Math.max(...times);
+        }
+        """;
+
+    public static async Task MeasureAsync(string executable)
+    {
+        using var node = await NodeProcess.StartAsync([executable], Figures.ConsoleOn);
+        await FillAsync(node.BootstrapServers!);
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser = await Machine.StartChromiumAsync(playwright) ?? throw new FileNotFoundException("Install chromium.");
+        var window = await browser.NewContextAsync();
+        await window.AddInitScriptAsync(Usable);
+        double before = node.ResidentMegabytes(), peak = before;
+        List<double> loads = [];
+        while (loads.Count < Tabs)
+        {
+            var tab = await window.NewPageAsync();
+            await Task.Delay(2000);
+            await tab.GotoAsync(node.ConsoleUrl!);
+            loads.Add(await tab.EvaluateAsync<double>("window.usable"));
+            peak = Math.Max(peak, node.ResidentMegabytes());
+        }
+
+        Console.WriteLine($"{Topics} topics, {Groups} groups: the list with lag after {loads[0]:F0} ms the first time, median {loads.Percentile(50):F0} ms");
+        Console.WriteLine($"slowest letter in the search box: {await window.Pages[^1].EvaluateAsync<double>(Typing):F0} ms");
+        for (int second = 0; second < 40; second++)
+        {
+            await Task.Delay(1000);
+            peak = Math.Max(peak, node.ResidentMegabytes());
+        }
+
+        Console.WriteLine($"{Tabs} tabs, all refreshing: {before:F0} MB before, at most {peak:F0} MB, {node.ResidentMegabytes():F0} MB at the end");
+    }
+
+    private static async Task FillAsync(string servers)
+    {
+        await using var admin = new AdminClient(new() { BootstrapServers = servers });
+        foreach (string[] topics in Enumerable.Range(0, Topics).Select(number => $"topic-{number}").Chunk(500))
+        {
+            (await admin.CreateTopicsAsync(topics.Select(topic => new NewTopic(topic)))).EnsureSuccess();
+            await using var producer = new KafkaProducer<string, string>(new() { BootstrapServers = servers });
+            await Task.WhenAll(topics.Select(topic => producer.PartitionsForAsync(topic)));
+            await Task.WhenAll(topics.Select(topic => producer.SendAsync(new(topic, "key", "value"))));
+        }
+
+        await Parallel.ForAsync(0, Groups, new ParallelOptions { MaxDegreeOfParallelism = 32 }, async (group, cancellation) =>
+        {
+            Dictionary<TopicPartition, OffsetAndMetadata> offsets = new() { [new($"topic-{group % Topics}", 0)] = new(0) };
+            (await admin.AlterConsumerGroupOffsetsAsync($"group-{group}", offsets, null, cancellation)).EnsureSuccess();
+        });
+    }
+}

@@ -1,0 +1,82 @@
+using System.Text.Json.Nodes;
+using Barnabas.WebConsole.Tests.Fixtures;
+
+namespace Barnabas.WebConsole.Tests.Api;
+
+public sealed class RecordApiTests(Shop shop)
+{
+    [Theory]
+    [InlineData("newest", 0, null, 599, -1, 600)]
+    [InlineData("oldest", 0, null, 0, 1, 600)]
+    [InlineData("offset", 10, 2, 32, 3, 190)]
+    [InlineData("offset", 999, null, 0, 0, 0)]
+    [InlineData("time", Shop.Opening + 499_500, null, 500, 1, 100)]
+    [InlineData("time", long.MaxValue, null, 0, 0, 0)]
+    public async Task Pages_hold_each_record_once_in_the_order_of_time(string from, long at, int? partition, int first, int step, int count) =>
+        Assert.Equal(Enumerable.Range(0, count).Select(number => first + (number * step)), (await ReadAsync("shop.orders", "", from, at, partition)).Select(IdOf));
+
+    [Theory]
+    [InlineData("key=order-7", 7)]
+    [InlineData("key:order-59 .id < 591", 590, 59)]
+    [InlineData("phone .id>=400", 500, 400)]
+    [InlineData("header.source!=web .id<=100", 100, 0)]
+    [InlineData(".items.sku=A12 .items.sku=\"gift box\"", 12)]
+    [InlineData(".total=37.50 .customer.country=FR", 401, 201, 1)]
+    [InlineData("\"id\":77,", 77)]
+    [InlineData(".country=FR")]
+    [InlineData("value:order-7")]
+    public async Task A_filter_finds_exactly_its_records(string filter, params int[] ids) => Assert.Equal(ids, (await ReadAsync("shop.orders", filter)).Select(IdOf));
+
+    [Fact]
+    public async Task Large_records_of_one_instant_are_all_found_although_no_call_can_hold_them()
+    {
+        await shop.Site.FillAsync<byte[]>("large", 8, 24, _ => new("", null, Shop.Opening, null, new byte[300_000]));
+        Assert.InRange((await shop.Site.CallAsync("POST records/search?topic=large", new { }))["records"]!.AsArray().Count, 0, 16);
+        var places = (await ReadAsync("large", "")).Select(record => $"{record["partition"]}@{record["offset"]}").ToArray();
+        Assert.Equal(24, places.Length);
+        Assert.Distinct(places);
+    }
+
+    [Fact]
+    public async Task Records_of_aborted_and_open_transactions_are_marked()
+    {
+        await shop.Site.Cluster.CreateTopicAsync("transfers", 1, ("compression.type", "gzip"));
+        await using var producer = shop.Site.Cluster.CreateProducer<string, string>(new() { TransactionalId = "bank" });
+        await producer.InitTransactionsAsync();
+        foreach (var end in new Func<CancellationToken, Task>[] { producer.AbortTransactionAsync, producer.CommitTransactionAsync, producer.FlushAsync })
+        {
+            _ = producer.BeginTransaction();
+            await producer.SendAsync(new("transfers", "key", "value"));
+            await end(default);
+        }
+
+        Assert.Equal(["undecided", null, "aborted"], (await ReadAsync("transfers", "")).Select(record => (string?)record["transaction"]));
+    }
+
+    [Fact]
+    public async Task A_topic_that_is_written_to_has_a_rate()
+    {
+        await shop.Site.Cluster.CreateTopicAsync("busy");
+        await Wait.UntilAsync(async () =>
+        {
+            await shop.Site.CallAsync("POST records?topic=busy", new { value = "" });
+            return (await shop.Site.CallAsync("GET topics"))["topics"]!.AsArray().Any(topic => (string?)topic!["name"] == "busy" && (double?)topic["rate"] > 0);
+        });
+    }
+
+    private static int IdOf(JsonNode record) => (int)JsonNode.Parse(Convert.FromBase64String((string)record["value"]!))!["id"]!;
+
+    private async Task<List<JsonNode>> ReadAsync(string topic, string filter, string from = "newest", long at = 0, int? partition = null)
+    {
+        List<JsonNode> records = [];
+        for (JsonArray? rest = null; rest is not [];)
+        {
+            var page = await shop.Site.CallAsync($"POST records/search?topic={topic}", new { from, at, partition, filter, rest });
+            Assert.Empty(page["gaps"]!.AsArray());
+            records.AddRange(page["records"]!.AsArray()!);
+            rest = page["rest"]!.AsArray();
+        }
+
+        return records;
+    }
+}

@@ -1,0 +1,100 @@
+using System.Collections.Concurrent;
+using Deque.AxeCore.Commons;
+using Microsoft.Playwright;
+
+namespace Barnabas.WebConsole.Tests.Fixtures;
+
+/// <summary>A browser tab that finds everything as a screen reader does, by role and name.</summary>
+internal sealed class Tab(IPage page)
+{
+    private const int PatienceMs = 60_000, Width = 1200, Height = 720, PhoneWidth = 375;
+
+    private readonly ConcurrentQueue<string> _faults = [], _requests = [];
+    private string _origin = "";
+    private int _loads;
+
+    public IPage Page => page;
+
+    /// <summary>The open dialog, or else the page.</summary>
+    private ILocator Front => page.Locator("body, dialog").Last;
+
+    public static async Task<Tab> CreateAsync(IBrowser browser)
+    {
+        var page = await browser.NewPageAsync(new() { ViewportSize = new() { Width = Width, Height = Height }, TimezoneId = "Europe/Berlin", IgnoreHTTPSErrors = true, Permissions = ["clipboard-read", "clipboard-write"] });
+        page.SetDefaultTimeout(PatienceMs);
+        Assertions.SetDefaultExpectTimeout(PatienceMs);
+        var tab = new Tab(page);
+        await page.AddInitScriptAsync("addEventListener('securitypolicyviolation', event => reportError(new Error(event.violatedDirective)))");
+        page.PageError += (_, error) => tab._faults.Enqueue(error);
+        page.Request += (_, request) => tab._requests.Enqueue(request.Url);
+        return tab;
+    }
+
+    public async Task LoadAsync(string origin, string fragment)
+    {
+        _origin = origin;
+        _faults.Clear();
+        await page.GotoAsync($"{origin}/?{++_loads}#/{fragment}");
+        _requests.Clear();
+    }
+
+    /// <summary>Activates a control with the keyboard.</summary>
+    public Task PressAsync(string name, AriaRole role = AriaRole.Button) => Front.GetByRole(role, new() { Name = name, Exact = true, Disabled = false }).Last.PressAsync("Enter");
+
+    public Task FollowAsync(string name) => PressAsync(name, AriaRole.Link);
+
+    /// <summary>Presses a dialog's button, and waits until the dialog has closed.</summary>
+    public async Task ConfirmAsync(string name)
+    {
+        await PressAsync(name);
+        await Assertions.Expect(page.Locator("dialog")).ToHaveTextAsync(Array.Empty<string>());
+    }
+
+    public Task FillAsync(string label, string text) => Front.GetByLabel(label, new() { Exact = true }).And(page.Locator("input, textarea")).FillAsync(text);
+
+    public Task ChooseAsync(string label, string option) => Front.GetByRole(AriaRole.Combobox, new() { Name = label, Exact = true }).SelectOptionAsync(option);
+
+    /// <summary>Waits for a text. Cells of a table are separated by a space.</summary>
+    public Task SeeAsync(string text) => Assertions.Expect(Front).ToContainTextAsync(text, new() { UseInnerText = true });
+
+    public Task MissAsync(string text) => Assertions.Expect(Front).Not.ToContainTextAsync(text, new() { UseInnerText = true });
+
+    public async Task<string> DownloadAsync(string button) => await File.ReadAllTextAsync(await (await page.RunAndWaitForDownloadAsync(() => PressAsync(button))).PathAsync());
+
+    /// <summary>Checks the screen against axe's rules, light on a desktop and dark on a phone. BARNABAS_SCREENSHOTS names a directory for pictures of both.</summary>
+    public async Task InspectAsync(string name)
+    {
+        foreach (var (width, scheme, suffix) in new[] { (PhoneWidth, ColorScheme.Dark, "-phone"), (Width, ColorScheme.Light, "") })
+        {
+            await page.SetViewportSizeAsync(width, Height);
+            await page.EmulateMediaAsync(new() { ColorScheme = scheme });
+            if (Environment.GetEnvironmentVariable("BARNABAS_SCREENSHOTS") is { Length: > 0 } directory)
+            {
+                await page.EvaluateAsync("scrollTo(0, 0)");
+                await page.ScreenshotAsync(new() { Path = Machine.InCheckout($"{directory}/{name}{suffix}.png"), Caret = ScreenshotCaret.Initial });
+            }
+
+            Assert.True(await page.EvaluateAsync<int>("document.documentElement.scrollWidth") <= width, $"{name} is wider than {width} pixels");
+            Assert.Equal("", await ViolationsAsync(scheme == ColorScheme.Dark ? "color-contrast" : null));
+        }
+
+        Assert.Empty(_faults);
+        Assert.All(_requests, request => Assert.StartsWith($"{_origin}/", request));
+    }
+
+    private async Task<string> ViolationsAsync(string? onlyRule)
+    {
+        if (await page.EvaluateAsync<bool>("!window.axe"))
+        {
+            await page.EvaluateAsync($"{new BundledAxeScriptProvider().GetScript()};0");
+        }
+
+        // Further rows are like the first, and take long to check.
+        return await page.EvaluateAsync<string>(
+            """
+            only => axe.run({ exclude: 'tbody tr:nth-child(n+4)' }, { runOnly: only ?? undefined, preload: false, resultTypes: ['violations'] })
+                .then(result => result.violations.map(rule => `${rule.id}: ${rule.nodes[0].html}`).join('\n'))
+            """,
+            onlyRule);
+    }
+}

@@ -1,0 +1,69 @@
+using System.Net;
+using Barnabas.Network.Serving;
+using Barnabas.Testing;
+using Barnabas.WebConsole.Tests.Fixtures;
+
+namespace Barnabas.WebConsole.Tests.Screens;
+
+public sealed class AccessScreenTests(Shop shop)
+{
+    [Fact]
+    public async Task An_administrator_adds_a_user_with_a_right_and_a_quota_and_removes_them()
+    {
+        await using var site = await Site.StartAsync(new() { SecurityProtocol = SecurityProtocol.SaslSsl, Users = [new TestUser("bob").Writes("orders").Reads("stock")] }, "https://127.0.0.1:0");
+        await site.Cluster.CreateTopicAsync("orders");
+        var tab = await shop.OpenAsync("access", site);
+        await tab.FillAsync("User", "admin");
+        await tab.FillAsync("Password", "wrong");
+        await tab.PressAsync("Sign in");
+        await tab.SeeAsync("the password is wrong");
+        await tab.InspectAsync("login");
+        await tab.FillAsync("Password", "admin-secret");
+        await tab.PressAsync("Sign in");
+
+        const string Rule = "alice may read topic orders from any host", Quota = "User alice may produce 1 MiB a second to each broker";
+        await tab.PressAsync("Add ACL");
+        await tab.FillAsync("User", "alice");
+        await tab.FillAsync("Name", "orders");
+        await tab.SeeAsync(Rule);
+        await tab.InspectAsync("access");
+        await tab.ConfirmAsync("Add");
+
+        await tab.FollowAsync("Quotas");
+        await tab.PressAsync("Set quota");
+        await tab.FillAsync("User", "alice");
+        await tab.FillAsync("Limit", "1048576");
+        await tab.ConfirmAsync("Save");
+        await tab.SeeAsync(Quota);
+        await tab.InspectAsync("quotas");
+        await tab.PressAsync($"Remove: {Quota}");
+        await tab.ConfirmAsync("Remove");
+        await tab.SeeAsync("no quotas");
+
+        await tab.FollowAsync("Users");
+        await tab.PressAsync("Add user");
+        await tab.FillAsync("Name", "alice");
+        await tab.ChooseAsync("Mechanism", "SCRAM-SHA-256");
+        await tab.FillAsync("Password", "a \"b\" \\c;");
+        await tab.ConfirmAsync("Save");
+        await tab.SeeAsync("alice SCRAM-SHA-256");
+        await tab.InspectAsync("users");
+        await site.CallAsync("POST session", new { user = "alice", password = "a \"b\" \\c;" });
+        await site.CallAsync("POST records/search?topic=orders", new { });
+        await tab.PressAsync("Remove alice, SCRAM-SHA-256");
+        await tab.ConfirmAsync("Remove");
+        await tab.MissAsync("alice");
+
+        await tab.FollowAsync("ACLs");
+        await tab.PressAsync($"Remove: {Rule}");
+        await tab.ConfirmAsync("Remove");
+        await tab.MissAsync(Rule);
+        await tab.SeeAsync("bob may write to topic orders");
+        await site.CallAsync("POST records/search?topic=orders", new { }, HttpStatusCode.Forbidden);
+        await tab.PressAsync("Sign out");
+        await tab.SeeAsync("Sign in");
+    }
+
+    [Fact]
+    public async Task Without_an_authorizer_the_page_says_how_to_get_one() => await (await shop.OpenAsync("access")).SeeAsync("authorizer.class.name=");
+}

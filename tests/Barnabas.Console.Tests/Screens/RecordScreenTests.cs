@@ -1,0 +1,112 @@
+using System.Text.Json.Nodes;
+using Barnabas.Client.Records;
+using Barnabas.WebConsole.Tests.Fixtures;
+
+namespace Barnabas.WebConsole.Tests.Screens;
+
+public sealed class RecordScreenTests(Shop shop)
+{
+    // Encoded by avsc 5.7 and protobuf.js 8.8.
+    private const string AvroBytes = "d7040204fb2e0404c3a90262000206766174000000000000d03f000202000205000000";
+    private const string ProtobufBytes = "08818080808080801010011a03019003220e0a0376617411000000000000d03f2a040a02c3a92a030a016230fbffffffffffffffff013a020807";
+
+    private const string AvroText =
+        """{"id":-300,"state":"PAID","total":"-12.34","tags":["é","b"],"rates":{"vat":0.25},"parent":{"id":1,"state":"NEW","total":"0.05","tags":[],"rates":{},"parent":null}}""";
+    private const string ProtobufText =
+        """{"id":9007199254740993,"state":"PAID","deltas":[-1,200],"rates":{"vat":0.25},"items":[{"sku":"é"},{"sku":"b"}],"credit":-5,"at":{"seconds":7}}""";
+
+    [Fact]
+    public async Task Records_are_paged_filtered_and_copied()
+    {
+        var tab = await shop.OpenAsync("topic?topic=shop.orders");
+        await tab.PressAsync("Load more");
+        await tab.SeeAsync("100 records · 500 offsets to go");
+        await tab.FillAsync("Filter", ".total>180 .customer.country=JP");
+        await tab.PressAsync("Search");
+        await tab.SeeAsync("15 records");
+        await tab.InspectAsync("records");
+
+        await tab.FillAsync("Filter", "");
+        await tab.ChooseAsync("Show", "From a time");
+        await tab.FillAsync("Local time", "2025-10-09T11:03:18");
+        await tab.PressAsync("Search");
+        await tab.SeeAsync("Value 2025-10-09 11:03:18.000 1 199 order-598");
+        await tab.PressAsync("Open offset 199 of partition 1");
+        await tab.SeeAsync("\"id\": 598");
+        await tab.InspectAsync("record");
+        await tab.PressAsync("Copy value");
+        await tab.SeeAsync("Copied");
+        Assert.Equal(Shop.Order(598).Value, await tab.Page.EvaluateAsync<string>("navigator.clipboard.readText()"));
+        Assert.Equal("order-598", await tab.DownloadAsync("Download key"));
+    }
+
+    [Fact]
+    public async Task A_live_tail_shows_what_is_produced()
+    {
+        await shop.Site.Cluster.CreateTopicAsync("tail", 2);
+        var tab = await shop.OpenAsync("topic?topic=tail&from=live");
+        await tab.PressAsync("Produce a record");
+        await tab.FillAsync("Key", "grüße");
+        await tab.FillAsync("Value", "00 ff");
+        await tab.ChooseAsync("Value format", "Hex");
+        await tab.InspectAsync("produce");
+        await tab.ConfirmAsync("Produce");
+        await tab.SeeAsync("0 grüße hex 00 ff");
+
+        await using var producer = shop.Site.Cluster.CreateProducer<string, string?>();
+        await producer.SendAsync(new("tail", "grüße", null));
+        await tab.SeeAsync("1 grüße null");
+        await tab.PressAsync("Pause");
+        await Task.WhenAll(Enumerable.Range(0, 80).Select(number => producer.SendAsync(new("tail", "burst", $"{number}"))));
+        await tab.PressAsync("Resume");
+        await tab.SeeAsync("Live · 52 records · 30 offsets skipped");
+    }
+
+    [Theory]
+    [InlineData("Avro", "order.avsc", AvroBytes, "0000000007", AvroText)]
+    [InlineData("Protobuf", "order.proto", ProtobufBytes, "000000000700", ProtobufText)]
+    [InlineData("Integer", null, "ffdfffffffffffff", "", "-9007199254740993")]
+    [InlineData("Float", null, "3fd0000000000000", "", "0.25")]
+    public async Task A_format_decodes_what_fits_and_leaves_the_rest_as_hex(string format, string? schema, string hex, string registryPrefix, string expected)
+    {
+        string[] values = [hex, registryPrefix + hex, "ff"];
+        await shop.Site.FillAsync<byte[]>(format, 1, values.Length, number => new("", null, Convert.FromHexString(values[number])));
+        var tab = await shop.OpenAsync($"topic?topic={format}&from=oldest");
+        await tab.PressAsync("Formats");
+        await tab.ChooseAsync("Value format", format);
+        if (schema is not null)
+        {
+            await tab.FillAsync("Value schema", await File.ReadAllTextAsync(Machine.InCheckout($"tests/Barnabas.Console.Tests/Schemas/{schema}")));
+        }
+
+        await tab.ConfirmAsync("Save");
+        await tab.SeeAsync($"0 null {expected}");
+        await tab.SeeAsync($"1 null {expected}");
+        await tab.SeeAsync("2 null hex ff");
+    }
+
+    [Fact]
+    public async Task Text_stays_text_in_pages_and_downloads()
+    {
+        const string Markup = "<img src=x onerror=alert(1)><script>alert(1)</script>", Codes = "\e[31m\u009b\u202ered", Group = $"../{Markup}#?&%";
+        await shop.Site.FillAsync<string>("odd", 1, 1, _ => new("", null, null, "=1+\"2\"", Markup + Codes, new Headers().Add(Markup, "@SUM(A1)")));
+        await shop.Site.CommitAsync(Group, "odd", 0);
+        var tab = await shop.OpenAsync("topic?topic=odd");
+        await tab.SeeAsync($@"{Markup}\u001b[31m\u009b\u202ered");
+
+        string csv = await tab.DownloadAsync("Download CSV"), json = await tab.DownloadAsync("Download JSON");
+        Assert.Contains(",\"'=1+\"\"2\"\"\",", csv);
+        Assert.Equal(-1, (csv + json).IndexOfAny(['\e', '\u009b', '\u202e']));
+        Assert.Equal(Markup + Codes, (string?)JsonNode.Parse(json)![0]!["value"]);
+
+        await tab.PressAsync("Open offset 0 of partition 0");
+        await tab.SeeAsync($"{Markup} @SUM(A1)");
+        await tab.ConfirmAsync("Close");
+        await tab.FollowAsync("Groups");
+        await tab.FollowAsync(Group);
+        await tab.PressAsync("Delete group");
+        await tab.SeeAsync($"Delete {Group}?");
+        await tab.ConfirmAsync("Delete");
+        Assert.DoesNotContain(await shop.Site.Cluster.Admin.ListGroupsAsync(), group => group.GroupId == Group);
+    }
+}

@@ -1,0 +1,66 @@
+using Barnabas.Client.Administration.Configs;
+using Barnabas.WebConsole.Tests.Fixtures;
+using Microsoft.Playwright;
+
+namespace Barnabas.WebConsole.Tests.Screens;
+
+public sealed class TopicScreenTests(Shop shop)
+{
+    [Fact]
+    public async Task The_list_follows_typing_and_keeps_its_order_in_the_address()
+    {
+        var tab = await shop.OpenAsync("topics");
+        await tab.SeeAsync("shop.orders In sync 3 600");
+        await tab.MissAsync("__consumer_offsets");
+        await tab.Page.Keyboard.TypeAsync("/shop.p");
+        await tab.MissAsync("shop.orders");
+        await tab.Page.Keyboard.PressAsync("Backspace");
+        await tab.PressAsync("Worst lag");
+        await tab.Page.ReloadAsync();
+        await Assertions.Expect(tab.Page.Locator("td:last-child").First).ToHaveTextAsync("1,380");
+        await tab.MissAsync("…");
+        await tab.InspectAsync("topics");
+    }
+
+    [Fact]
+    public async Task A_topic_is_created_altered_and_deleted()
+    {
+        var tab = await shop.OpenAsync("topics");
+        await tab.SeeAsync("Create topic");
+        await tab.Page.Keyboard.PressAsync("Tab");
+        await tab.Page.Keyboard.TypeAsync("\n<b>bad</b>\n");
+        await tab.SeeAsync("<b>bad</b>");
+        await tab.FillAsync("Name", "invoices");
+        await tab.FillAsync("Configuration", "\n cleanup.policy = compact\n");
+        await tab.ConfirmAsync("Create");
+        await Assertions.Expect(tab.Page.Locator(":focus")).ToHaveTextAsync("Create topic");
+
+        await tab.FollowAsync("invoices");
+        await tab.FollowAsync("Partitions");
+        await tab.PressAsync("Add partitions");
+        await tab.FillAsync("New total", "3");
+        await tab.ConfirmAsync("Add");
+        await tab.SeeAsync("2 1 1 – 0 0 0 B");
+        await tab.InspectAsync("partitions");
+
+        await tab.FollowAsync("Configuration");
+        await tab.SeeAsync("server.properties log.retention.ms");
+        await tab.PressAsync("Edit retention.ms");
+        await tab.FillAsync("Value", "172800000");
+        await tab.ConfirmAsync("Save");
+        await tab.SeeAsync("2 days This topic");
+        await tab.InspectAsync("configuration");
+        await tab.PressAsync("Unset cleanup.policy");
+        await tab.ConfirmAsync("Unset");
+        await tab.MissAsync("compact This topic");
+        var settings = (await shop.Site.Cluster.Admin.DescribeConfigsAsync([ConfigResource.Topic("invoices")])).Values.Single().Value;
+        Assert.Equal(("172800000", "delete"), (settings.Find("retention.ms")!.Value, settings.Find("cleanup.policy")!.Value));
+
+        await tab.PressAsync("Delete topic");
+        await Assertions.Expect(tab.Page.GetByRole(AriaRole.Button, new() { Name = "Delete", Exact = true })).ToBeDisabledAsync();
+        await tab.FillAsync("Type the topic's name to confirm", "invoices");
+        await tab.ConfirmAsync("Delete");
+        await tab.SeeAsync("shop.orders");
+        await tab.MissAsync("invoices");
+    }
+}

@@ -1,0 +1,42 @@
+using System.Diagnostics;
+using System.IO.Compression;
+using Barnabas.WebConsole.Tests.Fixtures;
+
+namespace Barnabas.WebConsole.Tests.Shipping;
+
+public sealed class BundleTests
+{
+    private static readonly string Committed = Machine.InCheckout("src/Barnabas.Console/Bundle");
+
+    [Fact]
+    public async Task The_committed_bundle_is_what_the_sources_build()
+    {
+        Assert.SkipWhen(Machine.Find("npm") is null, "npm is not installed");
+        string rebuilt = Machine.InCheckout("artifacts/console-bundle");
+        if (File.GetLastWriteTimeUtc(Machine.InCheckout("web/node_modules/.package-lock.json")) < File.GetLastWriteTimeUtc(Machine.InCheckout("web/package-lock.json")))
+        {
+            await NpmAsync("ci", "--ignore-scripts", "--no-audit");
+        }
+
+        await NpmAsync("run", "build", "--", rebuilt);
+        Assert.True(Contents(Committed).SequenceEqual(Contents(rebuilt)), "The bundle is out of date: run `npm run build` in web/.");
+    }
+
+    [Fact]
+    public void The_bundle_is_at_most_150_KB_compressed()
+    {
+        using var packed = new MemoryStream();
+        ZipFile.CreateFromDirectory(Committed, packed);
+        Assert.InRange(packed.Length, 1, 150_000);
+    }
+
+    private static IEnumerable<string> Contents(string directory) => Directory.GetFiles(directory).Order().Select(file => File.ReadAllText(file).ReplaceLineEndings());
+
+    private static async Task NpmAsync(params string[] arguments)
+    {
+        using var npm = Process.Start(new ProcessStartInfo("npm", arguments) { WorkingDirectory = Machine.InCheckout("web"), RedirectStandardOutput = true, RedirectStandardError = true })!;
+        string[] output = await Task.WhenAll(npm.StandardOutput.ReadToEndAsync(), npm.StandardError.ReadToEndAsync());
+        await npm.WaitForExitAsync();
+        Assert.True(npm.ExitCode == 0, string.Concat(output));
+    }
+}
