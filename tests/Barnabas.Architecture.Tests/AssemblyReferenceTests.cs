@@ -33,7 +33,7 @@ public sealed class AssemblyReferenceTests
         ["Raft"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Metadata"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Coordination"] = ["Microsoft.Extensions.Logging.Abstractions"],
-        ["Broker"] = ["Microsoft.Extensions.Logging.Abstractions"],
+        ["Broker"] = ["Microsoft.Extensions.Logging.Abstractions", "Microsoft.IdentityModel.JsonWebTokens", "Microsoft.IdentityModel.Tokens"],
     };
 
     public static TheoryData<string> Assemblies() =>
