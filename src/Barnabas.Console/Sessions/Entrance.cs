@@ -27,6 +27,9 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
 
     private ListenerSettings Settings => configuration.OfListener(listener.Name);
 
+    /// <summary>This node if it is a broker, since another one may hang.</summary>
+    private IEnumerable<BrokerRegistration> FirstContacts => cluster.Broker(NodeId) is { } own ? [own] : cluster.Brokers.Values;
+
     private bool IsBetweenBrokers => listener.Name == configuration.InterBrokerListenerName;
 
     private bool Authenticates => HasLogin || (Protocol.HasTls && "required".Equals(Settings.Text("ssl.client.auth"), StringComparison.OrdinalIgnoreCase));
@@ -65,7 +68,7 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
 
     public AdminOptions OptionsOf(SaslOptions? login, TimeProvider time) => new()
     {
-        BootstrapServers = string.Join(',', cluster.Brokers.Values.Select(broker => broker.Endpoint(listener.Name)).OfType<Endpoint>()
+        BootstrapServers = string.Join(',', FirstContacts.Select(broker => broker.Endpoint(listener.Name)).OfType<Endpoint>()
             .Select(static endpoint => $"{(endpoint.Host.Contains(':') ? $"[{endpoint.Host}]" : endpoint.Host)}:{endpoint.Port}")),
         ClientId = "barnabas-console",
         // The dialer adds TLS.
