@@ -7,7 +7,6 @@ using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Disk;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Requests;

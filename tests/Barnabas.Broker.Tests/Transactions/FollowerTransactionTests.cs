@@ -4,7 +4,6 @@ using Barnabas.Broker.Producing;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Broker.Transactions;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;

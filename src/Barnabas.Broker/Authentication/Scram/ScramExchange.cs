@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
 using Barnabas.Network.Sasl;
-using Barnabas.Network.Sasl.Scram;
 
 namespace Barnabas.Broker.Authentication.Scram;
 

@@ -1,4 +1,3 @@
-using Barnabas.Interop.Tests.Clusters;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Interop.Tests.Differential.Access;
