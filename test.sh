@@ -31,6 +31,7 @@ is_there() {
         kcat) command -v kcat ;;
         # Debian's packages belong to Debian's interpreter, which need not be the first in the path.
         python3-kafka) /usr/bin/python3 -c 'import kafka' ;;
+        python3-gssapi) /usr/bin/python3 -c 'import gssapi' ;;
         python3-confluent-kafka) /usr/bin/python3 -c 'import confluent_kafka' ;;
         openjdk-17-jdk-headless) command -v java && command -v javac ;;
         # Without -q: grep would stop reading, and ldconfig fail for it.
@@ -47,7 +48,7 @@ is_there() {
 missing_tools() {
     local package
     for package in kcat python3-kafka python3-confluent-kafka openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl chromium npm \
-        krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit; do
+        krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit python3-gssapi; do
         is_there "$package" || echo "$package"
     done
 }
