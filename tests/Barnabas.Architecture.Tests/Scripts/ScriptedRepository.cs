@@ -28,7 +28,7 @@ internal sealed class ScriptedRepository : IDisposable
         }
 
         Script(Path.Combine(_root, "artifacts", "bin", name, "debug", name), $$"""
-            shift 2
+            shift 4
             echo "$*" >>tests/{{name}}/runs
             run=tests/{{name}}/$(wc -l <tests/{{name}}/runs)
             grep -v '^exit \|^wait$' "$run"

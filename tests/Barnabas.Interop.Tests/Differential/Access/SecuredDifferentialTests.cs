@@ -35,7 +35,11 @@ public sealed class SecuredDifferentialTests(SecuredPeers peers)
         Peer member = await node.AsAsync(Account.Named("by_name"));
         var heartbeat = new ConsumerGroupHeartbeatRequest
         {
-            GroupId = "known-pattern", MemberId = "member", RebalanceTimeoutMs = TimeoutMs, SubscribedTopicRegex = "known.*", TopicPartitions = [],
+            GroupId = "known-pattern",
+            MemberId = "member",
+            RebalanceTimeoutMs = TimeoutMs,
+            SubscribedTopicRegex = "known.*",
+            TopicPartitions = [],
         };
         List<Guid> assigned = [];
         await Poll.UntilAsync("the member has partitions", TimeSpan.FromMinutes(1), async () =>
