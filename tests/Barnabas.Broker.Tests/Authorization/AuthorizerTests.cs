@@ -3,6 +3,7 @@ using System.Net;
 using System.Reflection;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.History;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Metadata.Control;
@@ -151,7 +152,9 @@ public sealed class AuthorizerTests
     [Fact]
     public void Every_handler_declares_its_rights() => Assert.Empty(
         from type in typeof(IApiHandler).Assembly.GetTypes()
-        where type is { IsAbstract: false } && type.IsAssignableTo(typeof(IApiHandler)) && type != typeof(GuardedHandler)
+        where type is { IsAbstract: false } && type.IsAssignableTo(typeof(IApiHandler))
+        // These two wrap other handlers. HistoryHandler checks the rights for its own queries itself.
+        where type != typeof(GuardedHandler) && type != typeof(HistoryHandler)
         let method = type.GetMethod("Authorize", BindingFlags.Instance | BindingFlags.NonPublic)
         where method is null || method.DeclaringType == method.GetBaseDefinition().DeclaringType
         select type.Name);
