@@ -8,6 +8,9 @@ namespace Barnabas.Client.Tests.Producing;
 /// <summary>A leader that is frozen answers nothing, but its connections stay open.</summary>
 public sealed class FrozenLeaderTests
 {
+    /// <summary>Shorter than the time after which the producer asks again, or the clock would race from one question to the next.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
     [Fact]
     public async Task Records_go_to_the_next_leader_long_before_the_request_times_out()
     {
@@ -20,12 +23,12 @@ public sealed class FrozenLeaderTests
         fake.Broker(2).On(ApiKey.Produce, FakeReply.Never);
         Task asked = fake.Broker(2).AskedAsync(ApiKey.Produce, 2);
         Task sending = producer.SendAsync(new("orders", "bob", "a lamp"));
-        await time.RunAsync(asked);
+        await time.RunAsync(asked, Pause);
         fake.Partition("orders", 0).MoveTo(3);
 
         // A little more than two seconds of silence raise the doubt. All that follows needs no more than pauses between requests.
         await time.PassAsync(TimeSpan.FromSeconds(1.9), TimeSpan.FromSeconds(2.2));
-        await time.RunAsync(sending);
+        await time.RunAsync(sending, Pause);
 
         Assert.Equal(1, fake.Broker(3).Count(ApiKey.Produce));
     }
