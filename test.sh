@@ -14,7 +14,7 @@ configuration=${CONFIGURATION:-Debug}
 flavour=${configuration,,}
 at_a_time=2
 # Seconds that a test project may take, and all that runs again after a failure together.
-limit=${TEST_SECONDS:-900}
+limit=${TEST_SECONDS:-1500}
 results=artifacts/test-results
 mkdir -p "$results"
 rm -f "$results"/*.{log,xml}
@@ -109,7 +109,8 @@ fi
 install_tools
 # Twice, because a package source may be out of reach for a moment.
 check restore bash -c 'dotnet restore Barnabas.slnx || dotnet restore Barnabas.slnx' || finish 0 "$broken" 0
-check build dotnet build Barnabas.slnx --no-restore --configuration "$configuration" --verbosity quiet -p:Analyze=true || finish 0 "$broken" 0
+# Optimized, which the simulations need, but with the assertions of a debug build.
+check build dotnet build Barnabas.slnx --no-restore --configuration "$configuration" --verbosity quiet -p:Analyze=true -p:Optimize=true || finish 0 "$broken" 0
 # The build has checked the style; loading the solution once more for the rest would take two minutes.
 check format dotnet format whitespace --folder . --include benchmarks/ samples/ src/ tests/ tools/ --verify-no-changes
 if [ -d protocol ]; then

@@ -19,7 +19,7 @@ public sealed class PowerCutTests
     /// <summary>They found what only one life in thousands finds.</summary>
     private static readonly int[] RareSeeds = [797, 1686, 2549];
 
-    private static int Lives => Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1" ? 20_000 : 100;
+    private static int Lives => Storm.IsOn ? 20_000 : 100;
 
     [Fact]
     public void Power_cut_at_any_moment_keeps_what_was_flushed_and_a_beginning_of_the_rest()

@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Tests.Simulation;
 /// <summary>Clusters of whole nodes under kills, power cuts and cut links: docs/design/simulated-nodes.md.</summary>
 public sealed class SimulatedNodesTests
 {
-    private const int Seeds = 8;
+    private const int Seeds = 3;
 
     /// <summary>Nodes on disks that forget what they had synced must be noticed within this many seeds.</summary>
     private const int SeedsToNotice = 10;

@@ -21,11 +21,11 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output)
         Leader,
     }
 
-    public static MatrixTheoryData<int, string> Runs => CrashingCluster.IsStorm ? new([1, 3], ["ours", "librdkafka", "apache"]) : new([3], ["ours librdkafka"]);
+    public static MatrixTheoryData<int, string> Runs => Storm.IsOn ? new([1, 3], ["ours", "librdkafka", "apache"]) : new([3], ["ours librdkafka"]);
 
     [Theory]
     [MemberData(nameof(Runs))]
-    public Task Every_record_is_copied_once_while_nodes_and_copiers_die(int nodes, string copiers) => CrashingCluster.IsStorm
+    public Task Every_record_is_copied_once_while_nodes_and_copiers_die(int nodes, string copiers) => Storm.IsOn
         ? CopyAsync(nodes, [copiers], portion: 12_500, [.. Enum.GetValues<Victim>().Concat(Enum.GetValues<Victim>()).Shuffle()])
         : CopyAsync(nodes, copiers.Split(' '), portion: 2000, [Victim.TransactionCoordinator, Victim.Copier]);
 

@@ -15,7 +15,7 @@ internal sealed class LoadedCluster : IAsyncDisposable
 
     private static readonly (string Key, string Value)[] Settings =
     [
-        .. ReplicationTests.IsStorm ? [] : BrokerProcess.ShortSessions, ("default.replication.factor", "3"), ("offsets.topic.replication.factor", "3"), ("offsets.topic.num.partitions", "3"),
+        .. Storm.IsOn ? [] : BrokerProcess.ShortSessions, ("default.replication.factor", "3"), ("offsets.topic.replication.factor", "3"), ("offsets.topic.num.partitions", "3"),
         ("min.insync.replicas", "2"),
     ];
 

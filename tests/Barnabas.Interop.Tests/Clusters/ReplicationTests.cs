@@ -12,9 +12,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
 {
     private static readonly BrokerKind[] Ours = [BrokerKind.Barnabas, BrokerKind.Barnabas, BrokerKind.Barnabas];
 
-    internal static bool IsStorm => Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1";
-
-    private static long Records => IsStorm ? 1_000_000 : 0;
+    private static long Records => Storm.IsOn ? 1_000_000 : 0;
 
     [Fact]
     public async Task Clients_do_not_notice_that_each_node_is_killed_frozen_restarted_or_wiped()
@@ -24,7 +22,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         TimeSpan shortest = await KillAsync(cluster, nodes);
         Assert.True(shortest.TotalMilliseconds < BrokerProcess.ShortSessionMs, $"No death was noticed before the session's end: the shortest pause was {shortest}.");
 
-        foreach (BrokerProcess node in nodes.Take(IsStorm ? 3 : 1))
+        foreach (BrokerProcess node in nodes.Take(Storm.IsOn ? 3 : 1))
         {
             await cluster.BalanceAsync();
             await node.FreezeAsync();
@@ -60,7 +58,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
 
         await CutAsync(1, network.SilenceAsync, network.DeafenAsync);
         await CutAsync(2, network.SilenceAsync);
-        if (IsStorm)
+        if (Storm.IsOn)
         {
             await CutAsync(3, network.DeafenAsync);
         }
@@ -83,6 +81,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
     public async Task Our_nodes_and_those_of_Apache_Kafka_replicate_each_other(int ours)
     {
         Tool.RequireApache();
+        Storm.Require(when: ours == 1);
         await using LoadedCluster cluster = await LoadedCluster.StartAsync(
             [.. Enumerable.Range(0, 3).Select(node => node < ours ? BrokerKind.Barnabas : BrokerKind.Apache)]);
         await KillAsync(cluster, Records > 0 ? cluster.Nodes : [cluster.Nodes[0], cluster.Nodes[2]]);

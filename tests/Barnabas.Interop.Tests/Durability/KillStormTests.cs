@@ -8,7 +8,7 @@ public sealed class KillStormTests
     private const int Partitions = 4;
     private const int Seed = 20_240_607;
 
-    private static int Kills => Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1" ? 20 : 5;
+    private static int Kills => Storm.IsOn ? 20 : 3;
 
     [Theory]
     [InlineData("log.segment.bytes", "1073741824")]

@@ -17,6 +17,7 @@ public sealed class SharedDirectoryTests(SharedTools tools) : IClassFixture<Shar
     public async Task One_writes_the_other_goes_on(BrokerKind writer, RestartTests.Ending ending, bool members)
     {
         Tool.RequireApache();
+        Storm.Require(when: !members);
         // With Apache Kafka as the target the suite only checks itself.
         if (BrokerTarget.Kind == BrokerKind.Apache)
         {

@@ -27,7 +27,7 @@ public sealed class MutatedFramesTests
 
     private int _processed;
 
-    private static int Frames => Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1" ? 100_000 : 20_000;
+    private static int Frames => Storm.IsOn ? 100_000 : 20_000;
 
     [Fact]
     public async Task Broker_survives_mutated_frames_and_others_notice_nothing()

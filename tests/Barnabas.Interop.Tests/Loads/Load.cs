@@ -13,9 +13,9 @@ internal sealed class Load : IAsyncDisposable
     public const int RequestTimeoutMs = 5000;
 
     /// <summary>How many records may wait for their acknowledgement. They are topped up every few milliseconds, so brokers that are busy get fewer.</summary>
-    private static readonly int InFlight = Clusters.ReplicationTests.IsStorm ? 400 : 50;
+    private static readonly int InFlight = Storm.IsOn ? 400 : 50;
 
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(Clusters.ReplicationTests.IsStorm ? 10 : 50);
+    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(Storm.IsOn ? 10 : 50);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
     private readonly ILoadClient _client;

@@ -118,7 +118,7 @@ public sealed class OurSaslTests(SaslBroker.Ours broker) : SaslSuite(broker), IC
     [Fact]
     public async Task Java_outlasts_several_sessions_without_a_retry()
     {
-        RequireStorm();
+        Storm.Require();
         string file = Broker.FileOf(new(Broker.JavaProperties(Open, "SCRAM-SHA-256")) { ["bootstrap.servers"] = Broker.AddressOf("BRIEF"), ["enable.idempotence"] = "false", ["retries"] = "0" });
 
         var run = await Tool.JavaAsync("producer-perf", $"--topic {await Broker.CreateTopicAsync()} --num-records 1000 --throughput 50 --record-size 10 --command-config {file} --print-metrics");

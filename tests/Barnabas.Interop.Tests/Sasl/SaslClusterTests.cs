@@ -16,7 +16,7 @@ public sealed class SaslClusterTests
     [InlineData("OAUTHBEARER", BrokerKind.Apache)]
     public async Task Nodes_elect_a_controller_replicate_and_end_transactions(string mechanism, BrokerKind third)
     {
-        Assert.SkipWhen(third == BrokerKind.Apache && Environment.GetEnvironmentVariable("BARNABAS_STORM") != "1", "Runs with BARNABAS_STORM=1.");
+        Storm.Require(when: third == BrokerKind.Apache);
         await using BrokerProcess one = new(BrokerKind.Barnabas), two = new(BrokerKind.Barnabas), three = new(third);
         BrokerProcess[] nodes = [one, two, three];
         await Task.WhenAll(nodes.Select((node, index) => StartAsync(node, index + 1, nodes, mechanism)));

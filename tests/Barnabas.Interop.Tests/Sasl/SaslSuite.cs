@@ -93,7 +93,7 @@ public abstract class SaslSuite(SaslBroker broker)
     [Fact]
     public async Task Our_client_outlasts_several_sessions_without_a_retry()
     {
-        RequireStorm();
+        Storm.Require();
         string topic = await broker.CreateTopicAsync();
         var options = ProducerOptions.FromProperties(broker.JavaProperties(Open, "SCRAM-SHA-256"));
         await using KafkaProducer<string, string> producer = new(options with { BootstrapServers = broker.AddressOf("BRIEF"), EnableIdempotence = false, Retries = 0 });
@@ -175,9 +175,6 @@ public abstract class SaslSuite(SaslBroker broker)
             Assert.Equal(expected, (await wire.AskAsync(PlainMessage(user), 2)).ErrorCode);
         }
     }
-
-    /// <summary>Sessions of two seconds take real time, and a loaded machine may miss their end.</summary>
-    protected static void RequireStorm() => Assert.SkipUnless(Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1", "Runs with BARNABAS_STORM=1.");
 
     protected Task<ToolResult> ListTopicsAsync(Dictionary<string, string> properties, Dictionary<string, string> environment) => Tool.RunAsync(
         BrokerProcess.Executable(), ["topics", "--list", "--bootstrap-server", properties["bootstrap.servers"], "--command-config", broker.FileOf(properties)], environment: environment);

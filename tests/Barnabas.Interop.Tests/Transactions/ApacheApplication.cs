@@ -12,7 +12,7 @@ internal static class ApacheApplication
         string? version = Array.Find(["4.3", "3.9"], version => Directory.Exists(LibsOf(version)) && Directory.EnumerateFiles(LibsOf(version), $"{jar}-*.jar").Any());
         Assert.SkipWhen(version is null, $"There is no {jar}-*.jar in {LibsOf("4.3")}: copy the libs folder of Apache Kafka's download there (BARNABAS_REFERENCE).");
         Tool.RequireApache(version);
-        Assert.SkipUnless(CrashingCluster.IsStorm, "It takes minutes, so it runs only with BARNABAS_STORM=1.");
+        Storm.Require();
         string[] command = JavaCommand.Describe(version, ["-Xmx512m"], main, arguments);
         command[Array.IndexOf(command, "-cp") + 1] += $":{LibsOf(version)}/*";
         return new("java", command);

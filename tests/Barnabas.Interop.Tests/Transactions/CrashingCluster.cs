@@ -36,8 +36,6 @@ internal sealed class CrashingCluster : IAsyncDisposable
 
     public AdminClient Admin { get; }
 
-    public static bool IsStorm => Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1";
-
     /// <summary>Checks that a topic is an exact copy of one that <see cref="WriteAsync"/> has filled with numbers.</summary>
     public static async Task AssertCopyAsync(CommittedReader copy, int records) => Assert.Equal(
         from number in Enumerable.Range(0, records) orderby number % Partitions select (number % Partitions, $"{number}"),

@@ -18,7 +18,7 @@ public sealed class PowerCutTests
 {
     private const int CutsInALife = 6;
 
-    private static int Lives => Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1" ? 20_000 : 100;
+    private static int Lives => Storm.IsOn ? 20_000 : 100;
 
     [Fact]
     public void Power_cut_at_any_moment_keeps_what_was_committed()

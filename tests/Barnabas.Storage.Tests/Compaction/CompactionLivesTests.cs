@@ -12,7 +12,7 @@ namespace Barnabas.Storage.Tests.Compaction;
 /// </summary>
 public sealed class CompactionLivesTests
 {
-    private static int Lives => Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1" ? 10_000 : 60;
+    private static int Lives => Storm.IsOn ? 10_000 : 60;
 
     [Fact]
     public void Readers_know_the_last_value_of_each_key_whatever_happens()

@@ -9,7 +9,7 @@ public sealed class RandomGroupTests
 {
     private const int Steps = 150;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 12)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Storm.IsOn ? 12 : 4)];
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -14,8 +14,6 @@ public sealed class AccessMatrixTests(SecuredPeers peers)
 
     private static readonly Row[] s_rows = [.. TopicRows.All, .. CoordinatorRows.All, .. ClusterRows.All];
     private static readonly ApiListeners[] s_listeners = [ApiListeners.Broker, ApiListeners.Controller];
-    private static readonly bool s_isStorm = Environment.GetEnvironmentVariable("BARNABAS_STORM") == "1";
-
     public static TheoryData<string, ApiListeners> Rows => [.. from row in s_rows from listener in s_listeners where Runs(row, listener) select (row.Name, listener)];
 
     [Theory]
@@ -66,7 +64,7 @@ public sealed class AccessMatrixTests(SecuredPeers peers)
 
     /// <summary>An API that both listeners have is served by the same handler, and versions differ mainly in the form of the refusal.</summary>
     private static Account[] AccountsOf(Row row, ApiListeners listener, bool isNewest, bool exists) =>
-        s_isStorm ? Account.All
+        Storm.IsOn ? Account.All
         : !isNewest ? exists ? [Account.Allowed, Account.WithoutAcl] : []
         : exists && (listener == ApiListeners.Broker || !Runs(row, ApiListeners.Broker)) ? Account.All
         : [.. Account.Main, Account.Named("only_describe")];
