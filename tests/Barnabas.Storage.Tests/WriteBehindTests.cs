@@ -121,7 +121,7 @@ public sealed class WriteBehindTests : IDisposable
         for (int offset = 0; offset < 26; offset++)
         {
             byte[] batch = Batch.Of(1, valueSize: 1_000_000);
-            RecordBatchStamp.SetBaseOffset(batch, offset);
+            RecordBatchStamp.SetBaseOffset(batch, isLeader ? 0 : offset);
             RecordBatchStamp.SetPartitionLeaderEpoch(batch, 0);
             Assert.Equal(offset, (isLeader ? log.AppendAsLeader(batch, leaderEpoch: 0) : log.AppendAsFollower(batch)).LastOffset);
         }

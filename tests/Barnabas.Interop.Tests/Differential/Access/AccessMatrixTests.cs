@@ -12,16 +12,17 @@ public sealed class AccessMatrixTests(SecuredPeers peers)
 {
     private const int Shown = 12;
 
-    private static readonly Row[] s_rows = [.. TopicRows.All, .. CoordinatorRows.All, .. ClusterRows.All];
-    private static readonly ApiListeners[] s_listeners = [ApiListeners.Broker, ApiListeners.Controller];
-    public static TheoryData<string, ApiListeners> Rows => [.. from row in s_rows from listener in s_listeners where Runs(row, listener) select (row.Name, listener)];
+    private static readonly Row[] AllRows = [.. TopicRows.All, .. CoordinatorRows.All, .. ClusterRows.All];
+    private static readonly ApiListeners[] BothListeners = [ApiListeners.Broker, ApiListeners.Controller];
+
+    public static TheoryData<string, ApiListeners> Rows => [.. from row in AllRows from listener in BothListeners where Runs(row, listener) select (row.Name, listener)];
 
     [Theory]
     [MemberData(nameof(Rows))]
     public async Task Every_user_gets_the_answer_of_Apache_Kafka(string name, ApiListeners listener)
     {
         await peers.StartAsync();
-        Row row = s_rows.Single(row => row.Name == name);
+        Row row = AllRows.Single(row => row.Name == name);
         var (lowest, highest) = (await PeerPair.VersionsAsync(await peers.Nodes[0].AsAsync(Account.Super, listener)))[row.Api];
         (lowest, highest) = (Math.Max(lowest, row.Lowest), Math.Min(highest, row.Highest));
         var cells = from version in Enumerable.Range(lowest, highest - lowest + 1)
@@ -59,7 +60,7 @@ public sealed class AccessMatrixTests(SecuredPeers peers)
         BrokerTarget.SkipOnApache("it also has the APIs that are not built yet.");
         await peers.StartAsync();
         var served = await PeerPair.VersionsAsync(await peers.Nodes[1].AsAsync(Account.Super, listener));
-        Assert.Equal(served.Keys.Order(), s_rows.Where(row => Runs(row, listener)).Select(static row => row.Api).Distinct().Order());
+        Assert.Equal(served.Keys.Order(), AllRows.Where(row => Runs(row, listener)).Select(static row => row.Api).Distinct().Order());
     }
 
     /// <summary>An API that both listeners have is served by the same handler, and versions differ mainly in the form of the refusal.</summary>
