@@ -12,7 +12,7 @@ public sealed class SimulationTests
 
     [Fact]
     public void A_quorum_loses_nothing_and_recovers() =>
-        Assert.Empty(Enumerable.Range(1, 300).AsParallel().Select(seed => Cluster.Run(seed)).Where(outcome => outcome.Failure is not null));
+        Assert.Empty(Enumerable.Range(1, Storm.IsOn ? 300 : 150).AsParallel().Select(seed => Cluster.Run(seed)).Where(outcome => outcome.Failure is not null));
 
     /// <summary>The followers miss the leader after their fetch timeout, and an election may take twice the time that is configured for it.</summary>
     [Fact]

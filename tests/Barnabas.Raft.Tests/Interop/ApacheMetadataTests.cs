@@ -15,7 +15,7 @@ public sealed class ApacheMetadataTests
     {
         _ = ApacheKafka.Script;
         using var directory = new TempDirectory();
-        MetadataNode node = await MetadataNode.StartAsync(directory.Path, maxBytesBetweenSnapshots: 2000, standalone: standalone);
+        MetadataNode node = await MetadataNode.StartAsync(directory.Path, maxBytesBetweenSnapshots: 500, standalone: standalone);
         for (int i = 0; i < 5; i++)
         {
             await node.CreateAsync("topic-" + i, 2, ("retention.ms", "1000"));
