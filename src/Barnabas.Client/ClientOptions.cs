@@ -25,7 +25,7 @@ public abstract record ClientOptions
     public SecurityProtocol SecurityProtocol { get; init; }
 
     /// <summary>The <c>ssl.*</c> keys. The defaults suit brokers whose certificates the system trusts.</summary>
-    public TlsOptions Tls { get; init; } = new();
+    public TlsOptions Tls { get; init; } = TlsOptions.Default;
 
     /// <summary>The <c>sasl.*</c> keys: the mechanism and credentials, for a <see cref="SecurityProtocol"/> with SASL.</summary>
     public SaslOptions? Sasl { get; init; }

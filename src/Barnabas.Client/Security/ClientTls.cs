@@ -21,7 +21,7 @@ internal sealed class ClientTls(TlsOptions options)
     {
         if (!options.SecurityProtocol.HasTls)
         {
-            return options.Tls == new TlsOptions()
+            return options.Tls == TlsOptions.Default
                 ? dialer
                 : throw new ClientConfigurationException($"Tls is set, but SecurityProtocol is {options.SecurityProtocol}: set that to Ssl or SaslSsl.");
         }

@@ -10,6 +10,9 @@ namespace Barnabas.Client.Security;
 /// </summary>
 public sealed record TlsOptions
 {
+    /// <summary>Recognized by its reference, so that a client without TLS loads no cryptography to compare certificates.</summary>
+    internal static TlsOptions Default { get; } = new();
+
     /// <summary>The certificates to trust, instead of a trust store.</summary>
     public IReadOnlyList<X509Certificate2>? TrustedCertificates { get; init; }
 
