@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Tools.Running;
@@ -53,6 +54,13 @@ internal sealed class Connection
     public Task<AdminOptions> AdminOptionsAsync(ParseResult parsed, ToolContext context, CancellationToken cancellation, bool isNodeFile = false)
     {
         var properties = PropertiesOf(parsed);
+        if (isNodeFile)
+        {
+            // A node's TLS and SASL keys are about its listeners, so they do not show that the tool is meant to use them.
+            properties = properties.Where(static pair => pair.Key.Split('.')[0] is not ("ssl" or "sasl") || ClientKeys.Find(ClientKind.Admin, pair.Key) is not null).ToDictionary();
+            properties.TryAdd("security.protocol", "PLAINTEXT");
+        }
+
         Name(properties, parsed);
         var options = AdminOptions.FromProperties(properties, isNodeFile ? NullLoggerFactory.Instance : context.Logging) with { Logging = context.Logging };
         return CheckedAsync(options, options.BootstrapControllers, context, cancellation);
