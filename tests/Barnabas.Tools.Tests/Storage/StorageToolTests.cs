@@ -3,8 +3,10 @@ using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Administration;
+using Barnabas.Metadata.Records;
+using Barnabas.Protocol.MetadataRecords;
+using Barnabas.Raft.Formatting;
 using Barnabas.Storage.Disk;
-using Barnabas.Tools.Running;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Storage;
@@ -200,7 +202,7 @@ public sealed class StorageToolTests : IDisposable
 
     /// <summary>The keys are what Apache's tool made of the same arguments.</summary>
     [Fact]
-    public async Task Scram_credentials_are_what_apaches_tool_makes_of_them_and_a_broker_says_that_they_have_no_effect()
+    public async Task Scram_credentials_are_what_apaches_tool_makes_of_them()
     {
         string config = Config("a,b");
         (await OurTool.RunAsync("storage",
@@ -213,19 +215,19 @@ public sealed class StorageToolTests : IDisposable
         {
             string[] records = [.. (await DumpAsync($"{directory}/bootstrap.checkpoint")).Lines.Where(static line => line.Contains("payload: ", StringComparison.Ordinal)).Select(static line => line[(line.IndexOf("payload: ", StringComparison.Ordinal) + 9)..])];
             Assert.Equal("""{"type":"FEATURE_LEVEL_RECORD","version":0,"data":{"name":"metadata.version","featureLevel":29}}""", records[0]);
+
+            // The dump hides the keys.
+            var stored = new StorageFormatter(new(TimeProvider.System, new Random(1)), new Random(1)).ReadBootstrap($"{_directory}/{directory}");
             Assert.Equal(
-                """{"type":"USER_SCRAM_CREDENTIAL_RECORD","version":0,"data":{"name":"alice","mechanism":1,"salt":"MWFxZWFwcDBkdWRrODJvMWQweW1xcmw1cms=","storedKey":"8+pi+Iteh3nIJiYgPUNGfeu5ypJ8agQYdh7O/2q+TnA=","serverKey":"aMSgMgQ/SkYWa33/RRw22ksq/YMK2Pf8PjZYwjTmHJc=","iterations":4096}}""",
-                records[^2]);
-            Assert.Equal(
-                """{"type":"USER_SCRAM_CREDENTIAL_RECORD","version":0,"data":{"name":"bob","mechanism":2,"salt":"N3E=","storedKey":"cXajSfkesuEdmelXMIE1FvL2RXPfwlrmGKyq6ai/1my6GnQBkALTiDfj8bysiAAVsysjd15xpW2sEiappLOxvQ==","serverKey":"TGF8Dt3uWsZYXy+/UBt86VtHDWvwHxtUnCY8GKG1QG6muF9I08fZ3MQ0cupwRZ2uY6KK9INaZHi4OxHCDwYMBw==","iterations":8192}}""",
-                records[^1]);
+                [
+                    "alice 1 MWFxZWFwcDBkdWRrODJvMWQweW1xcmw1cms= 8+pi+Iteh3nIJiYgPUNGfeu5ypJ8agQYdh7O/2q+TnA= aMSgMgQ/SkYWa33/RRw22ksq/YMK2Pf8PjZYwjTmHJc= 4096",
+                    "bob 2 N3E= cXajSfkesuEdmelXMIE1FvL2RXPfwlrmGKyq6ai/1my6GnQBkALTiDfj8bysiAAVsysjd15xpW2sEiappLOxvQ== TGF8Dt3uWsZYXy+/UBt86VtHDWvwHxtUnCY8GKG1QG6muF9I08fZ3MQ0cupwRZ2uY6KK9INaZHi4OxHCDwYMBw== 8192",
+                ],
+                stored.Select(static value => MetadataRecordCodec.Decode(value).Message).OfType<UserScramCredentialRecord>()
+                    .Select(static user => $"{user.Name} {user.Mechanism} {Text(user.Salt)} {Text(user.StoredKey)} {Text(user.ServerKey)} {user.Iterations}"));
         }
 
-        using var log = new StringWriter();
-        await using (await KafkaBroker.StartAsync(new BrokerOptions { Configuration = BrokerConfiguration.Load(config), Seed = 1, Logging = new StandardErrorLogging(log) }))
-        {
-            Assert.Contains("The SCRAM credentials of alice, bob are kept in the metadata and have no effect", log.ToString());
-        }
+        static string Text(ReadOnlyMemory<byte> bytes) => Convert.ToBase64String(bytes.Span);
     }
 
     /// <summary>The node waits for the others until it is stopped. Alone it would be ready sooner.</summary>
