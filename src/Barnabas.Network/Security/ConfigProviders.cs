@@ -19,7 +19,10 @@ internal sealed partial class ConfigProviders(Func<string, string?> textOf)
 
     /// <summary>Returns the value of a key with its references replaced.</summary>
     /// <exception cref="SettingException">A reference leads nowhere. Kafka would keep its text, which then becomes a password that anybody can guess.</exception>
-    public string Resolve(string key, string value) => !value.Contains("${", StringComparison.Ordinal) ? value : Reference().Replace(value, reference =>
+    public string Resolve(string key, string value) => value.Contains("${", StringComparison.Ordinal) ? ReplaceReferences(key, value) : value;
+
+    /// <summary>A method of its own, so that a start without references does not load regular expressions.</summary>
+    private string ReplaceReferences(string key, string value) => Reference().Replace(value, reference =>
     {
         string provider = reference.Groups["provider"].Value;
         try
