@@ -6,8 +6,8 @@ namespace Barnabas.Tools.Tests.Running;
 [Collection(SharedCluster.Name)]
 public sealed class StartTests(ToolsCluster cluster)
 {
-    /// <summary>26 of the tool's, two that the hook brings, and two to spare.</summary>
-    private const int MostAssemblies = 30;
+    /// <summary>29 of the tool's, two that the hook brings, and one to spare.</summary>
+    private const int MostAssemblies = 32;
 
     private static readonly string[] Unneeded =
     [
