@@ -58,7 +58,7 @@ internal static class LogsConfigs
             .Doc("Interval between checkpoints of the log start offsets."),
         Long("barnabas.log.cache.bytes", Low).Default(-1).AtLeast(-1).Internal().ActedOn()
             .Doc("How much of the newest log data, over all partitions, stays in the page cache; -1 leaves that to the operating system."),
-        Long("barnabas.log.follower.cache.bytes", Low).Default(268_435_456).AtLeast(-1).Internal().ActedOn()
+        Long("barnabas.log.follower.cache.bytes", Low).Default(-1).AtLeast(-1).Internal().ActedOn()
             .Doc("Most bytes copied from leaders that stay in the page cache, which leaves the rest of it to the logs that consumers read. -1 for no limit. Not applied if replica.selector.class lets consumers read from followers."),
         Long("log.initial.task.delay.ms", Low).Default(30_000).AtLeast(0).Internal().ActedOn()
             .Doc("Delay before the periodic log tasks first run."),
