@@ -27,6 +27,37 @@ public sealed class BrokerDepartureTests
         AssertPartition(topic, leader: 1, isr: [1], elr: [2]);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Replicas_are_no_longer_eligible_once_their_leader_may_commit_alone(bool forAllTopics)
+    {
+        _controller.RequireInSync(ConfigResource.ClusterDefault, 2);
+        Guid topic = _controller.Assign("t", [1, 2]), other = _controller.Assign("other", [1, 2], ("min.insync.replicas", "2"));
+        _controller.Fence(2);
+
+        _controller.RequireInSync(forAllTopics ? ConfigResource.ClusterDefault : ConfigResource.Topic("t"), 1);
+
+        _controller.Fence(1);
+        _controller.Heartbeat(2);
+        AssertPartition(topic, leader: -1, isr: [], elr: [1]);
+        AssertPartition(other, leader: 2, isr: [2], elr: [1]);
+    }
+
+    [Fact]
+    public void Offline_partition_keeps_its_eligible_replicas_until_one_of_them_may_commit_alone()
+    {
+        Guid topic = _controller.Assign("t", [1, 2], ("min.insync.replicas", "2"));
+        _controller.Fence(2);
+        _controller.Fence(1);
+
+        _controller.RequireInSync(ConfigResource.Topic("t"), 1);
+        AssertPartition(topic, leader: -1, isr: [], elr: [1, 2]);
+
+        _controller.Heartbeat(2);
+        AssertPartition(topic, leader: 2, isr: [2], elr: []);
+    }
+
     [Fact]
     public void Broker_that_crashed_is_no_longer_eligible_but_one_that_shut_down_is()
     {

@@ -19,7 +19,7 @@ public sealed class PartitionChangeTests
     [Fact]
     public void Records_are_those_of_Apache_Kafka()
     {
-        string[] lines = File.ReadAllLines(Given);
+        string[] lines = [.. File.ReadAllLines(Given).Where(static line => !DiffersOnPurpose(line.Split(' ')))];
         Assert.NotEmpty(lines);
         Assert.All(lines, static line =>
         {
@@ -27,6 +27,10 @@ public sealed class PartitionChangeTests
             Assert.Equal(sides[1], Describe(Change(sides[0].Split(' ')).Build()?.Message as PartitionChangeRecord));
         });
     }
+
+    /// <summary>Another target for a running move, and an election among several eligible replicas of which one is enough: see decision 33.</summary>
+    private static bool DiffersOnPurpose(string[] words) =>
+        (words[12] == "move" && (words[4], words[5]) != ("-", "-")) || (words[9] == "elr" && words[10] == "1" && words[2] != "-");
 
     private static PartitionChange Change(string[] words)
     {
@@ -66,7 +70,7 @@ public sealed class PartitionChangeTests
                 change.UncleanShutdownReplica = brokers[0];
                 break;
             case "move":
-                change.Assignment = change.Assignment.To(brokers);
+                change.Assignment = Reassignment.To(partition, brokers);
                 break;
         }
 

@@ -60,6 +60,11 @@ public sealed class RandomHistoryTests
             yield return "has an ELR that it does not need";
         }
 
+        if (partition.AddingReplicas.Intersect(partition.RemovingReplicas).Any())
+        {
+            yield return "is in a move that cannot end";
+        }
+
         // An unclean election may wait until the next interval is over.
         var candidates = !isr.IsEmpty ? isr : !elr.IsEmpty ? elr : partition.LastKnownElr;
         if (partition.Leader < 0 && candidates.Any(MayLead))

@@ -68,6 +68,36 @@ public sealed class ReassignmentTests
         Assert.Equal(ErrorCode.InvalidReplicaAssignment, Move(null));
     }
 
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 4)]
+    [InlineData(3, 1)]
+    [InlineData(1, 2, 3, 4)]
+    public void Move_that_gets_another_target_ends_there(params int[] target)
+    {
+        Move([3, 4]);
+        _controller.ReportIsr(_topic, 1, 2, 3);
+
+        Assert.Equal(ErrorCode.None, Move([.. target]));
+        _controller.ReportIsr(_topic, [.. Partition.Replicas]);
+
+        Assert.Equal(target, Partition.Replicas);
+        Assert.Empty(List().Topics);
+    }
+
+    [Fact]
+    public void Move_that_gets_another_target_keeps_the_only_replica_in_sync_until_it_is_copied()
+    {
+        Move([3, 4]);
+        _controller.ReportIsr(_topic, 1, 3);
+        _controller.Fence(1);
+
+        Move([1, 2]);
+
+        Assert.Equal([1, 2, 3], Partition.Replicas);
+        Assert.Equal(3, Partition.Leader);
+    }
+
     [Fact]
     public void Impossible_moves_are_refused()
     {

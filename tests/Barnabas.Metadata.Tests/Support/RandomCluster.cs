@@ -39,7 +39,7 @@ internal sealed class RandomCluster
     {
         int broker = _random.Next(1, Brokers + 1);
         BrokerRegistration? registration = Image.Cluster.Broker(broker);
-        switch (_random.Next(16))
+        switch (_random.Next(17))
         {
             case 0:
                 return Create();
@@ -68,6 +68,8 @@ internal sealed class RandomCluster
             case 10:
                 _controller.Apply(_controller.Controller.ElectLeaders(new() { TopicPartitions = null, ElectionType = (sbyte)_random.Next(2) }));
                 return "elect leaders";
+            case 11:
+                return RequireInSync();
             default:
                 return ReportIsr();
         }
@@ -88,6 +90,14 @@ internal sealed class RandomCluster
         }
 
         return $"create {name}";
+    }
+
+    private string RequireInSync()
+    {
+        string topic = Image.Topics.ByName.Keys.Order(StringComparer.Ordinal).ElementAt(_random.Next(Image.Topics.ById.Count));
+        int replicas = _random.Next(1, 4);
+        _controller.RequireInSync(ConfigResource.Topic(topic), replicas);
+        return $"{topic} needs {replicas} in sync";
     }
 
     private string Start(int broker)

@@ -143,6 +143,12 @@ internal sealed class TestController
         return response.Topics[0].Partitions[0].ErrorCode;
     }
 
+    /// <summary>Sets min.insync.replicas.</summary>
+    public void RequireInSync(ConfigResource resource, int replicas) => Assert.Equal(ErrorCode.None, Apply(Controller.IncrementalAlterConfigs(new()
+    {
+        Resources = [new() { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Configs = [new() { Name = "min.insync.replicas", Value = $"{replicas}" }] }],
+    })).Responses[0].ErrorCode);
+
     /// <summary>Creates a topic with one partition on these brokers.</summary>
     public Guid Assign(string name, int[] replicas, params (string Name, string? Value)[] configs)
     {

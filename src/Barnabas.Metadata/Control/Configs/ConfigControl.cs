@@ -41,7 +41,7 @@ internal sealed class ConfigControl(IConfigValidator validator)
             });
         }
 
-        return ControllerResults.Of(request.ValidateOnly ? [] : records, response);
+        return Conclude(image, request.ValidateOnly ? [] : records, response);
     }
 
     /// <summary>The older AlterConfigs, in which the given values replace everything that was set for the resource.</summary>
@@ -73,7 +73,7 @@ internal sealed class ConfigControl(IConfigValidator validator)
             });
         }
 
-        return ControllerResults.Of(request.ValidateOnly ? [] : records, response);
+        return Conclude(image, request.ValidateOnly ? [] : records, response);
     }
 
     /// <summary>Adds the records of the change. On an error it adds none.</summary>
@@ -142,6 +142,32 @@ internal sealed class ConfigControl(IConfigValidator validator)
             }
         }
     }
+
+    /// <summary>The records that end eligibility go first, so that they are safe in batches of their own.</summary>
+    private static ControllerResult<T> Conclude<T>(MetadataImage image, List<VersionedRecord> records, T response)
+    {
+        HashSet<ConfigResource> changed =
+        [
+            .. records.Select(static record => (ConfigRecord)record.Message).Where(static record => record.Name == MinInSyncReplicas)
+                .Select(static record => new ConfigResource((ConfigResourceType)record.ResourceType, record.ResourceName)),
+        ];
+        VersionedRecord[] ineligible = changed.Count == 0 ? [] : [.. EndEligibility(image, changed)];
+        return ineligible.Length == 0 ? ControllerResults.Of(records, response) : ControllerResults.InBatches([.. ineligible, .. records], response);
+    }
+
+    /// <summary>
+    /// With another min.insync.replicas, a leader may commit records that the eligible replicas lack. Partitions without an ISR commit nothing, and keep
+    /// theirs: a ClearElrRecord would leave them with nobody to elect.
+    /// </summary>
+    private static IEnumerable<VersionedRecord> EndEligibility(MetadataImage image, HashSet<ConfigResource> changed) =>
+        from topic in image.Topics.ById.Values
+        where changed.Contains(ConfigResource.Topic(topic.Name))
+            || (changed.Contains(ConfigResource.ClusterDefault) && !image.Configurations.OfTopic(topic.Name).ContainsKey(MinInSyncReplicas))
+        from partition in topic.Partitions.Index()
+        where partition.Item is { Isr.IsEmpty: false, EligibleLeaderReplicas.IsEmpty: false }
+        select new VersionedRecord(
+            new PartitionChangeRecord { TopicId = topic.Id, PartitionId = partition.Index, EligibleLeaderReplicas = [] },
+            image.Features.MetadataVersion.PartitionChangeRecordVersion);
 
     private static VersionedRecord Record(ConfigResource resource, string name, string? value) =>
         new(new ConfigRecord { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = name, Value = value }, 0);

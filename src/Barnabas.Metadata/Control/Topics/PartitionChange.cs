@@ -145,7 +145,8 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         record.Leader = leader;
         if (_elr.Contains(leader))
         {
-            _elr = _elr.Remove(leader);
+            // A leader that may commit alone leaves the others behind at once.
+            _elr = MinInSyncReplicas > 1 ? _elr.Remove(leader) : [];
             Isr = [leader];
         }
 

@@ -22,12 +22,16 @@ internal sealed record Reassignment(ImmutableArray<int> Replicas, ImmutableArray
     /// <summary>The replicas before the reassignment.</summary>
     public ImmutableArray<int> Original => Adding.IsEmpty ? Replicas : Replicas.RemoveRange(Adding);
 
-    /// <summary>Begins to move the partition to these brokers.</summary>
-    public Reassignment To(IReadOnlyList<int> target)
+    /// <summary>
+    /// Moves a partition to these brokers, instead of wherever it is moving. New replicas that are no longer wanted leave at once, unless they may be needed
+    /// as leaders.
+    /// </summary>
+    public static Reassignment To(PartitionRegistration partition, IReadOnlyList<int> target)
     {
-        ImmutableArray<int> removing = [.. Replicas.Except(target).Order()];
-        ImmutableArray<int> adding = [.. target.Except(Replicas).Order()];
-        return new([.. target, .. removing], adding.IsEmpty ? Adding : adding, removing.IsEmpty ? Removing : removing);
+        ImmutableArray<int> original = Of(partition).Original;
+        int[] needed = [.. original, .. partition.Isr, .. partition.EligibleLeaderReplicas, .. partition.LastKnownElr];
+        ImmutableArray<int> removing = [.. partition.Replicas.Intersect(needed).Except(target).Order()];
+        return new([.. target, .. removing], [.. target.Except(original).Order()], removing);
     }
 
     /// <summary>

@@ -118,7 +118,7 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
             return new ApiError(ErrorCode.InvalidReplicationFactor, $"The replication factor is changed from {present.Target.Length} to {target.Count}");
         }
 
-        change.Assignment = present.To(target);
+        change.Assignment = Reassignment.To(partition, target);
         change.Election = Election.Online;
         return assignment.CheckCount(change.Assignment.Replicas.Length);
     }
