@@ -30,6 +30,9 @@ public readonly record struct AppendResult
     /// <summary>Whether the records must be flushed before they are acknowledged (<c>flush.messages</c>).</summary>
     internal bool IsFlushDue { get; init; }
 
+    /// <summary>The epoch in which a leader made the append.</summary>
+    internal int LeaderEpoch { get; init; }
+
     /// <summary>Bytes appended.</summary>
     public int SizeInBytes { get; init; }
 

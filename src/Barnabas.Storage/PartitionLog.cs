@@ -301,25 +301,15 @@ public sealed class PartitionLog
     public ErrorCode TruncateFullyAndStartAt(long offset) => TruncateFullyAndStartAt(offset, leaderEpoch: null);
 
     /// <summary>Like <see cref="TruncateTo(long)"/>, but only while the log follows the leader of that epoch.</summary>
-    internal ErrorCode TruncateTo(long offset, int? leaderEpoch)
-    {
-        lock (_state.AppendLock)
-        {
-            return !Follows(leaderEpoch) ? ErrorCode.NotLeaderOrFollower
-                : offset >= _state.LogEndOffset ? ErrorCode.None
-                : offset < _state.Segments.First.BaseOffset ? _state.Change(() => _truncation.StartOver(offset))
-                : _state.Change(() => _truncation.Truncate(offset));
-        }
-    }
+    internal ErrorCode TruncateTo(long offset, int? leaderEpoch) => Relocation.WhileStill(() =>
+        !Follows(leaderEpoch) ? ErrorCode.NotLeaderOrFollower
+        : offset >= _state.LogEndOffset ? ErrorCode.None
+        : offset < _state.Segments.First.BaseOffset ? _state.Change(() => _truncation.StartOver(offset))
+        : _state.Change(() => _truncation.Truncate(offset)));
 
     /// <summary>Like <see cref="TruncateFullyAndStartAt(long)"/>, but only while the log follows the leader of that epoch.</summary>
-    internal ErrorCode TruncateFullyAndStartAt(long offset, int? leaderEpoch)
-    {
-        lock (_state.AppendLock)
-        {
-            return !Follows(leaderEpoch) ? ErrorCode.NotLeaderOrFollower : _state.Change(() => _truncation.StartOver(offset));
-        }
-    }
+    internal ErrorCode TruncateFullyAndStartAt(long offset, int? leaderEpoch) => Relocation.WhileStill(() =>
+        !Follows(leaderEpoch) ? ErrorCode.NotLeaderOrFollower : _state.Change(() => _truncation.StartOver(offset)));
 
     /// <summary>Closes the active segment and starts a new one at the log end offset. Does nothing if the active segment is empty.</summary>
     public ErrorCode Roll()

@@ -109,6 +109,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             state.AppendLock.Exit();
         }
 
+        result = result with { LeaderEpoch = leaderEpoch };
         result = WithFlushDue(result.IsDuplicate || result.ErrorCode != ErrorCode.None ? result : result with { LogAppendTime = appendTime });
         return true;
     }

@@ -121,6 +121,8 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
                 return state.IsFailed ? ErrorCode.KafkaStorageError : ErrorCode.None;
             }
 
+            // The log may have been truncated since this flush was asked for. While it runs, truncations wait.
+            offset = Math.Min(offset, state.LogEndOffset);
             SegmentSet segments = state.Segments;
             if (offset <= state.RecoveryPoint && _syncedSegmentBase >= segments.Active.BaseOffset)
             {
@@ -194,8 +196,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
                 return false;
             }
 
-            // The log may have been truncated in the meantime. What was flushed above the new end does not count.
-            state.RecoveryPoint = Math.Max(state.RecoveryPoint, Math.Min(offset, state.LogEndOffset));
+            state.RecoveryPoint = Math.Max(state.RecoveryPoint, offset);
             _syncedSegmentBase = Math.Min(syncedSegmentBase, state.Segments.Active.BaseOffset);
             _recoveryStart = StartFor(state.RecoveryPoint);
             return true;

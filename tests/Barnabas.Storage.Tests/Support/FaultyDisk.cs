@@ -29,6 +29,9 @@ internal sealed class FaultyDisk : IDisk
     /// <summary>Nothing is really flushed, which takes time and which only a loss of power would show.</summary>
     public bool KeepsPower { get; init; }
 
+    /// <summary>Runs within the flush of each file.</summary>
+    public Action? Flushing { get; set; }
+
     /// <summary>Every read fails.</summary>
     public bool Unreadable { get; set; }
 
@@ -207,6 +210,7 @@ internal sealed class FaultyDisk : IDisk
             }
 
             disk.Flushes++;
+            disk.Flushing?.Invoke();
             if (disk.FullAtFlush)
             {
                 throw Full();
