@@ -7,35 +7,7 @@ if [ $# -lt 1 ] || [[ $1 == --help ]]; then
     exit 1
 fi
 
-daemon=
-if [ "$1" = -daemon ]; then
-    daemon=1
-    shift
-fi
-
 self=$(readlink -f "${BASH_SOURCE[0]}")
 . "${self%/*}/build-if-stale.sh"
-
-if [ -n "$daemon" ]; then
-    log=${LOG_DIR:-$root/logs}/kafkaServer.out
-    mkdir -p "${log%/*}"
-    : >>"$log"
-    from=$(($(wc -c <"$log") + 1))
-    # At its end: what the last run said before it died is what its operator looks for.
-    nohup "$built/barnabas" server start "$@" >>"$log" 2>&1 </dev/null &
-    broker=$!
-    # The next command finds the broker, or this one says why there is none. A long check of the logs after a crash is not waited for.
-    for ((end = SECONDS + 15; SECONDS < end; )); do
-        if grep -q '^Barnabas listens on' <<<"$(tail -c "+$from" "$log")"; then exit 0; fi
-        if ! kill -0 "$broker" 2>/dev/null; then
-            tail -n 1 "$log" >&2
-            exit 1
-        fi
-        sleep 0.1
-    done
-    echo "The broker is still starting; its log is $log" >&2
-    exit 0
-fi
-
-# exec: the broker keeps this process's number, and signals reach it.
-exec "$built/barnabas" server start "$@"
+. "${self%/*}/start-server.sh"
+start_server server kafkaServer.out 'Barnabas listens on' "$@"
