@@ -14,6 +14,9 @@ public sealed record KafkaClusterOptions
     /// </summary>
     public int Brokers { get; init; } = 1;
 
+    /// <summary>The racks that the brokers are put in, in turn (<c>broker.rack</c>). Empty for none.</summary>
+    public IReadOnlyList<string> Racks { get; init; } = [];
+
     /// <summary>
     /// Broker configuration by Kafka's names. Other keys have Kafka's defaults, except that groups and transactions work with a single broker and do
     /// not wait for further members or for dozens of partitions (<c>offsets.topic.replication.factor</c> 1, <c>offsets.topic.num.partitions</c> and

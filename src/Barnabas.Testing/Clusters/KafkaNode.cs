@@ -106,7 +106,7 @@ public sealed class KafkaNode
 
         var options = new BrokerOptions
         {
-            Configuration = BrokerConfiguration.Parse(NodeProperties.Of(Id, _options.Brokers, _port, DataDirectory, Security, _options.Configuration)),
+            Configuration = BrokerConfiguration.Parse(NodeProperties.Of(Id, _options, _port, DataDirectory, Security)),
             Logging = _options.Logging,
             Time = _time,
             Disk = Disk,

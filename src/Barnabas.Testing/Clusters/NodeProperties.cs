@@ -19,12 +19,11 @@ internal static class NodeProperties
     public static string HostOf(int brokerId) => string.Create(CultureInfo.InvariantCulture, $"broker-{brokerId}");
 
     /// <param name="brokerId">From 1 on.</param>
-    /// <param name="brokers">The number of brokers in the cluster.</param>
+    /// <param name="options">Those of the cluster.</param>
     /// <param name="port">Where clients connect; 0 for any free port.</param>
     /// <param name="dataDirectory">The log directory.</param>
     /// <param name="security">Null for a plaintext cluster.</param>
-    /// <param name="changes">What the test wants to be different. An empty value restores Kafka's default.</param>
-    public static Dictionary<string, string> Of(int brokerId, int brokers, int port, string dataDirectory, ClusterSecurity? security, IReadOnlyDictionary<string, string> changes)
+    public static Dictionary<string, string> Of(int brokerId, KafkaClusterOptions options, int port, string dataDirectory, ClusterSecurity? security)
     {
         string listener = security?.Listener ?? "PLAINTEXT";
         var properties = new Dictionary<string, string>(StringComparer.Ordinal)
@@ -38,13 +37,18 @@ internal static class NodeProperties
             ["group.initial.rebalance.delay.ms"] = "0",
             ["log.retention.ms"] = "-1",
         };
-        if (brokers > 1)
+        if (options.Brokers > 1)
         {
-            Join(properties, brokerId, brokers, listener);
+            Join(properties, brokerId, options.Brokers, listener);
+        }
+
+        if (options.Racks.Count > 0)
+        {
+            properties["broker.rack"] = options.Racks[(brokerId - 1) % options.Racks.Count];
         }
 
         security?.Configure(properties);
-        foreach (var (key, value) in changes)
+        foreach (var (key, value) in options.Configuration)
         {
             if (value.Length > 0 || !properties.Remove(key))
             {
