@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using Barnabas.Client;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Metadata.Images;
+using Barnabas.Testing;
+using Barnabas.Tools.Tests.Running;
+
+namespace Barnabas.Tools.Tests.Replicas;
+
+/// <summary>Our tools and Apache's on three brokers. Each has a topic of its own on brokers 1 and 2.</summary>
+public sealed partial class BrokerMovesTests : IAsyncLifetime
+{
+    private static readonly string[] Topics = Comparison.Records ? ["by-them", "by-ours"] : ["by-ours"];
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("barnabas-moves-").FullName;
+    private KafkaCluster _kafka = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions
+        {
+            Brokers = 3,
+            InMemoryDisk = true,
+            Configuration = new Dictionary<string, string> { ["auto.leader.rebalance.enable"] = "false" },
+        });
+        await using var producer = _kafka.CreateProducer<string, string>();
+        foreach (string topic in Topics)
+        {
+            (await _kafka.Admin.CreateTopicsAsync([new NewTopic(topic) { Assignments = [[1, 2]] }])).EnsureSuccess();
+            await producer.SendAsync(new(topic, "key", "value"));
+            File.WriteAllText(Path.Combine(_directory, topic), $$"""{"version":1,"partitions":[{"topic":"{{topic}}","partition":0,"replicas":[3,1]}]}""");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _kafka.DisposeAsync();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_move_is_begun_cancelled_and_finished_as_with_apaches_tools()
+    {
+        // A move to a stopped broker lasts.
+        await _kafka.Node(3).StopAsync();
+        (await _kafka.Admin.AlterPartitionReassignmentsAsync(Topics.ToDictionary(static topic => new TopicPartition(topic, 0), static ImmutableArray<int>? (_) => [3, 1]))).EnsureSuccess();
+        await UntilAsync(static partition => partition.AddingReplicas is [3]);
+        await DescribeAsync("moving");
+        await Comparison.SameAsync("brokers-list", "reassign-partitions", $"--bootstrap-server {_kafka.Node(1).Address} --list", static text => OthersTopic().Replace(text, ""));
+        await MoveAsync("verify-moving", "--verify --preserve-throttles");
+        await MoveAsync("cancel", "--cancel --preserve-throttles");
+        await UntilAsync(static partition => partition.Replicas is [1, 2]);
+
+        await _kafka.Node(3).StartAgainAsync();
+        await Wait.UntilAsync(() => Task.FromResult(_kafka.Nodes.All(static node => node.Broker.Image.Cluster.IsActive(3))));
+        await MoveAsync("execute", "--execute --additional --throttle 5000000");
+        await UntilAsync(static partition => partition.Replicas is [3, 1]);
+        await MoveAsync("verify-done", "--verify");
+        await CompareAsync("election", "leader-election", "--election-type preferred --topic by-{by} --partition 0");
+        await UntilAsync(static partition => partition.Leader == 3);
+        await DescribeAsync("moved");
+
+        await _kafka.Node(3).StopAsync();
+        await UntilAsync(static partition => partition.Isr is [1]);
+        await DescribeAsync("under-replicated", "--under-replicated-partitions");
+        await DescribeAsync("under-min-isr", "--under-min-isr-partitions");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Both_tools_find_the_replicas_equal(bool isApaches)
+    {
+        if (isApaches)
+        {
+            ApacheTool.Require();
+        }
+
+        await using var tool = RealTool.StartCommand(
+            isApaches ? ApacheTool.Script : RealTool.Executable,
+            OurTool.Words($"replica-verification --broker-list {_kafka.BootstrapServers} --topics-include by-ours --time -2 --report-interval-ms 10 --max-wait-ms 50"));
+
+        Assert.DoesNotContain("match", await tool.SeeAsync(": max lag is 0 for partition by-ours-0 at offset 1 among 1 partitions\n"));
+    }
+
+    private Task UntilAsync(Func<PartitionRegistration, bool> holds) => Wait.UntilAsync(() => Task.FromResult(
+        _kafka.Nodes.Where(static node => node.IsRunning).All(node => Topics.All(topic => holds(node.Broker.Image.Topics.Partition(topic, 0)!)))));
+
+    private Task DescribeAsync(string name, string flags = "") => CompareAsync($"describe-{name}", "topics", $"--describe --topic by-{{by}} {flags}");
+
+    private Task MoveAsync(string name, string flags) => CompareAsync(name, "reassign-partitions", $"--reassignment-json-file {_directory}/by-{{by}} {flags}");
+
+    /// <summary>Apache's tool forgets the end of one line.</summary>
+    private Task<ToolResult> CompareAsync(string name, string tool, string arguments) =>
+        Comparison.SameAsync($"brokers-{name}", tool, $"--bootstrap-server {_kafka.Node(1).Address} {arguments}", static text => text.Replace("active.--", "active.\n--"));
+
+    [GeneratedRegex("^by-(them|ours).*\n", RegexOptions.Multiline)]
+    private static partial Regex OthersTopic();
+}
