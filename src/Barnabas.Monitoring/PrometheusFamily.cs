@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics.Metrics;
 using Prometheus;
 
@@ -8,6 +9,9 @@ internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry 
 {
     private static readonly double[] DefaultBuckets = [1, 10, 100, 1000, 10_000];
 
+    /// <summary>The text format escapes the line feed, and none of these.</summary>
+    private static readonly SearchValues<char> Controls = SearchValues.Create([.. Enumerable.Range(0, 0xA0).Select(static code => (char)code).Where(char.IsControl).Except("\n")]);
+
     private Collector? _collector;
 
     public void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
@@ -17,7 +21,7 @@ internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry 
         var labels = tags.Length <= few.Length ? few[..tags.Length] : new string[tags.Length];
         for (int i = 0; i < labels.Length; i++)
         {
-            labels[i] = tags[i].Value?.ToString() ?? "";
+            labels[i] = Visible(tags[i].Value?.ToString() ?? "");
         }
 
         // Threads that race here get the same collector from the registry.
@@ -34,6 +38,10 @@ internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry 
                 break;
         }
     }
+
+    /// <summary>Spells out characters that would steer the terminal of whoever reads the page.</summary>
+    private static string Visible(string label) =>
+        label.ContainsAny(Controls) ? string.Concat(label.Select(static letter => Controls.Contains(letter) ? $"\\u{(int)letter:x4}" : $"{letter}")) : label;
 
     private Collector Create(string[] labels)
     {

@@ -118,6 +118,7 @@ public sealed class BrokerConfiguration
     public long LogCacheBytes => Long("barnabas.log.cache.bytes");
     internal long LogFollowerCacheBytes => Long("barnabas.log.follower.cache.bytes");
 
+    internal string? ConsoleListenerName => Text("barnabas.console.listener.name");
     internal MonitoringSettings Monitoring => new(name => _layers[name]);
     public long LogRetentionCheckIntervalMs => Long("log.retention.check.interval.ms");
     public int LogFlushOffsetCheckpointIntervalMs => Int("log.flush.offset.checkpoint.interval.ms");

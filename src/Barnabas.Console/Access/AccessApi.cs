@@ -1,3 +1,5 @@
+using System.Net;
+using Barnabas.Broker.Requests;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Errors;
@@ -12,6 +14,8 @@ internal static class AccessApi
     /// <summary>The name of the default user, client or address, as Kafka's tools print it.</summary>
     private const string DefaultName = "<default>";
 
+    private const string Wildcard = "*";
+
     public static async Task<object> ListAclsAsync(ApiCall call)
     {
         try
@@ -24,7 +28,22 @@ internal static class AccessApi
         }
     }
 
-    public static async Task AddAclAsync(ApiCall call) => (await call.Admin.CreateAclsAsync([await call.ReadAsync<AclBinding>()], null, call.Aborted)).Values.Single().EnsureSuccess();
+    /// <summary>Refuses ACLs that a broker would store but never apply, because the page would promise too much for them.</summary>
+    public static async Task AddAclAsync(ApiCall call)
+    {
+        var acl = await call.ReadAsync<AclBinding>();
+        if (acl.Host != Wildcard && !(IPAddress.TryParse(acl.Host, out var address) && ClientConnection.HostOf(address) == acl.Host))
+        {
+            throw new Refusal("The host must be one IP address (IPv6 with all eight groups), or * for any. Brokers match neither names nor ranges.");
+        }
+
+        if (acl is { PatternType: AclPatternType.Prefixed, ResourceName: Wildcard })
+        {
+            throw new Refusal("As a prefix, * is only a character. For all names, use * as the whole name.");
+        }
+
+        (await call.Admin.CreateAclsAsync([acl], null, call.Aborted)).Values.Single().EnsureSuccess();
+    }
 
     public static async Task RemoveAclAsync(ApiCall call)
     {

@@ -6,6 +6,7 @@ using Barnabas.Client.Administration.Clusters;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Clusters;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
@@ -86,7 +87,23 @@ internal static class ClusterApi
     {
         var targets = (await call.ReadAsync<Move[]>()).Select(static move => move ?? throw new Refusal("A move must not be null."))
             .ToDictionary(static move => new TopicPartition(move.Topic, move.Partition), static move => move.To?.ToImmutableArray());
-        (await call.Admin.AlterPartitionReassignmentsAsync(targets, null, call.Aborted)).EnsureSuccess();
+        foreach (var moving in (await call.Admin.ListPartitionReassignmentsAsync(null, null, call.Aborted)).Keys)
+        {
+            // The page has offered its old and new replicas together.
+            if (targets.GetValueOrDefault(moving) is not null)
+            {
+                throw new Refusal($"{moving} is being moved. Wait for it, or revert its move on the Cluster page.", HttpStatusCode.Conflict);
+            }
+        }
+
+        var outcomes = await call.Admin.AlterPartitionReassignmentsAsync(targets, null, call.Aborted);
+        if (outcomes.Where(static pair => !pair.Value.IsSuccess).ToArray() is [var first, ..] failed
+            && failed.All(static pair => pair.Value.Error!.Code == ErrorCode.NoReassignmentInProgress))
+        {
+            throw new Refusal($"Reverted {targets.Count - failed.Length} of {targets.Count} moves. The others, such as that of {first.Key}, had already ended.", HttpStatusCode.Conflict);
+        }
+
+        outcomes.EnsureSuccess();
     }
 
     private static async Task<string?> GapAsync(string part, Func<Task> ask) => await BrokerCalls.TryAsync(ask) is { } fault ? $"{part} are unknown. {fault}" : null;

@@ -1,6 +1,7 @@
 using System.Net;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Surveys;
 
@@ -18,7 +19,7 @@ internal static class GroupApi
     public static async Task<object> DescribeAsync(ApiCall call, TimeProvider time)
     {
         string name = call["group"];
-        var group = (await call.Admin.DescribeConsumerGroupsAsync([name], null, call.Aborted))[name].Value;
+        var group = await FindAsync(call, name);
         if (group.State == GroupState.Dead)
         {
             throw new Refusal($"There is no group {name}.", HttpStatusCode.NotFound);
@@ -54,4 +55,17 @@ internal static class GroupApi
 
     public static async Task<Dictionary<TopicPartition, long?>> CommittedAsync(ApiCall call) =>
         (await call.Admin.ListConsumerGroupOffsetsAsync(call["group"], null, null, call.Aborted)).EnsureSuccess().ToDictionary(static pair => pair.Key, static pair => pair.Value?.Offset);
+
+    /// <summary>Also finds groups whose members are not consumers, such as the workers of Kafka Connect.</summary>
+    private static async Task<ConsumerGroupDescription> FindAsync(ApiCall call, string name)
+    {
+        var consumers = (await call.Admin.DescribeConsumerGroupsAsync([name], null, call.Aborted))[name];
+        if (consumers.Error?.Code != ErrorCode.InconsistentGroupProtocol)
+        {
+            return consumers.Value;
+        }
+
+        var others = (await call.Admin.DescribeClassicGroupsAsync([name], null, call.Aborted))[name].Value;
+        return new(name, GroupType.Classic, others.State, others.Coordinator, others.ProtocolData, others.Members, null);
+    }
 }

@@ -10,7 +10,7 @@ internal sealed class LiveTail(ReadBudget budget)
     public async Task<object> NextAsync(ApiCall call)
     {
         _query ??= await call.ReadAsync<RecordQuery>() with { From = RecordQuery.Origin.Newest, Rest = null };
-        var page = await RecordApi.ReadPageAsync(call, _query, budget);
+        var page = await RecordApi.ReadPageAsync(call, _query, budget, isTail: true);
         // A partition whose leader is away keeps its place.
         _query = _query with { After = page.Ends.UnionBy(_query.After ?? [], static end => end.Key).ToDictionary() };
         return page;

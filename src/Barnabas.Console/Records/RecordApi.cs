@@ -13,7 +13,7 @@ internal static class RecordApi
 {
     public static async Task<object> SearchAsync(ApiCall call, ReadBudget budget) => await ReadPageAsync(call, await call.ReadAsync<RecordQuery>(), budget);
 
-    public static async Task<RecordPage> ReadPageAsync(ApiCall call, RecordQuery query, ReadBudget budget)
+    public static async Task<RecordPage> ReadPageAsync(ApiCall call, RecordQuery query, ReadBudget budget, bool isTail = false)
     {
         var filter = new RecordFilter(query.Filter);
         var brokers = call.Session.Brokers;
@@ -42,7 +42,7 @@ internal static class RecordApi
                select new PartitionScan(new(brokers, partition, budget, call.Aborted), retained, filter, query.From == RecordQuery.Origin.Newest),
         ];
         return new(
-            scans.All(static scan => scan.IsDone) ? [] : await budget.RunAsync(() => RecordSearch.Run(scans, budget, gaps), call.Aborted),
+            scans.All(static scan => scan.IsDone) ? [] : await budget.RunAsync(() => RecordSearch.Run(scans, budget, gaps, isTail), call.Aborted),
             [.. scans.Where(static scan => !scan.IsDone).Select(static scan => scan.Rest)],
             reached.ToDictionary(static partition => partition.Index, static partition => partition.End!.Value),
             scans.Sum(static scan => scan.BytesRead),

@@ -13,8 +13,11 @@ internal static class RecordSearch
 
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(1);
 
-    /// <summary>Partitions that cannot be read are added to <paramref name="gaps"/>, and stay unread.</summary>
-    public static List<FoundRecord> Run(PartitionScan[] scans, ReadBudget budget, List<string> gaps)
+    /// <summary>
+    /// Partitions that cannot be read are added to <paramref name="gaps"/>, and stay unread. A search ends its page where an unread record might come next. A
+    /// tail never returns to what it leaves, so it takes all that it has found.
+    /// </summary>
+    public static List<FoundRecord> Run(PartitionScan[] scans, ReadBudget budget, List<string> gaps, bool isTail)
     {
         var deadline = budget.Now + LongestCall;
         var waiting = new PriorityQueue<PartitionScan, (double, bool)>(scans.Where(static scan => !scan.IsDone).Select(static scan => (scan, scan.Rank)));
@@ -28,6 +31,11 @@ internal static class RecordSearch
             }
             else if (bytes > MostBytes || budget.Now > deadline)
             {
+                if (isTail)
+                {
+                    continue;
+                }
+
                 break;
             }
             else

@@ -32,6 +32,10 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
 
     private bool IsBetweenBrokers => listener.Name == configuration.InterBrokerListenerName;
 
+    private bool IsAllowed => configuration.ConsoleListenerName is not { Length: > 0 } name || name.Equals(listener.Name, StringComparison.OrdinalIgnoreCase);
+
+    private bool TakesPasswords => HasLogin && Mechanisms.Any();
+
     private bool Authenticates => HasLogin || (Protocol.HasTls && "required".Equals(Settings.Text("ssl.client.auth"), StringComparison.OrdinalIgnoreCase));
 
     /// <summary>A node that is only a controller does not know which mechanisms the brokers offer.</summary>
@@ -39,7 +43,7 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
         configuration.IsBroker ? PasswordMechanisms.Intersect((IReadOnlyList<string>?)Settings.Value("sasl.enabled.mechanisms") ?? []) : PasswordMechanisms;
 
     /// <summary>
-    /// Prefers a listener with passwords. If clients authenticate in other ways only, an open listener is not used instead: it is usually the brokers' own,
+    /// Prefers a listener with passwords, and among those one with TLS. If clients authenticate in other ways only, an open listener is not used instead: it is usually the brokers' own,
     /// where ANONYMOUS is a super user.
     /// </summary>
     public static Entrance Choose(BrokerConfiguration configuration, ClusterImage cluster)
@@ -47,15 +51,18 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
         var broker = cluster.Broker(configuration.NodeId) ?? cluster.Brokers.Values.MinBy(static other => other.Fenced)
             ?? throw new Refusal("No broker has joined the cluster yet.", HttpStatusCode.ServiceUnavailable);
         Entrance[] all = [.. broker.Endpoints.Select(endpoint => new Entrance(configuration, cluster, endpoint))];
-        if (all.Where(static entrance => entrance.HasLogin && entrance.Mechanisms.Any()).MinBy(static entrance => entrance.IsBetweenBrokers) is { } withPasswords)
+        var allowed = all.Where(static entrance => entrance.IsAllowed).ToArray() is [_, ..] named
+            ? named
+            : throw new Refusal($"Broker {broker.Id} has no listener {configuration.ConsoleListenerName}. Correct barnabas.console.listener.name.", HttpStatusCode.ServiceUnavailable);
+        if (allowed.Where(static entrance => entrance.TakesPasswords).MinBy(static entrance => (!entrance.Protocol.HasTls, entrance.IsBetweenBrokers)) is { } withPasswords)
         {
             return withPasswords;
         }
 
         // Nor can a controller tell whether the brokers' TLS listeners ask for certificates.
         return all.Any(entrance => entrance.Authenticates || (!configuration.IsBroker && entrance.Protocol.HasTls))
-            ? throw new Refusal("The console signs users in by password. Enable SCRAM-SHA-512, SCRAM-SHA-256 or PLAIN on a listener.", HttpStatusCode.Forbidden)
-            : all.MinBy(static entrance => (entrance.Protocol.HasTls, entrance.IsBetweenBrokers))!;
+            ? throw new Refusal("The console signs users in by password. Enable SCRAM-SHA-512, SCRAM-SHA-256 or PLAIN on a listener that it may use.", HttpStatusCode.Forbidden)
+            : allowed.MinBy(static entrance => (entrance.Protocol.HasTls, entrance.IsBetweenBrokers))!;
     }
 
     /// <summary>The ways in which a password may be valid, strongest first.</summary>

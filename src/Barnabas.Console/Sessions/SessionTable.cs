@@ -54,8 +54,8 @@ internal sealed class SessionTable : IAsyncDisposable
         await CloseAsync(static _ => true);
     }
 
-    /// <summary>Browsers share cookies between ports, and one machine may run several nodes.</summary>
-    private static string CookieOf(Entrance entrance) => $"barnabas-{entrance.NodeId}";
+    /// <summary>Browsers share cookies between ports, and one machine may run several nodes, or tunnels to several clusters.</summary>
+    private static string CookieOf(HttpContext http, Entrance entrance) => $"barnabas-{entrance.NodeId}-{http.Request.Host.Port}";
 
     private bool IsExpired(Session session) => _time.GetUtcNow() - session.LastUsed > LongestIdle || (session.User is not null && _time.GetUtcNow() - session.Began > LongestLife);
 
@@ -65,7 +65,7 @@ internal sealed class SessionTable : IAsyncDisposable
         {
             var session = !entrance.HasLogin
                 ? _sessions.GetValueOrDefault(AnonymousToken) ?? (_sessions[AnonymousToken] = new(null, entrance.NodeId, entrance.OptionsOf(null, _time)))
-                : http.Request.Cookies[CookieOf(entrance)] is { Length: > 0 } token ? _sessions.GetValueOrDefault(token) : null;
+                : http.Request.Cookies[CookieOf(http, entrance)] is { Length: > 0 } token ? _sessions.GetValueOrDefault(token) : null;
             session = session is { User: not null } && IsExpired(session) ? null : session;
             session?.LastUsed = _time.GetUtcNow();
             return session;
@@ -87,7 +87,7 @@ internal sealed class SessionTable : IAsyncDisposable
         }
 
         await CloseAsync(other => other == evicted);
-        http.Response.Cookies.Append(CookieOf(entrance), token, _cookie);
+        http.Response.Cookies.Append(CookieOf(http, entrance), token, _cookie);
         return session;
     }
 

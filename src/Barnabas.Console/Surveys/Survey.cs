@@ -46,9 +46,9 @@ internal sealed class Survey
         await _garbage.CollectIfLargeAsync();
         await AskEachAsync(brokers, AskSizesAsync);
         await AskEachAsync(brokers, AskBoundsAsync);
-        await AskEachAsync(brokers, broker => Groups.AskAsync(broker.Id));
         Brokers = brokers.ToDictionary(static broker => broker.Id);
         ForgetUntold();
+        await AskEachAsync(brokers, broker => Groups.AskAsync(broker.Id));
         Groups.EndRound(brokers.Exists(static broker => broker.Fault is not null) || Find("__consumer_offsets")?.Partitions.Any(static partition => partition.Leader < 0) == true);
         foreach (var topic in Topics)
         {

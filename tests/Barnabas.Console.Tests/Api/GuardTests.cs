@@ -44,6 +44,9 @@ public sealed class GuardTests(Shop shop)
     [InlineData("PUT topic/config?topic=shop.orders", """{"retention.ms":"soon"}""", 400, "soon")]
     [InlineData("PUT group/offsets?group=billing", "[null]", 400, "needs an offset")]
     [InlineData("GET cluster/drain?broker=1", "{}", 400, "Add a broker")]
+    [InlineData("POST cluster/moves", """[{"topic":"shop.orders","partition":0,"to":null}]""", 409, "had already ended")]
+    [InlineData("POST acls", """{"resourceType":"Topic","resourceName":"t","principal":"User:a","operation":"Read","host":"10.0.0.0/8"}""", 400, "one IP address")]
+    [InlineData("POST acls", """{"resourceType":"Topic","resourceName":"*","principal":"User:a","operation":"Read","patternType":"Prefixed"}""", 400, "As a prefix")]
     public async Task Bad_input_is_named(string call, string body, int status, string words) =>
         Assert.Contains(words, (string?)(await shop.Site.CallAsync(call, JsonNode.Parse(body), (HttpStatusCode)status))["error"]);
 

@@ -38,6 +38,14 @@ public sealed class RecordApiTests(Shop shop)
     }
 
     [Fact]
+    public async Task A_tail_shows_records_although_it_cannot_read_every_partition()
+    {
+        await shop.Site.FillAsync<byte[]>("wide", 20, 20, _ => new("", null, new byte[300_000]));
+
+        Assert.InRange((await shop.Site.CallAsync("POST records/tail?topic=wide", new { }))["records"]!.AsArray().Count, 1, 19);
+    }
+
+    [Fact]
     public async Task Keys_that_look_like_numbers_are_equal_only_if_spelt_alike()
     {
         string[] keys = ["7", "007", "7.0", "10"];

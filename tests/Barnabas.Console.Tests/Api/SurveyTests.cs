@@ -30,6 +30,11 @@ public sealed class SurveyTests
         Assert.Equal((null, null, 0), await RoundAsync());
         Assert.Equal(Groups - 1, survey.Groups.All.Count(group => group is { State: "Unknown", Lag: null }));
 
+        site.Cluster.Replies.Next(ApiKey.DescribeLogDirs, FakeReply.Drop);
+        Assert.Equal((null, null, null), await RoundAsync());
+        Assert.StartsWith("Broker 1 cannot be reached.", survey.Gaps[0]);
+        await Wait.UntilAsync(async () => await BrokerCalls.TryAsync(() => calls.MetadataAsync([])) is null);
+
         await site.CallAsync("DELETE topic?topic=orders");
         await site.FillAsync("orders", 1, 30, Shop.Order);
         Assert.Null((await RoundAsync()).Rate);

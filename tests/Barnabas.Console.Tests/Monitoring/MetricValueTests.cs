@@ -32,10 +32,10 @@ public sealed class MetricValueTests
         site.Cluster.Time.Advance(TimeSpan.FromSeconds(5));
         Assert.InRange((await ScrapeAsync(site))("oldest_seconds"), 5, 600);
 
-        await using var consumer = site.Cluster.CreateConsumer<string, string>(new ConsumerOptions { GroupId = "billing", GroupProtocol = GroupProtocol.Classic, AutoOffsetReset = AutoOffsetReset.Earliest });
+        await using var consumer = site.Cluster.CreateConsumer<string, string>(new ConsumerOptions { GroupId = "\e[2J", GroupProtocol = GroupProtocol.Classic, AutoOffsetReset = AutoOffsetReset.Earliest });
         consumer.Subscribe(["orders"]);
         await Wait.UntilAsync(async () => (await consumer.PollAsync(TimeSpan.FromSeconds(1))).Count > 0);
-        await ExpectAsync(site, ("groups{protocol=\"classic\",state=\"Stable", 1), ("consumergroup_members", 1));
+        await ExpectAsync(site, ("groups{protocol=\"classic\",state=\"Stable", 1), ("""consumergroup_members{consumergroup="\\u001b[2J"}""", 1));
         Assert.True((await ScrapeAsync(site))("consumergroup_epoch") >= 1);
     }
 

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Text.Json.Nodes;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Protocol.Apis;
@@ -27,6 +29,7 @@ public sealed class ClusterScreenTests(Shop shop)
         await tab.FollowAsync("Cluster");
         await tab.SeeAsync("Brokers up 2 of 3");
         await tab.SeeAsync("scratch-0 Offline Broker 3 is down.");
+        await tab.SeeAsync($"2 {site.Cluster.Node(2).DataDirectory}");
         await tab.InspectAsync("cluster");
         await tab.FollowAsync("orders-1");
         await tab.SeeAsync("Controller orders-1");
@@ -43,10 +46,12 @@ public sealed class ClusterScreenTests(Shop shop)
         await tab.PressAsync("Reassign partition 0");
         await tab.FillAsync("Brokers", "2, 1, 3");
         await tab.SeeAsync("3 replicas instead of 2");
+        await tab.InspectAsync("reassign");
         await tab.ConfirmAsync("Reassign");
         await tab.FollowAsync("Cluster");
         await tab.SeeAsync("Moving 1 partition");
         await tab.SeeAsync("orders-0 2, 1 2, 1, 3 unknown");
+        await site.CallAsync("POST cluster/moves", JsonNode.Parse("""[{"topic":"orders","partition":0,"to":[1]}]"""), HttpStatusCode.Conflict);
         await tab.PressAsync("Revert the move of orders-0");
         await tab.ConfirmAsync("Revert");
         await tab.MissAsync("Moving");

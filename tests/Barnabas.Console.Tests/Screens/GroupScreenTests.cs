@@ -1,4 +1,6 @@
 using Barnabas.Client.Consuming;
+using Barnabas.Protocol.Messages;
+using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Screens;
@@ -28,6 +30,7 @@ public sealed class GroupScreenTests(Shop shop)
             await tab.InspectAsync("group");
             await tab.FollowAsync("Members");
             await tab.SeeAsync("parcels: 0, 1, 2");
+            await tab.InspectAsync("members");
             await tab.PressAsync("Reset offsets");
             await tab.PressAsync("Reset");
             await tab.SeeAsync("The group has members.");
@@ -44,5 +47,32 @@ public sealed class GroupScreenTests(Shop shop)
         Assert.Equal([150, 150, 150], (await cluster.Admin.ListConsumerGroupOffsetsAsync("shipping")).Values.Select(offset => offset.Value!.Offset));
         await tab.FollowAsync("Why");
         await tab.SeeAsync("left");
+    }
+
+    [Fact]
+    public async Task A_reset_says_which_partitions_it_cannot_count()
+    {
+        await shop.Site.FillAsync("letters", 2, 20, Shop.Order);
+        await shop.Site.CommitAsync("sorting", "letters", 10);
+        var tab = await shop.OpenAsync("group?group=sorting");
+        await tab.PressAsync("Reset offsets");
+        await tab.ChooseAsync("Move to", "The end");
+        await tab.SeeAsync("skip none. That does not count 1 partition where it has no offset yet.");
+    }
+
+    [Fact]
+    public async Task Workers_of_Kafka_Connect_have_a_page_and_events()
+    {
+        await using var worker = new BrokerCalls(1, new() { BootstrapServers = shop.Site.Cluster.BootstrapServers, ClientId = "worker-1" });
+        var join = new JoinGroupRequest { GroupId = "connectors", ProtocolType = "connect", SessionTimeoutMs = 600_000, RebalanceTimeoutMs = 600_000, Protocols = [new() { Name = "sessioned" }] };
+        await worker.SendAsync(1, join, highestVersion: 3);
+
+        var tab = await shop.OpenAsync("group?group=connectors&tab=members");
+        await tab.SeeAsync("worker-1");
+        await tab.LoadAsync(shop.Site.Url, "why");
+        await tab.ChooseAsync("Kind", "Group");
+        await tab.FillAsync("Name", "connectors");
+        await tab.PressAsync("Show events");
+        await tab.SeeAsync("worker-1");
     }
 }

@@ -1,5 +1,8 @@
 using System.Text.Json.Nodes;
 using Barnabas.Client.Records;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing.Fakes;
 using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Screens;
@@ -41,6 +44,26 @@ public sealed class RecordScreenTests(Shop shop)
     }
 
     [Fact]
+    public async Task A_search_keeps_saying_which_partition_it_has_left_out()
+    {
+        await shop.Site.FillAsync("patchy", 2, 400, Shop.Order);
+        shop.Site.Cluster.Replies.On(ApiKey.ListOffsets, FakeReply.Change<ListOffsetsResponse>(answer => answer.Topics.Find(topic => topic.Name == "patchy")?.Partitions.RemoveAt(1)));
+        var tab = await shop.OpenAsync("topic?topic=patchy");
+        await tab.SeeAsync("50 records · 150 offsets to go");
+        shop.Site.Cluster.Replies.Reset(ApiKey.ListOffsets);
+
+        await tab.PressAsync("Load more");
+        await tab.SeeAsync("100 records · 100 offsets to go");
+        await tab.SeeAsync("The records of partition 1 are unknown");
+
+        await tab.ChooseAsync("Show", "From an offset");
+        await tab.FillAsync("Offset", "199");
+        await tab.FillAsync("Partition", "1");
+        await tab.PressAsync("Search");
+        await tab.SeeAsync("1 199 order-399");
+    }
+
+    [Fact]
     public async Task A_live_tail_shows_what_is_produced()
     {
         await shop.Site.Cluster.CreateTopicAsync("tail", 2);
@@ -77,6 +100,7 @@ public sealed class RecordScreenTests(Shop shop)
         if (schema is not null)
         {
             await tab.FillAsync("Value schema", await File.ReadAllTextAsync(Machine.InCheckout($"tests/Barnabas.Console.Tests/Schemas/{schema}")));
+            await tab.InspectAsync("formats");
         }
 
         await tab.ConfirmAsync("Save");

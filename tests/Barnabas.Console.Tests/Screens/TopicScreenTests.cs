@@ -58,6 +58,7 @@ public sealed class TopicScreenTests(Shop shop)
         await tab.SeeAsync("<b>bad</b>");
         await tab.FillAsync("Name", "invoices");
         await tab.FillAsync("Configuration", "\n cleanup.policy = compact\n");
+        await tab.InspectAsync("create");
         await tab.ConfirmAsync("Create");
         await Assertions.Expect(tab.Page.Locator(":focus")).ToHaveTextAsync("Create topic");
 

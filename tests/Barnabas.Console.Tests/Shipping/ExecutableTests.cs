@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Net.NetworkInformation;
 using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Shipping;
@@ -15,6 +17,45 @@ public sealed class ExecutableTests(Shop shop)
         using var node = await NodeProcess.StartAsync([$"{Installation}/dotnet", Program], ConsoleOn);
         Assert.Contains("<title>Barnabas</title>", await shop.Site.Http.GetStringAsync(node.ConsoleUrl));
         Assert.Contains(node.BootstrapServers!, await shop.Site.Http.GetStringAsync($"{node.ConsoleUrl}/api/cluster"));
+    }
+
+    [Fact]
+    public async Task A_node_that_is_only_a_controller_shows_the_brokers()
+    {
+        int port = Ports.Next(), controllerHttp = Ports.Next(), brokerHttp = Ports.Next();
+        var data = Directory.CreateTempSubdirectory("barnabas-roles-");
+        List<Process> nodes = [];
+        try
+        {
+            await StartAsync(2, "broker", $"PLAINTEXT://127.0.0.1:{Ports.Next()}", brokerHttp);
+            await UntilAsync(brokerHttp, "health/live", "ok");
+            await UntilAsync(brokerHttp, "health/ready", "the node is starting");
+            await StartAsync(1, "controller", $"CONTROLLER://127.0.0.1:{port}", controllerHttp);
+            await UntilAsync(controllerHttp, "health/ready", "ok");
+            await UntilAsync(controllerHttp, "api/cluster", $"{data}/2");
+        }
+        finally
+        {
+            nodes.ForEach(node => node.Kill());
+            nodes.ForEach(node => node.WaitForExit());
+            data.Delete(recursive: true);
+        }
+
+        async Task StartAsync(int id, string role, string listener, int http)
+        {
+            string file = $"{data}/{id}.properties";
+            await File.WriteAllLinesAsync(file, [
+                $"node.id={id}", $"process.roles={role}", $"listeners={listener}", $"log.dirs={data}/{id}", $"barnabas.http.listener=127.0.0.1:{http}",
+                $"controller.quorum.voters=1@127.0.0.1:{port}", "controller.listener.names=CONTROLLER"]);
+            await Run("storage", "format", "-t", "4L6g3nShT-eMCtK--X86sw", "-c", file).WaitForExitAsync();
+            nodes.Add(Run("server", "start", file));
+        }
+
+        static Process Run(params string[] arguments) => Process.Start($"{Installation}/dotnet", [Program, .. arguments]);
+
+        Task UntilAsync(int http, string path, string words) => Wait.UntilAsync(async () =>
+            IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == http)
+            && (await (await shop.Site.Http.GetAsync($"http://127.0.0.1:{http}/{path}")).Content.ReadAsStringAsync()).Contains(words));
     }
 
     [Fact]

@@ -19,7 +19,9 @@ const effect = ({ change }: Step) =>
 
 function summary(steps: Step[]) {
     const [again, skipped] = [-1, 1].map((sign) => steps.reduce((sum, step) => sum + Math.max(sign * (step.change ?? 0), 0), 0));
-    return `The group will read ${count(again, "record")} again and skip ${skipped ? number(skipped) : "none"}.`;
+    const uncounted = steps.filter((step) => step.change === null).length;
+    const caveat = uncounted ? ` That does not count ${count(uncounted, "partition")} where it has no offset yet.` : "";
+    return `The group will read ${count(again, "record")} again and skip ${skipped ? number(skipped) : "none"}.${caveat}`;
 }
 
 export function Reset({ group, topics, isActive }: { group: string; topics: string[]; isActive: boolean }) {

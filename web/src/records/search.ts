@@ -36,6 +36,8 @@ interface Page {
 interface Found extends Omit<Page, "rest" | "ends"> {
     rest?: Range[];
     ends?: Page["ends"];
+    /** The gaps of the first page. A partition that it could not reach is no part of the search, even if it returns. */
+    omitted?: string[];
     skipped: number;
     isBusy: boolean;
     error?: string;
@@ -51,6 +53,8 @@ export const offsetsIn = (ranges: Range[] = []) => ranges.reduce((sum, range) =>
 const append = (found: Found, page: Page): Found => ({
     ...found,
     ...page,
+    omitted: found.omitted ?? page.gaps,
+    gaps: [...new Set([...(found.omitted ?? []), ...page.gaps])],
     records: [...found.records, ...page.records],
     bytesRead: found.bytesRead + page.bytesRead,
 });
@@ -85,9 +89,9 @@ export function useSearch(topic: string, query: Query) {
             );
         while (found.isBusy) {
             try {
-                const before = found;
-                found = append(found, await call<Page>("POST", url("records/search", { topic }), { ...query, rest: found.rest }, signal));
-                const isStuck = found.gaps.length > 0 && offsetsIn(found.rest) === offsetsIn(before.rest);
+                const page = await call<Page>("POST", url("records/search", { topic }), { ...query, rest: found.rest }, signal);
+                const isStuck = page.gaps.length > 0 && offsetsIn(page.rest) === offsetsIn(found.rest);
+                found = append(found, page);
                 found.isBusy = !isStuck && offsetsIn(found.rest) > 0 && found.records.length < start.records.length + pageSize;
             } catch (failure) {
                 found = { ...found, error: messageOf(failure), isBusy: false };

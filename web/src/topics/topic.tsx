@@ -23,6 +23,8 @@ interface Partition {
     bytes: Figure;
 }
 
+const unknownGroups = "Which groups read this topic is unknown at the moment.";
+
 export function Topic() {
     const topic = parameter("topic");
     const resource = useResource<{ summary: TopicSummary; partitions: Partition[]; groups: GroupSummary[] }>(url("topic", { topic }));
@@ -58,7 +60,12 @@ export function Topic() {
                             tabs={{
                                 Records: <Records topic={topic} />,
                                 Partitions: <Partitions topic={topic} partitions={partitions} />,
-                                Groups: <GroupTable groups={groups} empty="No group has committed offsets for this topic." />,
+                                Groups: (
+                                    <GroupTable
+                                        groups={groups}
+                                        empty={summary.groups === null ? unknownGroups : "No group has committed offsets for this topic."}
+                                    />
+                                ),
                                 Configuration: <Configuration topic={topic} />,
                                 Why: <Events kind="topic" name={topic} />,
                             }}
@@ -117,7 +124,7 @@ function Delete({ topic }: { topic: TopicSummary }) {
         <Dialog title={`Delete ${topic.name}?`} action="Delete" isDangerous isReady={({ name }) => name === topic.name} submit={remove}>
             <p>
                 This deletes {topic.records === null ? "all its records" : count(topic.records, "record")} and cannot be undone.{" "}
-                {!!topic.groups && `The topic is read by ${count(topic.groups, "group")}.`}
+                {topic.groups === null ? unknownGroups : topic.groups > 0 && `The topic is read by ${count(topic.groups, "group")}.`}
             </p>
             <Field label="Type the topic's name to confirm" name="name" />
         </Dialog>

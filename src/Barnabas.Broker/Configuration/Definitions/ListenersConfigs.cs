@@ -60,5 +60,7 @@ internal static class ListenersConfigs
             .Doc("Delay before a connection is closed after failed authentication."),
         String("barnabas.http.listener", Medium).Default("").Internal().ActedOn()
             .Doc("Where the web console, metrics and health checks are served: host:port or https://host:port. Empty for nowhere."),
+        String("barnabas.console.listener.name", Low).Default("").Internal().ActedOn()
+            .Doc("The Kafka listener through which the web console reaches the brokers. Empty to let it choose."),
     ];
 }

@@ -1,0 +1,32 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Metadata.Images;
+using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Sessions;
+using Barnabas.WebConsole.Tests.Fixtures;
+
+namespace Barnabas.WebConsole.Tests.Api;
+
+public sealed class EntranceTests(Shop shop)
+{
+    private const short Plaintext = 0, SaslPlaintext = 2, SaslSsl = 3;
+
+    [Theory]
+    [InlineData("", "127.0.0.1:3")]
+    [InlineData("clear", "127.0.0.1:2")]
+    public void Passwords_go_through_tls_unless_another_listener_is_named(string name, string address) =>
+        Assert.Equal(address, Choose(name).OptionsOf(null, TimeProvider.System).BootstrapServers);
+
+    [Theory]
+    [InlineData("OPEN", "by password")]
+    [InlineData("TYPO", "no listener TYPO")]
+    public void Naming_a_listener_is_no_way_around_the_login(string name, string words) => Assert.Contains(words, Assert.Throws<Refusal>(() => Choose(name)).Message);
+
+    private Entrance Choose(string name)
+    {
+        var cluster = shop.Site.Cluster.Broker.Image.Cluster;
+        Endpoint[] endpoints = [new("OPEN", "127.0.0.1", 1, Plaintext), new("CLEAR", "127.0.0.1", 2, SaslPlaintext), new("SAFE", "127.0.0.1", 3, SaslSsl)];
+        return Entrance.Choose(
+            BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1", ["sasl.enabled.mechanisms"] = "PLAIN", ["barnabas.console.listener.name"] = name }),
+            cluster with { Brokers = cluster.Brokers.SetItem(1, cluster.Brokers[1] with { Endpoints = [.. endpoints] }) });
+    }
+}
