@@ -89,7 +89,7 @@ internal sealed class Fetcher(SimulatedBroker broker, SimulatedBroker leader, Si
     {
         while (answers.TryDequeue(out var answer))
         {
-            if (_plan.Find(answer.TopicId, answer.Data.PartitionIndex) is not { } followed)
+            if (_plan.FindAsked(answer.TopicId, answer.Data.PartitionIndex) is not { } followed)
             {
                 continue;
             }

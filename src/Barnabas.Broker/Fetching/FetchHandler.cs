@@ -43,6 +43,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
         if (isFollower)
         {
             context.Quotas?.Exempt();
+            Followers?.CountFetch();
         }
 
         if (context.Quotas?.FetchDelayMs is > 0 and int delayMs)

@@ -43,7 +43,7 @@ public sealed class FetchReader(PartitionTable partitions)
     {
         int left = limits.MaxBytes;
         long bytes = 0;
-        bool hasError = false;
+        bool isUrgent = false;
         for (int i = 0; i < asked.Count; i++)
         {
             Partition? partition = null;
@@ -53,11 +53,12 @@ public sealed class FetchReader(PartitionTable partitions)
                 : partition.Read(asked[i], Math.Max(left, 0), limits.AtLeastOneBatch && bytes == 0, limits);
             left -= result.Records.Length;
             bytes += result.Records.Length;
-            hasError |= result.Error != ErrorCode.None || result.DivergingEpoch is not null || result.PreferredReplica is not null;
+            isUrgent |= result.Error != ErrorCode.None || result.DivergingEpoch is not null || result.PreferredReplica is not null;
+            isUrgent |= limits.ReplicaId >= 0 && partition is { IsReadFromFollowers: true } && asked[i].WasToldLessThan(result.HighWatermark);
             results.Add((asked[i], result));
         }
 
-        return new(bytes, hasError);
+        return new(bytes, isUrgent);
     }
 
     /// <summary>Makes the long poll watch every requested partition. The result is for <see cref="Unwatch"/>.</summary>

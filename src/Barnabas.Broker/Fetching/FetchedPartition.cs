@@ -27,6 +27,9 @@ public sealed class FetchedPartition(FetchKey key)
     /// <summary>Where the records of a follower begin; -1 for consumers.</summary>
     internal long LogStartOffset { get; set; } = -1;
 
+    /// <summary>Whether the session's last response had a lower high watermark.</summary>
+    internal bool WasToldLessThan(long highWatermark) => _toldHighWatermark != NeverTold && _toldHighWatermark < highWatermark;
+
     /// <summary>Updates the partition from a later request of the session.</summary>
     public void UpdateFrom(FetchedPartition request)
     {

@@ -9,6 +9,12 @@ namespace Barnabas.Broker.Fetching;
 internal sealed class FollowerPolls
 {
     private readonly ConcurrentDictionary<(int BrokerId, FetchWait Poll), bool> _polls = new();
+    private long _fetches;
+
+    /// <summary>How many requests all followers together have sent.</summary>
+    public long Fetches => Volatile.Read(ref _fetches);
+
+    public void CountFetch() => Interlocked.Increment(ref _fetches);
 
     public void Add(int brokerId, FetchWait poll) => _polls.TryAdd((brokerId, poll), true);
 

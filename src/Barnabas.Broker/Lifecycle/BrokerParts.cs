@@ -228,6 +228,11 @@ internal sealed class BrokerParts
                 controllerServer?.Start();
             }
 
+            if (metadata is QuorumMetadata { IsAlone: false } quorum && clientServer is not null)
+            {
+                replication.WatchIsolation(options, quorum, clientServer);
+            }
+
             var storageLoop = new StorageLoop(
                 logs,
                 () => publisher.Waiting is { Count: > 0 } waiting ? metadata.PublishAgainAsync(waiting) : Task.CompletedTask,

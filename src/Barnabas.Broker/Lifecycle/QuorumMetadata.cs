@@ -156,6 +156,9 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     public long BrokerEpoch => _membership?.BrokerEpoch ?? -1;
 
+    /// <inheritdoc cref="BrokerMembership.Heartbeats"/>
+    public long Heartbeats => _membership?.Heartbeats ?? 0;
+
     public Task Completion => Migration is null ? Loop.Completion : Task.WhenAny(Loop.Completion, Migration.Completion).Unwrap();
 
     private ControllerLoop Loop { get; }

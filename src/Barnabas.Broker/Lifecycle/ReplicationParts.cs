@@ -2,11 +2,13 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.History;
 using Barnabas.Broker.LogDirs;
+using Barnabas.Broker.Membership;
 using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Connecting;
+using Barnabas.Network.Serving;
 using Barnabas.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -16,7 +18,7 @@ namespace Barnabas.Broker.Lifecycle;
 /// What copies partitions: fetchers for those that this broker follows, the check of the followers of those that it leads, and moves between its directories. Owned by
 /// <see cref="BrokerParts"/>.
 /// </summary>
-internal sealed class ReplicationParts : IAsyncDisposable
+internal sealed partial class ReplicationParts : IAsyncDisposable
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -24,6 +26,7 @@ internal sealed class ReplicationParts : IAsyncDisposable
     private readonly IsrProposals _proposals;
     private readonly PartitionTable _partitions;
     private readonly ITimer _check;
+    private IsolationWatch? _isolation;
 
     public ReplicationParts(
         BrokerOptions options, NodeLinks links, int brokerId, PartitionTable partitions, LogManager logs, INodeMetadata metadata, CurrentConfiguration current, NodeMonitor monitor, Random random)
@@ -31,6 +34,11 @@ internal sealed class ReplicationParts : IAsyncDisposable
         var configuration = options.Configuration;
         var time = options.Time;
         var logger = new HistoryLogging(options.Logging, monitor.History).CreateLogger<ReplicationParts>();
+        if (configuration.ReplicaSelectorClass is { Length: > 0 } selector && !RackAwareSelection.IsNamed(selector))
+        {
+            LogUnknownSelector(logger, selector);
+        }
+
         _partitions = partitions;
         long Epoch() => Image().Cluster.Broker(brokerId)?.Epoch ?? -1;
         MetadataImage Image() => metadata.Image;
@@ -113,10 +121,20 @@ internal sealed class ReplicationParts : IAsyncDisposable
     /// <summary>The replicas that are on their way to another log directory of this broker.</summary>
     public ReplicaMoves Moves { get; }
 
+    /// <summary>Starts the <see cref="IsolationWatch"/> of a broker that has joined its cluster.</summary>
+    public void WatchIsolation(BrokerOptions options, QuorumMetadata quorum, SocketServer clients) => _isolation = new(
+        () => quorum.Heartbeats + Followers.Fetches,
+        () => quorum.Image.Topics.ById.Values.Any(topic => topic.Partitions.Any(partition => partition.Leader == options.Configuration.NodeId && partition.Isr.Length > 1)),
+        () => clients.Disconnect(static _ => true, CloseCause.SentAway, "this broker is cut off from its cluster"),
+        options.Configuration.BrokerSessionTimeoutMs,
+        options.Time,
+        options.Logging.CreateLogger<IsolationWatch>());
+
     /// <summary>Ends all copying. Call it when the metadata does not change any more.</summary>
     public async ValueTask DisposeAsync()
     {
         await _check.DisposeAsync().ConfigureAwait(false);
+        await (_isolation?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
         _proposals.Dispose();
         await Moves.DisposeAsync().ConfigureAwait(false);
         await _fetchers.DisposeAsync().ConfigureAwait(false);
@@ -132,4 +150,7 @@ internal sealed class ReplicationParts : IAsyncDisposable
             }
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "replica.selector.class is {Selector}, but only RackAwareReplicaSelector is built in: consumers read from leaders")]
+    private static partial void LogUnknownSelector(ILogger logger, string selector);
 }

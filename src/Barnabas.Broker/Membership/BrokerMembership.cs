@@ -1,5 +1,6 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
@@ -32,6 +33,7 @@ internal sealed partial class BrokerMembership : IDisposable
     private bool _isStarted;
     private bool _hasWarned;
     private long _brokerEpoch = -1;
+    private long _heartbeats;
 
     /// <param name="controller">Knows the members.</param>
     /// <param name="registration">Sent at the start, and again if the cluster forgets the broker.</param>
@@ -66,6 +68,9 @@ internal sealed partial class BrokerMembership : IDisposable
 
     /// <summary>The epoch of the latest registration; -1 before the first.</summary>
     public long BrokerEpoch => Volatile.Read(ref _brokerEpoch);
+
+    /// <summary>How many heartbeats a controller has accepted.</summary>
+    public long Heartbeats => Volatile.Read(ref _heartbeats);
 
     private TimeSpan Now => _time.GetElapsedTime(_began);
 
@@ -173,7 +178,9 @@ internal sealed partial class BrokerMembership : IDisposable
                 OfflineLogDirs = [.. LostDirectories()],
                 CordonedLogDirs = [],
             };
-            return _machine.OnHeartbeat(await _controller.HeartbeatAsync(heartbeat).ConfigureAwait(false), Now);
+            var answer = await _controller.HeartbeatAsync(heartbeat).ConfigureAwait(false);
+            Interlocked.Add(ref _heartbeats, answer.ErrorCode == ErrorCode.None ? 1 : 0);
+            return _machine.OnHeartbeat(answer, Now);
         }
         catch (Exception failure)
         {

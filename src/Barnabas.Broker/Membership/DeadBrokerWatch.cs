@@ -23,6 +23,9 @@ internal sealed partial class DeadBrokerWatch(
     int nodeId, string listenerName, IBrokerDialer dialer, Func<int, long, Task<bool>> fence, Threads threads, TimeProvider time, ILogger logger)
     : IMetadataPublisher, IDisposable
 {
+    /// <summary>A proxy in front of a dead broker accepts every connection and closes it.</summary>
+    private const int MostShortConnections = 3;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The dead broker may have been the active controller too, and this node may be about to succeed it.</summary>
@@ -46,7 +49,7 @@ internal sealed partial class DeadBrokerWatch(
                 isWatched = false;
             }
 
-            if (!isWatched && !broker.Fenced && broker.Id != nodeId && broker.Endpoint(listenerName) is { } endpoint)
+            if (!isWatched && !broker.Fenced && broker.Id != nodeId && EndpointOf(broker) is { } endpoint)
             {
                 var ending = new CancellationTokenSource();
                 _watched.Add(broker.Id, (broker.Epoch, ending));
@@ -68,6 +71,9 @@ internal sealed partial class DeadBrokerWatch(
         }
     }
 
+    /// <summary>A node that is only a controller need not know the name of the brokers' listener.</summary>
+    private Endpoint? EndpointOf(BrokerRegistration broker) => broker.Endpoint(listenerName) ?? (broker.Endpoints is [var only] ? only : null);
+
     private void End(int brokerId)
     {
         if (_watched.Remove(brokerId, out var watch))
@@ -81,6 +87,7 @@ internal sealed partial class DeadBrokerWatch(
     {
         // An address that never worked from here says nothing by refusing.
         bool hasWorked = false;
+        int shortInARow = 0;
         while (!ending.IsCancellationRequested)
         {
             TimeSpan pause = Pause;
@@ -90,7 +97,13 @@ internal sealed partial class DeadBrokerWatch(
                 await using (connection.ConfigureAwait(false))
                 {
                     hasWorked = true;
+                    long connected = time.GetTimestamp();
                     await connection.Ended.WaitAsync(ending).ConfigureAwait(false);
+                    shortInARow = time.GetElapsedTime(connected) < Pause ? shortInARow + 1 : 0;
+                }
+
+                if (shortInARow <= MostShortConnections)
+                {
                     continue;
                 }
             }

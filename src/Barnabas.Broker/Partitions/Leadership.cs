@@ -27,6 +27,9 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Null while another broker leads. Guarded by the lock.</summary>
     private LeaderState? _leading;
 
+    /// <summary>The epoch since which this broker has led without a break. What it appended before that may have been truncated.</summary>
+    private int _leadsSince;
+
     private ITimer? _hurry;
 
     public PartitionRole Role => _role;
@@ -51,9 +54,10 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             partition.ChangeLog(log => log.BeginLeaderEpoch(registration.LeaderEpoch));
         }
 
-        Change(_ =>
+        Change(before =>
         {
             _replicas = replicas;
+            _leadsSince = before is null ? registration.LeaderEpoch : _leadsSince;
             if (isNew)
             {
                 var log = partition.Log;
@@ -68,8 +72,8 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         return isNew;
     }
 
-    /// <summary>Leaves the partition to another leader, or to none.</summary>
-    public void Leave(PartitionRole role)
+    /// <summary>Leaves the partition to another leader, or to none, and ends all waits with this outcome.</summary>
+    public void Leave(PartitionRole role, ErrorCode outcome)
     {
         List<ReplicationWait>? waits;
         lock (_gate)
@@ -80,18 +84,6 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             waits = TakeAllWaits();
         }
 
-        waits?.ForEach(static wait => wait.End(ErrorCode.NotLeaderOrFollower));
-    }
-
-    /// <summary>Ends all waits, because the partition is gone.</summary>
-    public void EndWaits(ErrorCode outcome)
-    {
-        List<ReplicationWait>? waits;
-        lock (_gate)
-        {
-            waits = TakeAllWaits();
-        }
-
         waits?.ForEach(wait => wait.End(outcome));
     }
 
@@ -99,14 +91,14 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     public void RequireInSync(int replicas) => Change(_ => _minInSync = replicas);
 
     /// <summary>Called when records of this leader are as durable as configured. Without followers they are committed.</summary>
-    public void OnAppended(long end, int bytes)
+    public void OnAppended(long end, int bytes, int leaderEpoch)
     {
         bool moved = false;
         List<ReplicationWait>? reached = null;
         long readable = 0;
         lock (_gate)
         {
-            if (_leading is { } leading)
+            if (_leading is { } leading && leaderEpoch >= _leadsSince)
             {
                 leading.OnAppended(end);
                 _uncommitted.Add(end, bytes);
@@ -121,14 +113,14 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
     }
 
-    /// <summary>Waits until everything below an offset is on all in-sync replicas. The error says why that did not happen in time.</summary>
-    public ValueTask<ErrorCode> WhenCommittedAsync(long offset, TimeSpan limit)
+    /// <summary>Waits until what was appended below an offset in an epoch is on all in-sync replicas. The error says why that did not happen in time.</summary>
+    public ValueTask<ErrorCode> WhenCommittedAsync(long offset, int leaderEpoch, TimeSpan limit)
     {
         Task<ErrorCode> ended;
         bool mustHurry;
         lock (_gate)
         {
-            if (_leading is null)
+            if (_leading is null || leaderEpoch < _leadsSince)
             {
                 return new(ErrorCode.NotLeaderOrFollower);
             }

@@ -94,7 +94,7 @@ public sealed class Partition
         }
 
         ChangeLog(log => log.Follow(partition.LeaderEpoch));
-        _leadership.Leave(role);
+        _leadership.Leave(role, ErrorCode.NotLeaderOrFollower);
         EndPolls();
         return true;
     }
@@ -109,9 +109,12 @@ public sealed class Partition
     }
 
     /// <summary>Called when the partition is removed. Wakes whoever waits, so that they notice it.</summary>
-    public void OnRemoved()
+    public void OnRemoved() => OnRemoved(isDeleted: true);
+
+    /// <summary>Unless it is deleted, the partition has moved to other brokers.</summary>
+    internal void OnRemoved(bool isDeleted)
     {
-        _leadership.EndWaits(ErrorCode.UnknownTopicOrPartition);
+        _leadership.Leave(PartitionRole.None with { LeaderEpoch = LeaderEpoch }, isDeleted ? ErrorCode.UnknownTopicOrPartition : ErrorCode.NotLeaderOrFollower);
         EndPolls();
     }
 
@@ -175,9 +178,9 @@ public sealed class Partition
     }
 
     /// <summary>
-    /// Waits until everything below an offset is on all in-sync replicas. The error says why that did not happen in time.
+    /// Waits until appended records are on all in-sync replicas. The error says why that did not happen in time.
     /// </summary>
-    internal ValueTask<ErrorCode> WhenCommittedAsync(long offset, TimeSpan limit) => _leadership.WhenCommittedAsync(offset, limit);
+    internal ValueTask<ErrorCode> WhenCommittedAsync(in AppendResult appended, TimeSpan limit) => _leadership.WhenCommittedAsync(appended.LastOffset + 1, appended.LeaderEpoch, limit);
 
     /// <summary>Waits until no reachable replica has records below an offset. Returns the first offset that one of them has.</summary>
     internal Task<(ErrorCode Error, long LowWatermark)> WhenDeletedAsync(long offset, TimeSpan limit) => _leadership.WhenDeletedAsync(offset, limit);
@@ -222,6 +225,9 @@ public sealed class Partition
     /// <summary>Returns the broker from which a consumer in a rack should read an offset, or null if from this one.</summary>
     internal int? ReplicaNear(string rack, long offset) => _leadership.ReplicaNear(rack, offset);
 
+    /// <summary>Whether consumers may be sent to followers, which then have to learn at once what is committed.</summary>
+    internal bool IsReadFromFollowers => _context.ReplicaNear is not null;
+
     /// <summary>Whether what followers get counts towards the limit of this broker.</summary>
     internal bool IsThrottled => _context.Throttle?.Covers(Id) == true;
 
@@ -244,7 +250,6 @@ public sealed class Partition
     /// <summary>Appends what the leader of an epoch has sent, and takes over what it says is committed and deleted.</summary>
     internal ErrorCode AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch, long highWatermark, long logStart)
     {
-        int bytes = 0;
         if (!batches.IsEmpty)
         {
             var result = Log.AppendAsFollower(batches, leaderEpoch);
@@ -253,8 +258,7 @@ public sealed class Partition
                 return result.ErrorCode;
             }
 
-            bytes = result.SizeInBytes;
-            _context.Traffic?.OnCopied(bytes);
+            _context.Traffic?.OnCopied(result.SizeInBytes);
         }
 
         if (!_leadership.TryTakeFromLeader(leaderEpoch, highWatermark, out bool moved))
@@ -269,7 +273,9 @@ public sealed class Partition
 
         if (moved)
         {
-            OnCommitted(bytes);
+            // What is committed came with earlier answers, so its size is not known here.
+            HighWatermarkMoved?.Invoke();
+            _consumers.OnChanged();
         }
 
         return ErrorCode.None;
@@ -334,6 +340,10 @@ public sealed class Partition
     {
         HighWatermarkMoved?.Invoke();
         _consumers.OnReadable(bytes);
+        if (IsReadFromFollowers)
+        {
+            _followers.OnChanged();
+        }
     }
 
     private void LeadAmong(PartitionRegistration partition, int replicas)
@@ -366,7 +376,7 @@ public sealed class Partition
         if (result.ErrorCode == ErrorCode.None && !result.IsDuplicate)
         {
             _context.Traffic?.OnAppended(TopicId, result.SizeInBytes, result.LastOffset - result.BaseOffset + 1);
-            _leadership.OnAppended(result.LastOffset + 1, result.SizeInBytes);
+            _leadership.OnAppended(result.LastOffset + 1, result.SizeInBytes, result.LeaderEpoch);
         }
         else
         {

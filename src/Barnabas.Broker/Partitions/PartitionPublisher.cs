@@ -49,6 +49,7 @@ internal sealed partial class PartitionPublisher(
         if (change.Delta.Configurations is { } configurations)
         {
             Reconfigure(configurations.ChangedResources, change.Image);
+            fetchers.Resize(configuration.Value.NumReplicaFetchers, change.Image.Cluster);
         }
     }
 
@@ -60,7 +61,7 @@ internal sealed partial class PartitionPublisher(
             foreach (var partition in table.Remove(removed.Key, [.. removed.Select(static replica => replica.Partition)]))
             {
                 fetchers.Unfollow(partition);
-                partition.OnRemoved();
+                partition.OnRemoved(isDeleted: image.Topics.Find(removed.Key) is null);
             }
 
             foreach (var replica in removed)
@@ -194,7 +195,7 @@ internal sealed partial class PartitionPublisher(
             return true;
         }
 
-        bool isNew = (_hasMetadata && replica.Old is null) || _waiting.Contains((replica.TopicId, replica.Partition));
+        bool isNew = (_hasMetadata && replica.Old?.Replicas.Contains(context.BrokerId) != true) || _waiting.Contains((replica.TopicId, replica.Partition));
         return !isNew && logs.Directories.Any(static directory => !directory.IsOnline);
     }
 

@@ -53,7 +53,7 @@ internal sealed class ProducedBatches
     /// <summary>Waits until everything that was appended is on all in-sync replicas, or tells why it is not.</summary>
     public async Task CommitAsync(TimeSpan limit)
     {
-        var waits = _replicated!.ConvertAll(replicated => replicated.End < 0 ? new(ErrorCode.None) : replicated.Partition.WhenCommittedAsync(replicated.End, limit));
+        var waits = _replicated!.ConvertAll(replicated => replicated.Appended is { } appended ? replicated.Partition.WhenCommittedAsync(appended, limit) : new(ErrorCode.None));
         for (int i = 0; i < waits.Count; i++)
         {
             var outcome = await waits[i].ConfigureAwait(false);
@@ -79,7 +79,7 @@ internal sealed class ProducedBatches
             : [];
         if (replicated is not null && result.ErrorCode == ErrorCode.None)
         {
-            replicated.End = result.LastOffset + 1;
+            replicated.Appended = result;
         }
     }
 
@@ -87,13 +87,13 @@ internal sealed class ProducedBatches
     private static bool TellsLogStart(ErrorCode error) =>
         error is not (ErrorCode.CorruptMessage or ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.KafkaStorageError);
 
-    /// <summary>Records that have to reach the followers, up to <see cref="End"/>; -1 if they were not appended.</summary>
+    /// <summary>Records that have to reach the followers, if they were appended.</summary>
     private sealed class Replicated(ProduceResponse.PartitionProduceResponse answer, Partition partition)
     {
         public ProduceResponse.PartitionProduceResponse Answer { get; } = answer;
 
         public Partition Partition { get; } = partition;
 
-        public long End { get; set; } = -1;
+        public AppendResult? Appended { get; set; }
     }
 }

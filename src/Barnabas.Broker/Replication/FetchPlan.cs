@@ -31,6 +31,9 @@ internal sealed class FetchPlan(FetchPlanOptions options)
 
     public FollowedPartition? Find(Guid topicId, int index) => _partitions.GetValueOrDefault((topicId, index));
 
+    /// <summary>Finds the partition that an answer is for. Null if it was added after the request: the answer is then from an earlier leader epoch.</summary>
+    public FollowedPartition? FindAsked(Guid topicId, int index) => Find(topicId, index) is { WasAsked: true } asked ? asked : null;
+
     /// <summary>Adds a partition, or replaces it if its leader epoch has changed.</summary>
     public void Add(FollowedPartition partition)
     {
@@ -76,13 +79,13 @@ internal sealed class FetchPlan(FetchPlanOptions options)
 
     /// <summary>Returns the next request, or null if there is nothing to ask for.</summary>
     /// <param name="nowMs">The time.</param>
-    /// <param name="restMs">For how long partitions that rest have to go on with that.</param>
-    public FetchRequest? Next(long nowMs, long restMs = 0)
+    /// <param name="restMsOf">For how much longer a partition that rests has to.</param>
+    public FetchRequest? Next(long nowMs, Func<FollowedPartition, long>? restMsOf = null)
     {
         while (_paused.TryPeek(out var waiting, out long due) && due <= nowMs)
         {
             _paused.Dequeue();
-            if (waiting.IsResting && restMs > 0 && IsFollowed(waiting))
+            if (waiting.IsResting && IsFollowed(waiting) && restMsOf?.Invoke(waiting) is > 0 and var restMs)
             {
                 Rest(waiting, nowMs, restMs);
             }
@@ -122,7 +125,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         {
             partition.IsChanged = false;
             _inSession += partition.IsInSession ? 0 : 1;
-            partition.IsInSession = true;
+            partition.IsInSession = partition.WasAsked = true;
         }
 
         _changed.Clear();

@@ -27,6 +27,9 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>Whether it is left out because enough has been copied.</summary>
     public bool IsResting { get; set; }
 
+    /// <summary>Whether a request has named it yet.</summary>
+    public bool WasAsked { get; set; }
+
     /// <summary>Whether the fetch session has it.</summary>
     public bool IsInSession { get; set; }
 

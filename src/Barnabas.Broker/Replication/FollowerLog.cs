@@ -32,7 +32,7 @@ internal static class FollowerLog
         }
 
         var records = data.Records.IsNull ? default : data.Records.Memory;
-        var error = FirstOffsetBefore(partition, records) is { } first ? partition.StartOverAsFollower(first, followed.LeaderEpoch) : ErrorCode.None;
+        var error = FirstOffsetBefore(partition, records, data.LogStartOffset) is { } first ? partition.StartOverAsFollower(first, followed.LeaderEpoch) : ErrorCode.None;
         return error != ErrorCode.None ? error : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
     }
 
@@ -52,14 +52,14 @@ internal static class FollowerLog
         plan.Move(followed, partition.Log.LogEndOffset, LastEpochIn(partition), partition.Log.LogStartOffset);
 
     /// <summary>
-    /// DeleteRecords can leave the start of the leader's log within a batch. A follower that starts over there gets the whole batch, so its log has to begin with the batch.
+    /// DeleteRecords can leave the start of the leader's log within a batch. A follower whose log ends there gets the whole batch, so its log has to begin with the batch.
     /// Returns the offset of that, or null if the log and the records fit together.
     /// </summary>
-    private static long? FirstOffsetBefore(Partition partition, ReadOnlyMemory<byte> records)
+    private static long? FirstOffsetBefore(Partition partition, ReadOnlyMemory<byte> records, long leaderStart)
     {
         long end = partition.Log.LogEndOffset;
         var batches = new RecordBatchEnumerator(records.Span);
-        return partition.Log.LogStartOffset == end && batches.MoveNext() && batches.Current.BaseOffset < end && batches.Current.LastOffset >= end
+        return Math.Max(partition.Log.LogStartOffset, leaderStart) >= end && batches.MoveNext() && batches.Current.BaseOffset < end && batches.Current.LastOffset >= end
             ? batches.Current.BaseOffset
             : null;
     }

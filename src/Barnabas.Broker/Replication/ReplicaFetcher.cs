@@ -41,10 +41,11 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     /// <param name="link">The way to the leader. The fetcher disposes it.</param>
     /// <param name="options">What its requests have in common.</param>
     /// <param name="throttle">Limits what it copies; null if nothing does.</param>
+    /// <param name="predecessors">Ends when the fetchers that had its partitions before no longer write to them.</param>
     /// <param name="threads">Continue it when there is work again.</param>
     /// <param name="time">For pauses.</param>
     /// <param name="logger">For truncations and errors.</param>
-    public ReplicaFetcher(BrokerLink link, FetchPlanOptions options, ReplicationThrottle? throttle, Threads threads, TimeProvider time, ILogger logger)
+    public ReplicaFetcher(BrokerLink link, FetchPlanOptions options, ReplicationThrottle? throttle, Task predecessors, Threads threads, TimeProvider time, ILogger logger)
     {
         _link = link;
         _plan = new(options);
@@ -54,7 +55,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         _time = time;
         _work = new(threads);
         _logger = logger;
-        _running = RunAsync();
+        _running = RunAsync(predecessors);
     }
 
     /// <summary>The leader that it copies from.</summary>
@@ -113,14 +114,17 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(Task predecessors)
     {
+        await predecessors.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        AskFromLogEnds();
+        Func<FollowedPartition, long> restMsOf = followed => _throttle?.Covers(_partitions[followed].Id) == true ? _throttle.RestMs() : 0;
         while (!_stopping.IsCancellationRequested)
         {
             FetchRequest? request;
             lock (_gate)
             {
-                request = _plan.Next(_time.MonotonicMs, _throttle?.RestMs() ?? 0);
+                request = _plan.Next(_time.MonotonicMs, restMsOf);
                 _work = _work.Task.IsCompleted ? new(_threads) : _work;
             }
 
@@ -143,6 +147,22 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             catch (BrokerLinkException failure)
             {
                 await RetryLaterAsync(failure).ConfigureAwait(false);
+            }
+            catch (Exception failure) when (!_stopping.IsCancellationRequested)
+            {
+                LogEnded(failure, Leader);
+                throw;
+            }
+        }
+    }
+
+    private void AskFromLogEnds()
+    {
+        lock (_gate)
+        {
+            foreach (var (followed, partition) in _partitions)
+            {
+                FollowerLog.Proceed(_plan, partition, followed);
             }
         }
     }
@@ -209,7 +229,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 Partition? partition = null;
                 lock (_gate)
                 {
-                    followed = _plan.Find(topic.TopicId, data.PartitionIndex);
+                    followed = _plan.FindAsked(topic.TopicId, data.PartitionIndex);
                     if (followed is not null)
                     {
                         partition = _partitions[followed];
@@ -339,6 +359,9 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {Leader} cannot be followed at the moment: {Reason}")]
     private partial void LogNotAnswered(BrokerNode leader, string reason);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "Copying from {Leader} has ended because of a bug. Restart this broker, and please report it")]
+    private partial void LogEnded(Exception failure, BrokerNode leader);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} has not been copied from {Leader} for a while: {Error}")]
     private partial void LogRefused(TopicPartition partition, BrokerNode leader, ErrorCode error);

@@ -20,6 +20,11 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
     /// <summary>In ZooKeeper a leader's address goes with its session, and may come back without a change of the partition.</summary>
     private readonly HashSet<Partition> _withoutAddress = [];
 
+    private int _perLeader = options.FetchersPerLeader;
+
+    /// <summary>The end of the fetchers whose partitions others have taken over within a leader epoch, where the log cannot tell the two apart.</summary>
+    private Task _replaced = Task.CompletedTask;
+
     /// <summary>Copies a partition from its leader from now on; from nobody, if it has none.</summary>
     public void Follow(Partition partition, ClusterImage cluster)
     {
@@ -35,7 +40,7 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
             return;
         }
 
-        var place = (role.LeaderId, (int)((uint)(partition.TopicId.GetHashCode() + partition.Id.Partition) % (uint)options.FetchersPerLeader));
+        var place = (role.LeaderId, (int)((uint)(partition.TopicId.GetHashCode() + partition.Id.Partition) % (uint)_perLeader));
         var leader = new BrokerNode(role.LeaderId, endpoint.Host, endpoint.Port);
         if (_fetchers.TryGetValue(place, out var fetcher) && fetcher.Leader != leader)
         {
@@ -85,7 +90,19 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
         _ending.RemoveAll(static end => end.IsCompleted);
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Applies <c>num.replica.fetchers</c>.</summary>
+    public void Resize(int perLeader, ClusterImage cluster)
+    {
+        if (perLeader != _perLeader)
+        {
+            (_perLeader, _replaced) = (perLeader, EndAllAsync());
+            Array.ForEach([.. _places.Keys], partition => Follow(partition, cluster));
+        }
+    }
+
+    public ValueTask DisposeAsync() => new(EndAllAsync());
+
+    private Task EndAllAsync()
     {
         foreach (var fetcher in _fetchers.Values)
         {
@@ -93,22 +110,23 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
         }
 
         _fetchers.Clear();
-        await Task.WhenAll(_ending).ConfigureAwait(false);
+        return Task.WhenAll(_ending);
     }
 
     private void Replace((int Leader, int Number) place, ReplicaFetcher old, BrokerNode leader)
     {
+        End(old);
+        _replaced = Task.WhenAll(_ending);
         var fetcher = Create(leader);
         _fetchers[place] = fetcher;
         foreach (var (partition, _) in _places.Where(entry => entry.Value == place))
         {
             fetcher.Follow(partition, partition.Role.LeaderEpoch);
         }
-
-        End(old);
     }
 
-    private ReplicaFetcher Create(BrokerNode leader) => new(new BrokerLink(leader, options.Link, new Random(random.Next())), options.Plan, options.Throttle, threads, time, logger);
+    private ReplicaFetcher Create(BrokerNode leader) =>
+        new(new BrokerLink(leader, options.Link, new Random(random.Next())), options.Plan, options.Throttle, _replaced, threads, time, logger);
 
     private void End(ReplicaFetcher fetcher) => _ending.Add(fetcher.DisposeAsync().AsTask());
 }

@@ -48,7 +48,7 @@ internal sealed class MarkerWriter(PartitionTable partitions, GroupCoordinator g
             ? await AppendElsewhereAsync(partition, outcome).ConfigureAwait(false)
             : Append(partition, outcome);
         return appended.ErrorCode == ErrorCode.None
-            ? await partition.WhenCommittedAsync(appended.LastOffset + 1, Patience).ConfigureAwait(false)
+            ? await partition.WhenCommittedAsync(appended, Patience).ConfigureAwait(false)
             : appended.ErrorCode;
     }
 

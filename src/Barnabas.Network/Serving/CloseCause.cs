@@ -33,6 +33,9 @@ internal enum CloseCause : byte
     /// <summary>A response could not be sent: the peer is gone, or the file behind the response could not be read.</summary>
     SendFailed,
 
+    /// <summary>The server wants the peer to try another one.</summary>
+    SentAway,
+
     /// <summary>The server stopped.</summary>
     Stopped,
 }

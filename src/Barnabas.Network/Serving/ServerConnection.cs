@@ -318,7 +318,7 @@ internal sealed class ServerConnection
                 _logger.ConnectionRefused(Context.Id, Context.Listener.Name, reason);
                 break;
             case CloseCause.SendFailed when IsOfThePeer(exception):
-            case CloseCause.Peer or CloseCause.Idle or CloseCause.LoginTimeout or CloseCause.TlsRefused or CloseCause.Stopped:
+            case CloseCause.Peer or CloseCause.Idle or CloseCause.LoginTimeout or CloseCause.TlsRefused or CloseCause.SentAway or CloseCause.Stopped:
             case CloseCause.ConnectionLost when exception is null:
                 _logger.ConnectionClosed(Context.Id, Context.Listener.Name, cause, reason);
                 break;

@@ -140,14 +140,17 @@ public sealed class SocketServer : IAsyncDisposable
     /// <summary>
     /// Closes the connections that match <paramref name="isMeant"/> at once, and returns their number. Other connections, and new ones, are not affected.
     /// </summary>
-    public int Disconnect(Func<ConnectionContext, bool> isMeant, string reason)
+    public int Disconnect(Func<ConnectionContext, bool> isMeant, string reason) => Disconnect(isMeant, CloseCause.Processor, reason);
+
+    /// <summary>The cause decides whether each connection is worth a warning.</summary>
+    internal int Disconnect(Func<ConnectionContext, bool> isMeant, CloseCause cause, string reason)
     {
         int closed = 0;
         foreach ((_, ServerConnection connection) in _connections)
         {
             if (!connection.IsClosed && isMeant(connection.Context))
             {
-                connection.Close(CloseCause.Processor, reason, null);
+                connection.Close(cause, reason, null);
                 closed++;
             }
         }

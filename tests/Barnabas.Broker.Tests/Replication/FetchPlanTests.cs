@@ -35,6 +35,20 @@ public sealed class FetchPlanTests
     }
 
     [Fact]
+    public void Answer_does_not_count_for_a_partition_that_was_replaced_after_the_request()
+    {
+        Add(0, offset: 5);
+        _plan.Next(0);
+        FollowedPartition replacement = Add(0, offset: 80);
+        _plan.OnAnswer(new() { SessionId = 0 });
+        Assert.Null(_plan.FindAsked(Topic, 0));
+
+        _plan.Next(0);
+        _plan.OnAnswer(new() { SessionId = 0 });
+        Assert.Same(replacement, _plan.FindAsked(Topic, 0));
+    }
+
+    [Fact]
     public void Removed_partition_leaves_the_session()
     {
         Add(0, offset: 5);

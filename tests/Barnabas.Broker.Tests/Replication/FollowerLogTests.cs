@@ -41,6 +41,34 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
+    public void Follower_whose_log_ends_where_the_leader_has_deleted_half_a_batch_copies_the_whole_batch()
+    {
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        FollowerLog.Take(_partition, followed, new() { HighWatermark = 0, Records = new(Batch(0, 3)) });
+
+        Assert.Equal(ErrorCode.None, FollowerLog.Take(_partition, followed, new() { HighWatermark = 5, LogStartOffset = 3, Records = new(Batch(1, 4)) }));
+        Assert.Equal((3, 5), (_partition.Log.LogStartOffset, _partition.Log.LogEndOffset));
+    }
+
+    [Fact]
+    public async Task Record_that_was_truncated_between_two_terms_as_leader_is_not_acknowledged()
+    {
+        _partition.Lead(Epoch + 1, inSyncReplicas: 1);
+        AppendResult lost = _partition.Append(Batch(0, 1));
+        _partition.Follow(new() { Replicas = [1, 2], Directories = [Guid.Empty, Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = Epoch + 2, PartitionEpoch = 2 });
+        _partition.TruncateAsFollower(0, Epoch + 2);
+        _partition.Lead(Epoch + 3, inSyncReplicas: 1);
+        AppendResult kept = _partition.Append(Batch(0, 1));
+        _partition.Lead(Epoch + 4, inSyncReplicas: 1);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, await _partition.WhenCommittedAsync(lost, TimeSpan.Zero));
+        Assert.Equal(ErrorCode.None, await _partition.WhenCommittedAsync(kept, TimeSpan.Zero));
+
+        _partition.OnRemoved(isDeleted: false);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, await _partition.WhenCommittedAsync(kept, TimeSpan.Zero));
+    }
+
+    [Fact]
     public void Follower_refuses_records_that_it_has()
     {
         FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
@@ -76,5 +77,33 @@ public sealed class LostDiskTests
             .. (await kafka.Admin.DescribeTopicsAsync([Topic])).EnsureSuccess()[Topic].Partitions
                 .Select(static partition => (partition.Partition, partition.Leader?.Id, partition.InSyncReplicas.Select(static replica => replica.Id).ToArray())),
         ];
+    }
+
+    [Fact]
+    public async Task Partition_moves_to_a_broker_that_has_lost_one_of_three_disks()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions
+        {
+            Brokers = 3,
+            InMemoryDisk = true,
+            InMemoryConnections = true,
+            Configuration = new Dictionary<string, string> { ["log.dirs"] = $"/disks/1,{Disk},/disks/3" },
+        });
+        await kafka.CreateTopicAsync(Topic, Partitions, ("internal.segment.bytes", "1000"));
+        (await kafka.Admin.CreateTopicsAsync([new("moving") { Assignments = [[1]] }])).EnsureSuccess();
+        var unlucky = kafka.Node(Unlucky);
+        await Wait.UntilAsync(() => Task.FromResult(unlucky.Broker.Image.Topics.Find("moving") is not null));
+        int lost = Enumerable.Range(0, Partitions).First(partition => unlucky.Disk.DirectoryExists($"{Disk}/{Topic}-{partition}"));
+        unlucky.Disk.DeleteDirectory($"{Disk}/{Topic}-{lost}");
+        await using var producer = kafka.CreateProducer<int, string>();
+        await Wait.UntilAsync(async () =>
+        {
+            await producer.SendAsync(new ProducerRecord<int, string>(Topic, lost, null, 0, new('x', 600)));
+            return unlucky.Broker.Image.Cluster.Broker(Unlucky)!.Directories.Length == 2;
+        });
+
+        (await kafka.Admin.AlterPartitionReassignmentsAsync(new Dictionary<TopicPartition, ImmutableArray<int>?> { [new("moving", 0)] = [Unlucky] })).EnsureSuccess();
+
+        await kafka.UntilAsync(async _ => await kafka.LeaderAsync(new("moving", 0)) == unlucky, "the partition has moved");
     }
 }

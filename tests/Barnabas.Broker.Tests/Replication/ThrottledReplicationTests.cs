@@ -14,9 +14,10 @@ public sealed class ThrottledReplicationTests
     private static readonly TopicPartition Orders = new("orders", 0);
 
     [Theory]
-    [InlineData("leader", 1)]
-    [InlineData("follower", 3)]
-    public async Task New_replica_gets_no_more_than_the_limit_and_others_get_everything(string side, int broker)
+    [InlineData("leader", 1, false)]
+    [InlineData("follower", 3, false)]
+    [InlineData("follower", 3, true)]
+    public async Task New_replica_gets_no_more_than_the_limit_and_others_get_everything(string side, int broker, bool keepsRate)
     {
         await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = 3, InMemoryDisk = true, InMemoryConnections = true });
         (await kafka.Admin.CreateTopicsAsync([new NewTopic(Orders.Topic) { Assignments = [[1, 2]] }])).EnsureSuccess();
@@ -35,7 +36,7 @@ public sealed class ThrottledReplicationTests
         Assert.InRange(await SizeAsync(kafka), BatchBytes, 2 * BatchBytes);
         Assert.NotEmpty(await kafka.Admin.ListPartitionReassignmentsAsync());
 
-        await AlterAsync(ConfigAlteration.Delete(Rate()), ConfigAlteration.Delete(Replicas()));
+        await AlterAsync(keepsRate ? ConfigAlteration.Set(Rate(), "1") : ConfigAlteration.Delete(Rate()), ConfigAlteration.Delete(Replicas()));
         await kafka.UntilAsync(async _ => (await kafka.Admin.ListPartitionReassignmentsAsync()).IsEmpty, "the new replica has everything");
         Assert.True(await SizeAsync(kafka) > Batches * BatchBytes);
 

@@ -49,7 +49,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         await cluster.FinishAsync();
     }
 
-    /// <summary>Clients still reach the node, which goes on believing that it leads. Its consumers get no error, and have to ask other brokers.</summary>
+    /// <summary>Clients still reach the node, which goes on believing that it leads. Its consumers get no error until it disconnects them.</summary>
     [Fact]
     public async Task A_node_that_is_cut_off_is_replaced_and_catches_up()
     {
@@ -67,6 +67,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
 
         async Task CutAsync(int node, params Func<int, Task>[] cuts)
         {
+            await cluster.BalanceAsync();
             await Task.WhenAll(cuts.Select(cut => cut(node)));
             output.WriteLine($"Node {node} cut off: {await cluster.GoOnAsync(withGroups: false)}");
             if (Storm.IsOn)
@@ -93,7 +94,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         await cluster.FinishAsync();
     }
 
-    /// <summary>Kills these nodes one after the other, and again if there are to be more records.</summary>
+    /// <summary>Kills these nodes one after the other, each while it leads some partitions and follows the rest, and again if there are to be more records.</summary>
     /// <returns>The shortest time that the producers had to wait.</returns>
     private async Task<TimeSpan> KillAsync(LoadedCluster cluster, BrokerProcess[] nodes)
     {
@@ -102,6 +103,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         {
             foreach (BrokerProcess node in nodes)
             {
+                await cluster.BalanceAsync();
                 Pauses pauses = await cluster.KillAsync(node);
                 await cluster.ReturnAsync(node);
                 output.WriteLine($"{node.Kind} node {Array.IndexOf(cluster.Nodes, node) + 1} killed: {pauses}; {cluster.Acknowledged} records so far");

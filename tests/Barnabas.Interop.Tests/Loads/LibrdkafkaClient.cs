@@ -24,6 +24,7 @@ internal sealed class LibrdkafkaClient : ILoadClient
         {
             // What docs/operations.md recommends for leaving a silent leader soon.
             (settings.SocketTimeoutMs, settings.TopicMetadataRefreshIntervalMs, settings.MetadataMaxAgeMs, settings.RetryBackoffMaxMs) = (1000, 500, 900_000, 200);
+            settings.ReconnectBackoffMaxMs = 200;
         }
 
         _producer = new ProducerBuilder<Null, long>(settings).SetErrorHandler(NoteFatal).SetLogHandler(Ignore).Build();
@@ -49,8 +50,6 @@ internal sealed class LibrdkafkaClient : ILoadClient
             GroupId = group.Name,
             AutoOffsetReset = AutoOffsetReset.Earliest,
             AutoCommitIntervalMs = 200,
-            TopicMetadataRefreshIntervalMs = Storm.IsOn ? 1000 : null,
-            MetadataMaxAgeMs = 900_000,
             SocketTimeoutMs = Load.RequestTimeoutMs,
         };
         IConsumer<Null, long> consumer = new ConsumerBuilder<Null, long>(settings)

@@ -128,7 +128,12 @@ internal sealed class Load : IAsyncDisposable
         await using ILoadMember auditor = _client.Join(audit);
         await UntilAsync($"{audit.Name} has read everything", async () =>
         {
-            await auditor.ReadAsync();
+            // One read takes a few hundred records, and looks are up to a tenth of a second apart.
+            for (long started = Stopwatch.GetTimestamp(); !audit.HasReached(_records.Ends) && Stopwatch.GetElapsedTime(started).TotalSeconds < 1;)
+            {
+                await auditor.ReadAsync();
+            }
+
             return audit.HasReached(_records.Ends);
         });
         await auditor.ReadAsync();

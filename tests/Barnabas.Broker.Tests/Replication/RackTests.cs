@@ -1,0 +1,67 @@
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Consuming;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing;
+using Barnabas.Testing.Fakes;
+
+namespace Barnabas.Broker.Tests.Replication;
+
+public sealed class RackTests
+{
+    private const int Forever = 600_000;
+
+    private static readonly KafkaClusterOptions TwoRacks = new() { Brokers = 3, Racks = ["east", "west"], InMemoryDisk = true, InMemoryConnections = true };
+
+    [Fact]
+    public async Task Every_partition_has_a_replica_in_each_rack()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(TwoRacks);
+
+        (await kafka.Admin.CreateTopicsAsync([new NewTopic("orders", 12, 2)])).EnsureSuccess();
+
+        await kafka.LeaderAsync(new("orders", 0));
+        var topic = (await kafka.Admin.DescribeTopicsAsync(["orders"])).EnsureSuccess()["orders"];
+        Assert.All(topic.Partitions, static partition => Assert.Equal(["east", "west"], partition.Replicas.Select(static replica => replica.Rack).Order()));
+    }
+
+    /// <summary>No long poll ends by its time here, so the leader has to wake the follower, and the follower the consumer.</summary>
+    [Fact]
+    public async Task Consumer_reads_at_once_from_the_follower_in_its_rack_and_from_the_leader_when_that_dies()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(TwoRacks with
+        {
+            Configuration = new Dictionary<string, string>
+            {
+                ["replica.selector.class"] = "org.apache.kafka.common.replica.RackAwareReplicaSelector",
+                ["replica.fetch.wait.max.ms"] = $"{Forever}",
+                ["replica.lag.time.max.ms"] = $"{2 * Forever}",
+                ["replica.socket.timeout.ms"] = $"{2 * Forever}",
+            },
+        });
+        (await kafka.Admin.CreateTopicsAsync([new NewTopic("orders") { Assignments = [[1, 2, 3]] }])).EnsureSuccess();
+        await using var producer = kafka.CreateProducer<string, string>();
+        await using var consumer = kafka.CreateConsumer<string, string>(new ConsumerOptions
+        {
+            ClientRack = "west",
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+            FetchMaxWaitMs = Forever,
+            RequestTimeoutMs = 2 * Forever,
+        });
+        int source = 0;
+        kafka.Replies.On(ApiKey.Fetch, request => FakeReply.Change<FetchResponse>(
+            response => source = response.Responses is [{ Partitions: [{ Records.Length: > 0 }] }] ? request.BrokerId : source));
+        await producer.SendAsync(new("orders", "", "first"));
+        consumer.Assign([new("orders", 0)]);
+        Assert.Equal(("first", 2), await ReadAsync());
+
+        await producer.SendAsync(new("orders", "", "second"));
+        Assert.Equal(("second", 2), await ReadAsync());
+
+        await kafka.Node(2).KillAsync();
+        await producer.SendAsync(new("orders", "", "third"));
+        Assert.Equal(("third", 1), await ReadAsync());
+
+        async Task<(string, int)> ReadAsync() => (Assert.Single(await consumer.PollAsync(TimeSpan.FromSeconds(60))).Value, source);
+    }
+}
