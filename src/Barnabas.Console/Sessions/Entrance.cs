@@ -43,8 +43,8 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
         configuration.IsBroker ? PasswordMechanisms.Intersect((IReadOnlyList<string>?)Settings.Value("sasl.enabled.mechanisms") ?? []) : PasswordMechanisms;
 
     /// <summary>
-    /// Prefers a listener with passwords, and among those one with TLS. If clients authenticate in other ways only, an open listener is not used instead: it is usually the brokers' own,
-    /// where ANONYMOUS is a super user.
+    /// Prefers a listener with passwords: one for clients, and then one with TLS. If clients authenticate in other ways only, an open listener is not used
+    /// instead: it is usually the brokers' own, where ANONYMOUS is a super user.
     /// </summary>
     public static Entrance Choose(BrokerConfiguration configuration, ClusterImage cluster)
     {
@@ -54,7 +54,7 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
         var allowed = all.Where(static entrance => entrance.IsAllowed).ToArray() is [_, ..] named
             ? named
             : throw new Refusal($"Broker {broker.Id} has no listener {configuration.ConsoleListenerName}. Correct barnabas.console.listener.name.", HttpStatusCode.ServiceUnavailable);
-        if (allowed.Where(static entrance => entrance.TakesPasswords).MinBy(static entrance => (!entrance.Protocol.HasTls, entrance.IsBetweenBrokers)) is { } withPasswords)
+        if (allowed.Where(static entrance => entrance.TakesPasswords).MinBy(static entrance => (entrance.IsBetweenBrokers, !entrance.Protocol.HasTls)) is { } withPasswords)
         {
             return withPasswords;
         }
