@@ -125,7 +125,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             lock (_gate)
             {
                 request = _plan.Next(_time.MonotonicMs, restMsOf);
-                _work = _work.Task.IsCompleted ? new(_threads) : _work;
+                _work = _work.Task.IsCompleted && !_stopping.IsCancellationRequested ? new(_threads) : _work;
             }
 
             try
