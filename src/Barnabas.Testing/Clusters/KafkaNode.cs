@@ -146,7 +146,8 @@ public sealed class KafkaNode
 
     /// <summary>
     /// Cuts the network between this broker and all others, which replace it as a leader once its session is over (<c>broker.session.timeout.ms</c>). Clients
-    /// still reach it, as if they were on its side of the cut; <see cref="Pause"/> keeps it from answering them.
+    /// still reach it, as if they were on its side of the cut; <see cref="Pause"/> keeps it from answering them. Around the end of its session, a leader
+    /// closes their connections for some seconds.
     /// </summary>
     public void CutOff() => _network.CutOff(NodeProperties.HostOf(Id));
 

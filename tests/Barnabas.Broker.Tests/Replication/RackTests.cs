@@ -20,7 +20,7 @@ public sealed class RackTests
 
         (await kafka.Admin.CreateTopicsAsync([new NewTopic("orders", 12, 2)])).EnsureSuccess();
 
-        await kafka.LeaderAsync(new("orders", 0));
+        await Wait.UntilAsync(() => Task.FromResult(kafka.Nodes.All(static node => node.Broker.Image.Topics.Find("orders") is not null)));
         var topic = (await kafka.Admin.DescribeTopicsAsync(["orders"])).EnsureSuccess()["orders"];
         Assert.All(topic.Partitions, static partition => Assert.Equal(["east", "west"], partition.Replicas.Select(static replica => replica.Rack).Order()));
     }
