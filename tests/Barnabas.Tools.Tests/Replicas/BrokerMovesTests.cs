@@ -92,8 +92,11 @@ public sealed partial class BrokerMovesTests : IAsyncLifetime
     private Task MoveAsync(string name, string flags) => CompareAsync(name, "reassign-partitions", $"--reassignment-json-file {_directory}/by-{{by}} {flags}");
 
     /// <summary>Apache's tool forgets the end of one line.</summary>
-    private Task<ToolResult> CompareAsync(string name, string tool, string arguments) =>
-        Comparison.SameAsync($"brokers-{name}", tool, $"--bootstrap-server {_kafka.Node(1).Address} {arguments}", static text => text.Replace("active.--", "active.\n--"));
+    private Task<ToolResult> CompareAsync(string name, string tool, string arguments) => Comparison.SameAsync(
+        $"brokers-{name}",
+        tool,
+        $"--bootstrap-server {_kafka.Node(1).Address} {arguments}",
+        static text => text.Replace("active.--", "active.\n--").Replace(Path.GetTempPath(), "{temp}/"));
 
     [GeneratedRegex("^by-(them|ours).*\n", RegexOptions.Multiline)]
     private static partial Regex OthersTopic();
