@@ -32,7 +32,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
     private string _joinReason = FirstReason;
     private long _lastPollMs;
 
-    public MemberIdentity Identity => _place.Identity;
+    public MemberIdentity Identity => _state == ClassicState.Joining && _place.IsTaken ? _place.Identity with { IsRejoining = true } : _place.Identity;
 
     public MemberIdentity Latest => _place.Latest;
 

@@ -19,4 +19,7 @@ internal sealed record MemberIdentity(string MemberId, int Epoch, string? Instan
 
     /// <summary>Number of the membership, which grows whenever one ends: offsets read in one membership must not be committed in the next.</summary>
     public int Term { get; init; }
+
+    /// <summary>Whether the member waits for its next generation, which the coordinator may have begun already.</summary>
+    public bool IsRejoining { get; init; }
 }

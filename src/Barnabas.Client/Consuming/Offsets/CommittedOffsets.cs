@@ -63,6 +63,12 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
                     return (error, false);
                 }
 
+                if (error == ErrorCode.IllegalGeneration && now.IsRejoining && now.Term == current.Term)
+                {
+                    // This answer has overtaken that to JoinGroup: the member is still in the group.
+                    error = ErrorCode.RebalanceInProgress;
+                }
+
                 return (Judged(error, new(refused.Name, refused.partition.PartitionIndex)), false);
             },
             cancellation).ConfigureAwait(false);
