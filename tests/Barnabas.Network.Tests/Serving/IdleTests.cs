@@ -17,14 +17,16 @@ public sealed class IdleTests
         using FrameClient active = await server.ConnectAsync(kind);
         await idle.SendAsync([1]);
         Assert.Equal([1], await idle.ReceiveAsync());
-        for (int i = 0; i < 6; i++)
+        var closing = idle.ReceiveAsync();
+        // The server may note its last send several sweeps after the client has the answer.
+        while (!closing.IsCompleted)
         {
             await active.SendAsync([2]);
             Assert.Equal([2], await active.ReceiveAsync());
             _time.Advance(TimeSpan.FromSeconds(25));
         }
 
-        Assert.Null(await idle.ReceiveAsync());
+        Assert.Null(await closing);
         Assert.Contains("Idle", await server.Log.LineAsync("connections.max.idle.ms"));
         await active.SendAsync([3]);
         Assert.Equal([3], await active.ReceiveAsync());
