@@ -9,7 +9,7 @@ namespace Barnabas.Interop.Tests.Clusters;
 /// <summary>Three nodes with a replica of every partition each, of which a test takes one at a time away, under the load of librdkafka and of our own client.</summary>
 internal sealed class LoadedCluster : IAsyncDisposable
 {
-    private const int Partitions = 6;
+    public const int Partitions = 6;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 

@@ -12,6 +12,8 @@ public sealed class ReplicationTests(ITestOutputHelper output)
 {
     private static readonly BrokerKind[] Ours = [BrokerKind.Barnabas, BrokerKind.Barnabas, BrokerKind.Barnabas];
 
+    private static readonly TimeSpan AfterDeath = TimeSpan.FromSeconds(3), AfterSilence = TimeSpan.FromSeconds(9 + 2);
+
     private static long Records => Storm.IsOn ? 1_000_000 : 0;
 
     [Fact]
@@ -26,7 +28,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         {
             await cluster.BalanceAsync();
             await node.FreezeAsync();
-            output.WriteLine($"A node frozen: {await cluster.GoOnAsync()}");
+            Judge("A node frozen", await cluster.GoOnAsync(), AfterSilence);
             await node.WakeAsync();
             await cluster.AwaitInSyncAsync();
         }
@@ -47,6 +49,9 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         await cluster.ReturnAsync(nodes[2]);
 
         await cluster.FinishAsync();
+        Assert.All(
+            Enumerable.Range(0, LoadedCluster.Partitions).Select(static partition => $"ours-{partition}/00000000000000000000.log"),
+            segment => Assert.Equal(File.ReadAllBytes(Path.Combine(nodes[0].DataDirectory, segment)), File.ReadAllBytes(Path.Combine(nodes[2].DataDirectory, segment))));
     }
 
     /// <summary>Clients still reach the node, which goes on believing that it leads. Its consumers get no error until it disconnects them.</summary>
@@ -69,7 +74,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         {
             await cluster.BalanceAsync();
             await Task.WhenAll(cuts.Select(cut => cut(node)));
-            output.WriteLine($"Node {node} cut off: {await cluster.GoOnAsync(withGroups: false)}");
+            Judge($"Node {node} cut off", await cluster.GoOnAsync(withGroups: false), AfterSilence);
             if (Storm.IsOn)
             {
                 await cluster.GoOnAsync();
@@ -106,11 +111,20 @@ public sealed class ReplicationTests(ITestOutputHelper output)
                 await cluster.BalanceAsync();
                 Pauses pauses = await cluster.KillAsync(node);
                 await cluster.ReturnAsync(node);
-                output.WriteLine($"{node.Kind} node {Array.IndexOf(cluster.Nodes, node) + 1} killed: {pauses}; {cluster.Acknowledged} records so far");
+                // A controller of Apache Kafka waits for the end of the session.
+                TimeSpan limit = cluster.Nodes.All(static other => other.Kind == BrokerKind.Barnabas) ? AfterDeath : TimeSpan.MaxValue;
+                Judge($"{node.Kind} node {Array.IndexOf(cluster.Nodes, node) + 1} killed, {cluster.Acknowledged} records so far", pauses, limit);
                 shortest = pauses.Longest < shortest ? pauses.Longest : shortest;
             }
         }
         while (cluster.Acknowledged < Records);
         return shortest;
+    }
+
+    /// <summary>Only a storm has the machine to itself, so only there the limit counts.</summary>
+    private void Judge(string what, Pauses pauses, TimeSpan limit)
+    {
+        output.WriteLine($"{what}: {pauses}");
+        Assert.True(!Storm.IsOn || pauses.Longest <= limit, $"{what}: {pauses}, but the limit is {limit.TotalSeconds} s.");
     }
 }

@@ -10,7 +10,7 @@ public sealed class ElectionTests
     private const sbyte Preferred = 0;
     private const sbyte Unclean = 1;
 
-    private readonly TestController _controller = new(brokers: 3);
+    private TestController _controller = new(brokers: 3);
 
     [Fact]
     public void Leadership_returns_to_the_preferred_replica_once_it_is_in_sync()
@@ -59,9 +59,12 @@ public sealed class ElectionTests
         Assert.Equal((ErrorCode.InvalidRequest, "Unknown election type 7"), (response.ErrorCode, response.ReplicaElectionResults[0].PartitionResult[0].ErrorMessage));
     }
 
-    [Fact]
-    public void Leaders_are_balanced_when_the_interval_is_over()
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 2)]
+    public void Leaders_are_balanced_when_the_interval_is_over_if_that_is_enabled(bool isEnabled, int leader)
     {
+        _controller = new(brokers: 3, balancesLeaders: isEnabled);
         Guid topic = _controller.Assign("t", [1, 2]);
         _controller.Fence(1);
         _controller.Heartbeat(1);
@@ -69,7 +72,7 @@ public sealed class ElectionTests
         Pass(_controller.Controller.Options.LeaderImbalanceCheckIntervalMs - 1);
         Assert.Equal(2, LeaderOf(topic));
         Pass(1);
-        Assert.Equal(1, LeaderOf(topic));
+        Assert.Equal(leader, LeaderOf(topic));
     }
 
     [Fact]

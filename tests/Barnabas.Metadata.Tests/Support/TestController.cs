@@ -12,10 +12,12 @@ internal sealed class TestController
 {
     public static readonly Guid Directory = new("11111111-2222-4333-8444-555555555555");
 
-    public TestController(int brokers = 1, int seed = 1, bool isCombined = false, MetadataVersion? version = null)
+    public TestController(int brokers = 1, int seed = 1, bool isCombined = false, MetadataVersion? version = null, bool balancesLeaders = true)
     {
         Controller = new Controller(
-            new ControllerOptions { NodeId = 1, ClusterId = "cluster", IsCombined = isCombined, QuorumNodeIds = [1] }, new PermissiveConfigs(), new Random(seed));
+            new ControllerOptions { NodeId = 1, ClusterId = "cluster", IsCombined = isCombined, QuorumNodeIds = [1], AutoLeaderRebalance = balancesLeaders },
+            new PermissiveConfigs(),
+            new Random(seed));
         Apply(Controller.Activate(BootstrapRecords.Create(version ?? MetadataVersion.Latest), Context));
         for (int id = 1; id <= brokers; id++)
         {

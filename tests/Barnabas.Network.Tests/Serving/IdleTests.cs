@@ -10,6 +10,24 @@ public sealed class IdleTests
     private readonly FakeTimeProvider _time = new();
 
     [Theory, BothTransports]
+    public async Task Idle_connection_is_closed_within_one_sweep_after_its_limit(TransportKind kind)
+    {
+        await using var server = new TestServer(ScriptedProcessor.Echo, Options, _time);
+        using FrameClient idle = await server.ConnectAsync(kind);
+        // Connections are accepted in order, so this answer shows that the server knows the idle one.
+        using FrameClient later = await server.ConnectAsync(kind);
+        await later.SendAsync([1]);
+        Assert.Equal([1], await later.ReceiveAsync());
+
+        for (int sweep = 0; sweep < 5; sweep++)
+        {
+            _time.Advance(TimeSpan.FromSeconds(25));
+        }
+
+        Assert.Null(await idle.ReceiveAsync());
+    }
+
+    [Theory, BothTransports]
     public async Task Idle_connection_is_closed_and_an_active_one_is_not(TransportKind kind)
     {
         await using var server = new TestServer(ScriptedProcessor.Echo, Options, _time);

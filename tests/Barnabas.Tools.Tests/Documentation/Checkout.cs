@@ -17,10 +17,10 @@ internal sealed class Checkout : IDisposable
         }
 
         File.WriteAllText(Path.Combine(bin, "build-if-stale.sh"), $"root='{Root}' built='{AppContext.BaseDirectory.TrimEnd('/')}'\n");
-        Directory.CreateDirectory(Path.Combine(Root, "config"));
-        foreach (string file in Directory.EnumerateFiles(Path.Combine(Repository.Root, "config")))
+        Directory.CreateDirectory(Path.Combine(Root, "config", "cluster"));
+        foreach (string file in Directory.EnumerateFiles(Path.Combine(Repository.Root, "config"), "*", SearchOption.AllDirectories))
         {
-            File.Copy(file, Path.Combine(Root, "config", Path.GetFileName(file)));
+            File.Copy(file, Path.Combine(Root, Path.GetRelativePath(Repository.Root, file)));
         }
     }
 

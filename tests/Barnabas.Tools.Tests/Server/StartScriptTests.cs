@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using Barnabas.Tools.Tests.Documentation;
+using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Server;
 
@@ -30,5 +32,26 @@ public sealed class StartScriptTests
         await using var stop = checkout.Start($"bin/kafka-server-stop.sh --node-id={Id}");
         Assert.Contains("(no configuration file)", (await stop.EndAsync()).Succeeded().Out);
         (await broker.EndAsync()).Succeeded();
+    }
+
+    [Fact]
+    public async Task Shipped_files_make_a_cluster_that_keeps_three_copies()
+    {
+        using var checkout = new Checkout();
+        var ports = "19092 19093 29092 29093 39092 39093".Split(' ').ToDictionary(static port => port, static _ => $"{Ports.Next()}");
+        foreach (string file in Directory.GetFiles(Path.Combine(checkout.Root, "config", "cluster")))
+        {
+            await File.WriteAllTextAsync(file, Regex.Replace(await File.ReadAllTextAsync(file), "[123]909[23]", port => ports[port.Value]));
+        }
+
+        await using RealTool first = Start(1), second = Start(2), third = Start(3);
+        await Task.WhenAll(new[] { first, second, third }.Select(static node => node.SeeAsync("Barnabas listens on")));
+
+        string topics = $"bin/kafka-topics.sh --bootstrap-server localhost:{ports["19092"]} --topic orders";
+        await using var shell = checkout.Start($"{topics} --create && {topics} --describe");
+        Assert.Matches(@"(?s)min.insync.replicas=2.*Isr: \d,\d,\d", (await shell.EndAsync()).Succeeded().Out);
+
+        RealTool Start(int id) => checkout.Start(
+            $"bin/kafka-storage.sh format -t tUhPDcXgTYqq51kyxS8Cjg -c config/cluster/server-{id}.properties && exec bin/kafka-server-start.sh config/cluster/server-{id}.properties");
     }
 }
