@@ -19,6 +19,7 @@ public sealed class LogManager : IDisposable
     private readonly LogDirectory[] _directories;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = [];
     private readonly DeletedLogs _deleted = new();
+    private readonly ConcurrentQueue<Action> _releases = new();
     private readonly Lock _creation = new();
     private readonly LogCheckpoints _checkpoints;
     private long _nextRetention;
@@ -155,6 +156,7 @@ public sealed class LogManager : IDisposable
         }
 
         _context.Batches.CleanUp();
+        ReleaseFailed();
         foreach (LogDirectory directory in _directories.Where(static directory => directory.IsOnline))
         {
             Guarded(directory, directory.DeletedNames.Sync);
@@ -257,6 +259,7 @@ public sealed class LogManager : IDisposable
             log.CloseHandles();
         }
 
+        ReleaseFailed();
         _deleted.Close();
         _logs.Clear();
         foreach (LogDirectory directory in _directories)
@@ -314,16 +317,20 @@ public sealed class LogManager : IDisposable
     {
         try
         {
-            foreach ((TopicPartition partition, long offset) in directory.ReadCheckpoint(LogDirectory.HighWatermarkFile))
-            {
-                // Two directories name a partition that was on its way from one to the other. The later offset is right, because it never goes back.
-                highWatermarks.AddOrUpdate(partition, offset, (_, other) => Math.Max(offset, other));
-            }
-
+            var checkpoint = directory.ReadCheckpoint(LogDirectory.HighWatermarkFile);
             var loader = new DirectoryLoader(directory, _options, _context);
             foreach (PartitionLog log in loader.Load())
             {
                 loaded.Enqueue(log);
+            }
+
+            foreach ((TopicPartition partition, long offset) in checkpoint)
+            {
+                if (loader.Partitions.Contains(partition))
+                {
+                    // Two directories name a partition that was on its way from one to the other. The later offset is right, because it never goes back.
+                    highWatermarks.AddOrUpdate(partition, offset, (_, other) => Math.Max(offset, other));
+                }
             }
 
             loader.Deleted.ForEach(path => _deleted.Add(path, _context.Now));
@@ -483,13 +490,30 @@ public sealed class LogManager : IDisposable
         {
             if (Path.GetDirectoryName(log.DirectoryPath) == path)
             {
-                log.GoOffline();
+                TakeOffline(log);
                 _logs.TryRemove(partition, out _);
             }
         }
 
         Moving.OnFailure(path);
+        _releases.Enqueue(directory.Leave);
         _options.OnDirectoryFailure(directory);
         _options.Context.OnDirectoryFailure(path, exception);
+    }
+
+    /// <summary>Its files are closed later, because whoever notices a failure may hold the lock of a log.</summary>
+    internal void TakeOffline(PartitionLog log)
+    {
+        log.GoOffline();
+        _releases.Enqueue(log.CloseHandles);
+    }
+
+    /// <summary>Closes the files in failed directories, so that their disks can be unmounted.</summary>
+    private void ReleaseFailed()
+    {
+        while (_releases.TryDequeue(out Action? release))
+        {
+            release();
+        }
     }
 }

@@ -238,6 +238,38 @@ public sealed class LogManagerTests : IDisposable
     }
 
     [Fact]
+    public void Failed_directory_is_released_so_that_its_disk_can_be_unmounted()
+    {
+        using LogManager manager = Open("a");
+        Fill(manager, new TopicPartition("t", 0), 1);
+        _disk.Broken = true;
+        manager.Get(new TopicPartition("t", 0))!.AppendAsLeader(Batch.Of(1), 0);
+        _disk.Broken = false;
+
+        manager.Tick(Now);
+
+        using LogManager next = Open("a");
+        Assert.Equal(1, Assert.Single(next.Logs).LogEndOffset);
+    }
+
+    [Fact]
+    public void High_watermark_of_a_log_that_was_removed_by_hand_does_not_count_for_its_namesake()
+    {
+        var partition = new TopicPartition("t", 0);
+        foreach (var (directory, records) in new[] { ("a", 9), ("b", 2) })
+        {
+            LogManager manager = Open(directory);
+            Fill(manager, partition, records);
+            manager.Shutdown(1);
+        }
+
+        Directory.Delete(_root.Combine("a", "t-0"), recursive: true);
+
+        using LogManager both = Open("a", "b");
+        Assert.Equal(2, both.HighWatermarks[partition]);
+    }
+
+    [Fact]
     public void Every_log_of_a_failed_directory_refuses_to_be_read_and_written()
     {
         using LogManager manager = Open("a");

@@ -124,6 +124,7 @@ public sealed class BrokerConfiguration
     public int LogFlushOffsetCheckpointIntervalMs => Int("log.flush.offset.checkpoint.interval.ms");
     public int LogFlushStartOffsetCheckpointIntervalMs => Int("log.flush.start.offset.checkpoint.interval.ms");
     public long LogFlushSchedulerIntervalMs => Long("log.flush.scheduler.interval.ms");
+    internal long LogDirFailureTimeoutMs => Long("log.dir.failure.timeout.ms");
     public long LogInitialTaskDelayMs => Long("log.initial.task.delay.ms");
     public int NumRecoveryThreadsPerDataDir => Int("num.recovery.threads.per.data.dir");
     public bool LogCleanerEnable => Flag("log.cleaner.enable");
@@ -382,6 +383,12 @@ public sealed class BrokerConfiguration
     /// fetches up to twice the CPU time (docs/decisions/0010-connections-within-a-machine.md).
     /// </summary>
     private int BufferBytes(string name) => _layers.File.ContainsKey(name) ? Int(name) : -1;
+
+    /// <summary>
+    /// More often than Kafka's default, unless configured. A broker that can send but no longer receive gets one more heartbeat out, which delays its replacement
+    /// by up to one interval.
+    /// </summary>
+    internal int EffectiveHeartbeatIntervalMs => _layers.File.ContainsKey("broker.heartbeat.interval.ms") ? BrokerHeartbeatIntervalMs : 500;
 
     private bool Flag(string name) => (bool)_layers[name]!;
 

@@ -233,9 +233,14 @@ internal sealed class BrokerParts
                 replication.WatchIsolation(options, quorum, clientServer);
             }
 
+            var offline = new OfflineReplicas(options, partitions, logs, metadata, failure => failed.Fail(failure));
             var storageLoop = new StorageLoop(
                 logs,
-                () => publisher.Waiting is { Count: > 0 } waiting ? metadata.PublishAgainAsync(waiting) : Task.CompletedTask,
+                () =>
+                {
+                    replication.Directories.ReportAll();
+                    return offline.CheckAsync(publisher.Waiting);
+                },
                 configuration.ReplicaHighWatermarkCheckpointIntervalMs,
                 options.Threads,
                 options.Time,

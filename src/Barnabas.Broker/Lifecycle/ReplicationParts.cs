@@ -101,7 +101,7 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
             current,
             metadata.RetainedLogs,
             logger);
-        Directories = new(brokerId, logs, metadata.ActiveController, logger);
+        Directories = new(brokerId, partitions, logs, metadata.ActiveController, logger);
         Moves = new(partitions, logs, current, Throttles.Directories, Directories.Report, options.Threads, time, logger);
         _check = time.CreateTimer(_ => CheckFollowers(), null, CheckInterval, CheckInterval);
     }

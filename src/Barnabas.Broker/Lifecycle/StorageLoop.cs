@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Lifecycle;
 
 /// <summary>
-/// Background work of the storage. Once a second, by the broker's clock, it runs retention, flushes, deletions and checkpoints that are due, and retries to
-/// create logs that could not be created. One loop on a dedicated thread, which may wait for the disk, from <see cref="Start"/> to <see cref="DisposeAsync"/>.
+/// Background work of the storage. Once a second, by the broker's clock, it runs retention, flushes, deletions and checkpoints that are due, and looks after
+/// replicas that are offline. One loop on a dedicated thread, which may wait for the disk, from <see cref="Start"/> to <see cref="DisposeAsync"/>.
 /// </summary>
 internal sealed partial class StorageLoop(LogManager logs, Func<Task> tryAgain, long highWatermarkIntervalMs, Threads threads, TimeProvider time, ILogger logger)
     : IAsyncDisposable

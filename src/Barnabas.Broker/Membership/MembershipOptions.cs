@@ -24,7 +24,7 @@ internal sealed record MembershipOptions
 
     public static MembershipOptions Of(BrokerConfiguration configuration) => new()
     {
-        HeartbeatInterval = TimeSpan.FromMilliseconds(configuration.BrokerHeartbeatIntervalMs),
+        HeartbeatInterval = TimeSpan.FromMilliseconds(configuration.EffectiveHeartbeatIntervalMs),
         JoinLimit = TimeSpan.FromMilliseconds(configuration.InitialBrokerRegistrationTimeoutMs),
         LeaveLimit = TimeSpan.FromMilliseconds(configuration.BrokerSessionTimeoutMs),
     };

@@ -11,9 +11,9 @@ namespace Barnabas.Broker.Partitions;
 
 /// <summary>
 /// Tells the controller which log directory holds each partition if the metadata says otherwise (KIP-858). If the broker later starts without that directory,
-/// it then knows which partitions are missing. Runs on the metadata loop, after the <see cref="PartitionPublisher"/>; <see cref="Report"/> on any thread.
+/// it then knows which partitions are missing. Runs on the metadata loop, after the <see cref="PartitionPublisher"/>; reports on any thread.
 /// </summary>
-internal sealed partial class DirectoryReporter(int brokerId, LogManager logs, IClusterController controller, ILogger logger) : IMetadataPublisher
+internal sealed partial class DirectoryReporter(int brokerId, PartitionTable table, LogManager logs, IClusterController controller, ILogger logger) : IMetadataPublisher
 {
     private const long NotRegistered = -1;
 
@@ -36,7 +36,7 @@ internal sealed partial class DirectoryReporter(int brokerId, LogManager logs, I
             foreach (var replica in changes.Leaders.Concat(changes.Followers))
             {
                 var id = new TopicPartition(replica.Topic, replica.Partition);
-                if (DirectoryOf(id) is { } directory && directory != replica.New.DirectoryOf(brokerId))
+                if (DirectoryOf(replica.TopicId, id) is { } directory && directory != replica.New.DirectoryOf(brokerId))
                 {
                     _unreported.Enqueue((replica.TopicId, id));
                 }
@@ -54,7 +54,8 @@ internal sealed partial class DirectoryReporter(int brokerId, LogManager logs, I
         ReportAll();
     }
 
-    private void ReportAll()
+    /// <summary>Sends what has not reached the controller yet.</summary>
+    public void ReportAll()
     {
         long epoch = Volatile.Read(ref _brokerEpoch);
         if (epoch == NotRegistered || _unreported.IsEmpty)
@@ -71,7 +72,9 @@ internal sealed partial class DirectoryReporter(int brokerId, LogManager logs, I
         _ = ReportAsync(epoch, replicas);
     }
 
-    private Guid? DirectoryOf(TopicPartition id) => logs.Get(id) is { } log ? logs.DirectoryOf(log).Meta?.DirectoryId : null;
+    /// <summary>Only the table still knows the logs of a failed directory, and the controller must hear of those above all.</summary>
+    private Guid? DirectoryOf(Guid topicId, TopicPartition id) =>
+        (logs.Get(id) ?? table.FindTopic(id.Topic, topicId)?.Find(id.Partition)?.Log) is { } log ? logs.DirectoryOf(log).Meta?.DirectoryId : null;
 
     private async Task ReportAsync(long brokerEpoch, IReadOnlyCollection<(Guid TopicId, TopicPartition Id)> replicas)
     {
@@ -81,7 +84,7 @@ internal sealed partial class DirectoryReporter(int brokerId, LogManager logs, I
             BrokerEpoch = brokerEpoch,
             Directories =
             [
-                .. replicas.Select(replica => (replica.TopicId, replica.Id.Partition, Directory: DirectoryOf(replica.Id))).Where(static replica => replica.Directory is not null)
+                .. replicas.Select(replica => (replica.TopicId, replica.Id.Partition, Directory: DirectoryOf(replica.TopicId, replica.Id))).Where(static replica => replica.Directory is not null)
                     .GroupBy(static replica => replica.Directory!.Value).Select(static directory => new AssignReplicasToDirsRequest.DirectoryData
                     {
                         Id = directory.Key,
@@ -120,6 +123,6 @@ internal sealed partial class DirectoryReporter(int brokerId, LogManager logs, I
     [LoggerMessage(Level = LogLevel.Warning, Message = "The controller did not record which log directories hold the partitions: {Error}")]
     private partial void LogRefused(ErrorCode error);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The controller could not be told which log directories hold the partitions; it is told at the next change of the metadata")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The controller could not be told which log directories hold the partitions; the broker keeps trying")]
     private partial void LogFailed(Exception failure);
 }

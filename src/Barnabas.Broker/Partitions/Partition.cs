@@ -111,7 +111,7 @@ public sealed class Partition
     /// <summary>Called when the partition is removed. Wakes whoever waits, so that they notice it.</summary>
     public void OnRemoved() => OnRemoved(isDeleted: true);
 
-    /// <summary>Unless it is deleted, the partition has moved to other brokers.</summary>
+    /// <summary>Unless it is deleted, the partition has moved to other brokers, or its disk has failed.</summary>
     internal void OnRemoved(bool isDeleted)
     {
         _leadership.Leave(PartitionRole.None with { LeaderEpoch = LeaderEpoch }, isDeleted ? ErrorCode.UnknownTopicOrPartition : ErrorCode.NotLeaderOrFollower);

@@ -88,9 +88,9 @@ internal sealed partial class PartitionPublisher(
         var offline = new List<int>();
         foreach (var replica in replicas)
         {
-            if (table.FindReplica(replica.TopicId, replica.Partition, out var known) == ErrorCode.None)
+            if (table.FindTopic(replica.Topic, replica.TopicId)?.Find(replica.Partition) is { } known)
             {
-                Assign(known!, replica.New, image);
+                Assign(known, replica.New, image);
             }
             else if (Open(replica, topic) is { } partition)
             {
@@ -111,7 +111,13 @@ internal sealed partial class PartitionPublisher(
 
     private void Assign(Partition partition, PartitionRegistration assigned, MetadataImage image)
     {
-        if (assigned.Leader == context.BrokerId)
+        if (partition.Log.IsFailed)
+        {
+            // It stays in the table, so that no empty log takes its place.
+            fetchers.Unfollow(partition);
+            partition.OnRemoved(isDeleted: false);
+        }
+        else if (assigned.Leader == context.BrokerId)
         {
             fetchers.Unfollow(partition);
             partition.Lead(assigned);

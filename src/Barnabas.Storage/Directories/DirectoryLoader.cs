@@ -12,6 +12,9 @@ internal sealed class DirectoryLoader(LogDirectory directory, LogManagerOptions 
     /// <summary>Partition directories that were being deleted when the broker stopped.</summary>
     public List<string> Deleted { get; } = [];
 
+    /// <summary>The partitions that have a log here, or what a move has left of one.</summary>
+    public HashSet<TopicPartition> Partitions { get; } = [];
+
     /// <exception cref="IOException">The disk failed.</exception>
     public IReadOnlyCollection<PartitionLog> Load()
     {
@@ -22,6 +25,10 @@ internal sealed class DirectoryLoader(LogDirectory directory, LogManagerOptions 
             if (name.EndsWith(PartitionDirectoryName.Deleted, StringComparison.Ordinal))
             {
                 Deleted.Add(Path.Combine(directory.DirectoryPath, name));
+                if (PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Deleted, out TopicPartition former))
+                {
+                    Partitions.Add(former);
+                }
             }
             else if (name.EndsWith(PartitionDirectoryName.Stray, StringComparison.Ordinal))
             {
@@ -36,6 +43,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, LogManagerOptions 
             }
             else if (partition.Topic != MetadataTopic)
             {
+                Partitions.Add(partition);
                 partitions.Add((partition, name));
             }
         }

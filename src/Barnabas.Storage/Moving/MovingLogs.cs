@@ -76,7 +76,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         {
             if (Path.GetDirectoryName(copy.DirectoryPath) == path)
             {
-                copy.GoOffline();
+                manager.TakeOffline(copy);
                 _copies.TryRemove(partition, out _);
             }
         }

@@ -1,7 +1,10 @@
 using System.Collections.Immutable;
 using Barnabas.Client;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Protocol.Errors;
 using Barnabas.Testing;
 
 namespace Barnabas.Broker.Tests.Replication;
@@ -16,13 +19,7 @@ public sealed class LostDiskTests
     [Fact]
     public async Task Partitions_of_a_disk_that_fails_are_led_by_others_and_the_rest_stays()
     {
-        await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions
-        {
-            Brokers = 3,
-            InMemoryDisk = true,
-            InMemoryConnections = true,
-            Configuration = new Dictionary<string, string> { ["log.dirs"] = $"/disks/1,{Disk}" },
-        });
+        await using var kafka = await StartAsync();
         await kafka.CreateTopicAsync(Topic, Partitions, ("internal.segment.bytes", "1000"));
         await using var producer = kafka.CreateProducer<int, int>(new() { Acks = Acks.All, LingerMs = 0 });
         int[] sent = new int[Partitions];
@@ -82,13 +79,7 @@ public sealed class LostDiskTests
     [Fact]
     public async Task Partition_moves_to_a_broker_that_has_lost_one_of_three_disks()
     {
-        await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions
-        {
-            Brokers = 3,
-            InMemoryDisk = true,
-            InMemoryConnections = true,
-            Configuration = new Dictionary<string, string> { ["log.dirs"] = $"/disks/1,{Disk},/disks/3" },
-        });
+        await using var kafka = await StartAsync(("log.dirs", $"/disks/1,{Disk},/disks/3"));
         await kafka.CreateTopicAsync(Topic, Partitions, ("internal.segment.bytes", "1000"));
         (await kafka.Admin.CreateTopicsAsync([new("moving") { Assignments = [[1]] }])).EnsureSuccess();
         var unlucky = kafka.Node(Unlucky);
@@ -105,5 +96,90 @@ public sealed class LostDiskTests
         (await kafka.Admin.AlterPartitionReassignmentsAsync(new Dictionary<TopicPartition, ImmutableArray<int>?> { [new("moving", 0)] = [Unlucky] })).EnsureSuccess();
 
         await kafka.UntilAsync(async _ => await kafka.LeaderAsync(new("moving", 0)) == unlucky, "the partition has moved");
+    }
+
+    [Fact]
+    public async Task Write_that_waits_for_followers_is_refused_when_the_disk_fails()
+    {
+        await using var kafka = await StartAsync(("broker.session.timeout.ms", "600000"), ("replica.lag.time.max.ms", "600000"));
+        int[] lost = await CreateTopicAsync(kafka, Unlucky, 3);
+        await using var producer = kafka.CreateProducer<int, int>(new() { EnableIdempotence = false, Retries = 0 });
+        await producer.SendAsync(new ProducerRecord<int, int>(Topic, lost[1], null, 0, 0));
+        kafka.Node(3).CutOff();
+        string segment = $"{Disk}/{Topic}-{lost[1]}/00000000000000000000.log";
+        long before = kafka.Node(Unlucky).Disk.FileLength(segment);
+        var waiting = producer.SendAsync(new ProducerRecord<int, int>(Topic, lost[1], null, 0, 1));
+        await Wait.UntilAsync(() => Task.FromResult(kafka.Node(Unlucky).Disk.FileLength(segment) > before));
+
+        await BreakDiskAsync(kafka, lost[0]);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await Assert.ThrowsAnyAsync<KafkaException>(() => waiting)).Code);
+    }
+
+    [Fact]
+    public async Task Broker_stops_if_it_cannot_hand_over_the_partitions_of_a_failed_disk()
+    {
+        await using var kafka = await StartAsync(("log.dir.failure.timeout.ms", "1"), ("broker.session.timeout.ms", "600000"));
+        int[] lost = await CreateTopicAsync(kafka, Unlucky, 3);
+        kafka.Node(Unlucky).CutOff();
+
+        await BreakDiskAsync(kafka, lost[0]);
+
+        var failure = await Assert.ThrowsAsync<IOException>(() => kafka.Node(Unlucky).Broker.Failed.WaitAsync(TimeSpan.FromSeconds(30)));
+        Assert.Contains("log.dir.failure.timeout.ms", failure.Message);
+    }
+
+    [Fact]
+    public async Task Replicas_are_in_sync_again_after_the_repair()
+    {
+        await using var kafka = await StartAsync();
+        int[] lost = await CreateTopicAsync(kafka, Unlucky, 3);
+        await BreakDiskAsync(kafka, lost[0]);
+        await UntilInSyncAsync(2 * Partitions - lost.Length);
+
+        await kafka.Node(Unlucky).RestartAsync();
+
+        await UntilInSyncAsync(2 * Partitions);
+
+        Task UntilInSyncAsync(int replicas) => Wait.UntilAsync(() =>
+            Task.FromResult(kafka.Node(Unlucky).Broker.Image.Topics.Find(Topic)!.Partitions.Sum(static partition => partition.Isr.Length) == replicas));
+    }
+
+    private static Task<KafkaCluster> StartAsync(params (string Key, string Value)[] settings) => KafkaCluster.StartAsync(new KafkaClusterOptions
+    {
+        Brokers = 3,
+        InMemoryDisk = true,
+        InMemoryConnections = true,
+        Configuration = settings.Append((Key: "log.dirs", Value: $"/disks/1,{Disk}")).DistinctBy(static setting => setting.Key).ToDictionary(),
+    });
+
+    /// <summary>Returns the partitions that the unlucky broker has on the disk.</summary>
+    private static async Task<int[]> CreateTopicAsync(KafkaCluster kafka, params ImmutableArray<int> replicas)
+    {
+        var topic = new NewTopic(Topic)
+        {
+            Assignments = [.. Enumerable.Repeat(replicas, Partitions)],
+            Configs = ImmutableDictionary<string, string>.Empty.Add("internal.segment.bytes", "1000"),
+        };
+        (await kafka.Admin.CreateTopicsAsync([topic])).EnsureSuccess();
+        await kafka.LeaderAsync(new(Topic, 0));
+        int[] lost = [];
+        await Wait.UntilAsync(() =>
+        {
+            lost = [.. Enumerable.Range(0, Partitions).Where(partition => kafka.Node(Unlucky).Disk.DirectoryExists($"{Disk}/{Topic}-{partition}"))];
+            return Task.FromResult(lost.Length == Partitions / 2);
+        });
+        return lost;
+    }
+
+    /// <summary>Writes to a partition whose next segment cannot be made.</summary>
+    private static async Task BreakDiskAsync(KafkaCluster kafka, int partition)
+    {
+        var record = new ProducerRecord<int, string>(Topic, partition, null, 0, new('x', 600));
+        await using var patient = kafka.CreateProducer<int, string>(new() { Acks = Acks.Leader, EnableIdempotence = false });
+        await patient.SendAsync(record);
+        kafka.Node(Unlucky).Disk.DeleteDirectory($"{Disk}/{Topic}-{partition}");
+        await using var once = kafka.CreateProducer<int, string>(new() { Acks = Acks.Leader, EnableIdempotence = false, Retries = 0 });
+        Assert.Equal(ErrorCode.KafkaStorageError, (await Assert.ThrowsAnyAsync<KafkaException>(() => once.SendAsync(record))).Code);
     }
 }

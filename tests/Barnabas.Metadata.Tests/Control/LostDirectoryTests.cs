@@ -1,4 +1,5 @@
 using Barnabas.Metadata.Features;
+using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Tests.Support;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -39,6 +40,29 @@ public sealed class LostDirectoryTests
         Beat(controller, Guid.NewGuid());
 
         Assert.Equal(records, controller.Log.Count);
+    }
+
+    [Fact]
+    public void Replica_in_the_directory_may_not_return_to_the_isr()
+    {
+        var (controller, topic) = Start();
+        Beat(controller, Lost);
+
+        Assert.Equal(ErrorCode.IneligibleReplica, controller.ReportIsrOf(topic, 1, [1, Broker]));
+    }
+
+    /// <summary>It will start over with an empty log, so its election would lose every record.</summary>
+    [Fact]
+    public void Replica_is_not_eligible_after_a_clean_restart_without_its_directory()
+    {
+        var (controller, topic) = Start();
+        controller.RequireInSync(ConfigResource.Topic("t"), 2);
+        Beat(controller, Lost);
+        Assert.Equal([Broker], controller.Image.Topics.Partition(topic, 0)!.EligibleLeaderReplicas);
+
+        controller.Register(Broker, Guid.NewGuid(), controller.Image.Cluster.Broker(Broker)!.Epoch, directories: [Kept]);
+
+        Assert.Equal([false, false, true], controller.Image.Topics.Find(topic)!.Partitions.Select(static partition => partition.EligibleLeaderReplicas.Contains(Broker)));
     }
 
     /// <summary>The broker leads the first and the last of three partitions, and only the last one is in the directory that stays.</summary>

@@ -14,7 +14,7 @@ internal static class LogsConfigs
             .Doc("Directory of the partition logs if log.dirs is not set."),
         List("log.dirs", High).DistinctNonEmpty().ActedOn()
             .Doc("Directories of the partition logs, separated by commas."),
-        Long("log.dir.failure.timeout.ms", Low).Default(30_000).AtLeast(1)
+        Long("log.dir.failure.timeout.ms", Low).Default(30_000).AtLeast(1).ActedOn()
             .Doc("Stop the broker if it cannot report a failed directory to the controller for this long."),
         List("cordoned.log.dirs", Medium, PerBroker).Default("").Distinct()
             .Doc("Directories that receive no new partitions."),

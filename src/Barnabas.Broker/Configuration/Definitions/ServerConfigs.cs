@@ -55,7 +55,7 @@ internal static class ServerConfigs
         Long("server.max.startup.time.ms", Medium).Default(long.MaxValue).AtLeast(0).Internal()
             .Doc("Give up if the start takes longer than this."),
         Int("broker.heartbeat.interval.ms", Medium).Default(2000).ActedOn()
-            .Doc("Interval between a broker's heartbeats to the controller."),
+            .Doc("Interval between a broker's heartbeats to the controller. Unless it is set, Barnabas uses 500."),
         Int("broker.session.timeout.ms", Medium).Default(9000).ActedOn()
             .Doc("Time without a heartbeat after which the controller fences a broker."),
         Int("initial.broker.registration.timeout.ms", Medium).Default(60_000).ActedOn()

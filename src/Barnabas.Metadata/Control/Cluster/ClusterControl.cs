@@ -28,7 +28,7 @@ internal sealed class ClusterControl(ControllerOptions options, BrokerSessions s
         bool isSameIncarnation = existing?.IncarnationId == request.IncarnationId;
         if (!isSameIncarnation)
         {
-            leadership.RemoveRestartedBroker(image, request.BrokerId, existing?.Epoch == request.PreviousBrokerEpoch, records);
+            leadership.RemoveRestartedBroker(image, request.BrokerId, existing?.Epoch == request.PreviousBrokerEpoch, request.LogDirs, records);
         }
 
         var record = new RegisterBrokerRecord

@@ -75,7 +75,7 @@ internal sealed class IsrControl(PartitionRules rules)
             return ErrorCode.InvalidUpdateVersion;
         }
 
-        return IsValid(partition, asked) ? CheckBrokers(image, asked) : ErrorCode.InvalidRequest;
+        return IsValid(partition, asked) ? CheckBrokers(image, partition, asked) : ErrorCode.InvalidRequest;
     }
 
     private static bool IsValid(PartitionRegistration partition, AlterPartitionRequest.PartitionData asked)
@@ -93,9 +93,11 @@ internal sealed class IsrControl(PartitionRules rules)
             };
     }
 
-    private static ErrorCode CheckBrokers(MetadataImage image, AlterPartitionRequest.PartitionData asked) =>
+    /// <summary>To the leader of an idle partition, a follower on a failed disk looks caught up.</summary>
+    private static ErrorCode CheckBrokers(MetadataImage image, PartitionRegistration partition, AlterPartitionRequest.PartitionData asked) =>
         asked.NewIsrWithEpochs.TrueForAll(replica =>
             image.Cluster.IsActive(replica.BrokerId)
+            && (partition.Isr.Contains(replica.BrokerId) || image.Cluster.Broker(replica.BrokerId)!.IsOnline(partition.DirectoryOf(replica.BrokerId)))
             && (replica.BrokerEpoch == AnyEpoch || replica.BrokerEpoch == image.Cluster.Broker(replica.BrokerId)!.Epoch))
             ? ErrorCode.None
             : ErrorCode.IneligibleReplica;

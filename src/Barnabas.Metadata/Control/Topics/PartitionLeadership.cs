@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Control.Topics;
 
@@ -21,22 +22,22 @@ internal sealed class PartitionLeadership(PartitionRules rules)
 
     /// <summary>
     /// Handles a broker that has started again. After an unclean shutdown its log may lack records that it acknowledged, so it counts neither as in sync nor as
-    /// eligible (KIP-966). Without eligible replicas, nobody else could take the place of the last in-sync replica.
+    /// eligible (KIP-966). Nor does a replica whose directory is gone, because it starts over empty. Without eligible replicas, nobody else could take the place of
+    /// the last in-sync replica.
     /// </summary>
-    public void RemoveRestartedBroker(MetadataImage image, int brokerId, bool wasCleanShutdown, List<VersionedRecord> records)
+    public void RemoveRestartedBroker(MetadataImage image, int brokerId, bool wasCleanShutdown, List<Guid> directories, List<VersionedRecord> records)
     {
-        if (wasCleanShutdown || !image.Features.IsElrEnabled)
-        {
-            RemoveBroker(image, brokerId, records);
-            return;
-        }
-
+        Remove(image, brokerId, (partition, broker) => partition.Isr.Contains(broker) && !MayLackRecords(partition), isUnclean: false, records);
         Remove(
             image,
             brokerId,
-            static (partition, broker) => partition.Isr.Contains(broker) || partition.EligibleLeaderReplicas.Contains(broker),
+            (partition, broker) => (partition.Isr.Contains(broker) || partition.EligibleLeaderReplicas.Contains(broker)) && MayLackRecords(partition),
             isUnclean: true,
             records);
+
+        bool MayLackRecords(PartitionRegistration partition) => image.Features.IsElrEnabled && (!wasCleanShutdown || IsGone(partition.DirectoryOf(brokerId)));
+
+        bool IsGone(Guid directory) => directory != KafkaUuid.UnassignedDirectory && directory != KafkaUuid.MigratingDirectory && !directories.Contains(directory);
     }
 
     /// <summary>Takes a broker's replicas in failed directories out of their ISRs, and moves their leaderships to others.</summary>

@@ -1,0 +1,47 @@
+using Barnabas.Broker.Partitions;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.Lifecycle;
+
+/// <summary>
+/// Looks after the replicas that have no usable log. Those whose log could not be created are tried again, those on a failed disk give up their roles, and a broker
+/// that stays in the way of a new leader is stopped. Owned by the storage loop.
+/// </summary>
+/// <param name="options">The broker's id, clock and limit.</param>
+/// <param name="table">The replicas.</param>
+/// <param name="logs">Knows which directories have failed.</param>
+/// <param name="metadata">Publishes replicas again.</param>
+/// <param name="stop">Ends the broker.</param>
+internal sealed class OfflineReplicas(BrokerOptions options, PartitionTable table, LogManager logs, INodeMetadata metadata, Action<IOException> stop)
+{
+    private long? _blockingSince;
+
+    /// <summary>Called once a second, with <see cref="PartitionPublisher.Waiting"/>.</summary>
+    public Task CheckAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> waiting)
+    {
+        if (logs.Directories.Any(static directory => !directory.IsOnline))
+        {
+            Partition[] failed = [.. table.Topics.SelectMany(static topic => topic.Hosted).Where(static partition => partition.Log.IsFailed)];
+            LimitBlocking(Array.Find(failed, BlocksNewLeader));
+            waiting = [.. waiting, .. failed.Where(static partition => partition.Role.LeaderId >= 0).Select(static partition => (partition.TopicId, partition.Id.Partition))];
+        }
+
+        return waiting.Count > 0 ? metadata.PublishAgainAsync(waiting) : Task.CompletedTask;
+    }
+
+    /// <summary>The controller cannot be reached, or metadata.version is too old to record directories. Kafka has no such limit in ZooKeeper mode.</summary>
+    private bool BlocksNewLeader(Partition failed) =>
+        !options.Configuration.ZooKeeper.IsMode
+        && metadata.Image.Topics.Partition(failed.TopicId, failed.Id.Partition) is { Isr.Length: > 1 } assigned
+        && assigned.Leader == options.Configuration.NodeId;
+
+    private void LimitBlocking(Partition? blocking)
+    {
+        _blockingSince = blocking is null ? null : _blockingSince ?? options.Time.GetTimestamp();
+        if (_blockingSince is { } since && options.Time.GetElapsedTime(since).TotalMilliseconds >= options.Configuration.LogDirFailureTimeoutMs)
+        {
+            stop(new($"The disk of {blocking!.Log.DirectoryPath} has failed, and no other broker was made its leader within log.dir.failure.timeout.ms. "
+                + "Repair the disk or remove it from log.dirs, and start the broker again."));
+        }
+    }
+}
