@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Requests;
@@ -54,5 +53,10 @@ public sealed record BrokerOptions
     /// Seed of every random choice in the broker (ids, jitter, placement). Each start on the same directories needs a new seed, because the broker's
     /// incarnation id also depends on it and must be new.
     /// </summary>
-    public int Seed { get; init; } = RandomNumberGenerator.GetInt32(int.MaxValue);
+    public int Seed { get; init; } = NewSeed();
+
+    /// <summary>A GUID's bits come from the operating system. The cryptographic generator would load OpenSSL, which takes 5 MB.</summary>
+#pragma warning disable RS0030 // This is where the broker's randomness begins.
+    private static int NewSeed() => Guid.NewGuid().GetHashCode() & int.MaxValue;
+#pragma warning restore RS0030
 }

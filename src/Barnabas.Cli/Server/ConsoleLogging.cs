@@ -1,23 +1,27 @@
 using Barnabas.Broker.Loggers;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
+using Microsoft.Extensions.Options;
 
 namespace Barnabas.Cli.Server;
 
-/// <summary>The log of a broker in the foreground: one line for each entry on standard output, starting with the time.</summary>
-internal static class ConsoleLogging
+/// <summary>
+/// The log of a broker in the foreground: one line for each entry on standard output, starting with the time. Put together by hand, because
+/// <c>LoggerFactory.Create</c> builds a service container, which takes a tenth of the start. Thread-safe.
+/// </summary>
+internal sealed class ConsoleLogging : ILoggerFactory
 {
+    private readonly ConsoleLoggerProvider _console = new(new FixedOptions(), [new LogLineFormatter(TimeProvider.System)]);
+
     /// <summary>The levels can be changed while the broker runs.</summary>
     /// <param name="level">The root logger's level by Kafka's name, such as <c>WARN</c>; INFO unless it is one.</param>
-    public static ILoggerFactory Create(string? level = null) => new LoggerLevels(
-        LoggerFactory.Create(static builder =>
-        {
-            builder.SetMinimumLevel(LogLevel.Trace).AddConsole(static options => options.FormatterName = LogLineFormatter.FormatName);
-            builder.Services.TryAddEnumerable(ServiceDescriptor.Singleton<ConsoleFormatter>(new LogLineFormatter(TimeProvider.System)));
-        }),
-        LevelOf(level));
+    public static ILoggerFactory Create(string? level = null) => new LoggerLevels(new ConsoleLogging(), LevelOf(level));
+
+    public ILogger CreateLogger(string categoryName) => _console.CreateLogger(categoryName);
+
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("The executable logs to standard output only.");
+
+    public void Dispose() => _console.Dispose();
 
     private static LogLevel LevelOf(string? name) => name?.ToUpperInvariant() switch
     {
@@ -29,4 +33,13 @@ internal static class ConsoleLogging
         "TRACE" or "ALL" => LogLevel.Trace,
         _ => LogLevel.Information,
     };
+
+    private sealed class FixedOptions : IOptionsMonitor<ConsoleLoggerOptions>
+    {
+        public ConsoleLoggerOptions CurrentValue { get; } = new() { FormatterName = LogLineFormatter.FormatName };
+
+        public ConsoleLoggerOptions Get(string? name) => CurrentValue;
+
+        public IDisposable? OnChange(Action<ConsoleLoggerOptions, string?> listener) => null;
+    }
 }

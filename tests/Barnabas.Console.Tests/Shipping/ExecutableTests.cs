@@ -76,7 +76,7 @@ public sealed class ExecutableTests(Shop shop)
             using var off = await NodeProcess.StartAsync([$"{plain}/dotnet", Program]);
             Assert.NotNull(off.BootstrapServers);
             Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
-            Assert.DoesNotContain("Barnabas.Console.dll", await File.ReadAllTextAsync($"/proc/{off.Process.Id}/maps"));
+            Assert.DoesNotMatch(@"Barnabas\.Console\.dll|DependencyInjection\.dll|libcrypto", await File.ReadAllTextAsync($"/proc/{off.Process.Id}/maps"));
 
             using var on = await NodeProcess.StartAsync([$"{plain}/dotnet", Program], ConsoleOn);
             Assert.Null(on.BootstrapServers);

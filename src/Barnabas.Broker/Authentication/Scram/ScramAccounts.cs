@@ -15,7 +15,8 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     private const string SaltAlphabet = "0123456789abcdefghijklmnopqrstuvwxyz";
     private const int SaltLength = 25;
 
-    private readonly byte[] _saltKey = RandomNumberGenerator.GetBytes(32);
+    /// <summary>Lazy, so that a broker without SASL does not load OpenSSL.</summary>
+    private readonly Lazy<byte[]> _saltKey = new(static () => RandomNumberGenerator.GetBytes(32));
 
     /// <summary>Accounts whose keys had to be derived from a password, for as long as their metadata record lives.</summary>
     private readonly ConditionalWeakTable<object, ScramAccount> _derived = [];
@@ -68,7 +69,7 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     /// <summary>An unknown name gets a challenge like any other, always with the same salt, so that the login does not end sooner for it.</summary>
     private ScramAccount Decoy(string name, string kind = "user")
     {
-        byte[] salt = [.. hash.Sign(_saltKey, $"{kind} {name}").Take(SaltLength).Select(static value => (byte)SaltAlphabet[value % SaltAlphabet.Length])];
+        byte[] salt = [.. hash.Sign(_saltKey.Value, $"{kind} {name}").Take(SaltLength).Select(static value => (byte)SaltAlphabet[value % SaltAlphabet.Length])];
         return new(null, salt, ScramHash.FewestIterations, []);
     }
 
