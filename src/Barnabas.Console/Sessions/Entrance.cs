@@ -16,6 +16,7 @@ namespace Barnabas.WebConsole.Sessions;
 internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage cluster, Endpoint listener)
 {
     private const int CallTimeoutMs = 15_000;
+    private const string ClientAuthKey = "ssl.client.auth";
 
     private static readonly string[] PasswordMechanisms = [SaslMechanisms.ScramSha512, SaslMechanisms.ScramSha256, SaslMechanisms.Plain];
 
@@ -36,7 +37,14 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
 
     private bool TakesPasswords => HasLogin && Mechanisms.Any();
 
-    private bool Authenticates => HasLogin || (Protocol.HasTls && "required".Equals(Settings.Text("ssl.client.auth"), StringComparison.OrdinalIgnoreCase));
+    private bool Authenticates => HasLogin || NeedsCertificate;
+
+    /// <summary>With SASL, only the key with the listener's prefix counts (KIP-684).</summary>
+    private bool NeedsCertificate =>
+        Protocol.HasTls && (!HasLogin || Settings.NameOf(ClientAuthKey) != ClientAuthKey) && "required".Equals(Settings.Text(ClientAuthKey), StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Lowest first. The console has no certificate to show.</summary>
+    private (bool NeedsCertificate, bool IsBetweenBrokers, bool LacksTls) Rank => (NeedsCertificate, IsBetweenBrokers, !Protocol.HasTls);
 
     /// <summary>A node that is only a controller does not know which mechanisms the brokers offer.</summary>
     private IEnumerable<string> Mechanisms =>
@@ -54,7 +62,7 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
         var allowed = all.Where(static entrance => entrance.IsAllowed).ToArray() is [_, ..] named
             ? named
             : throw new Refusal($"Broker {broker.Id} has no listener {configuration.ConsoleListenerName}. Correct barnabas.console.listener.name.", HttpStatusCode.ServiceUnavailable);
-        if (allowed.Where(static entrance => entrance.TakesPasswords).MinBy(static entrance => (entrance.IsBetweenBrokers, !entrance.Protocol.HasTls)) is { } withPasswords)
+        if (allowed.Where(static entrance => entrance.TakesPasswords).MinBy(static entrance => entrance.Rank) is { } withPasswords)
         {
             return withPasswords;
         }

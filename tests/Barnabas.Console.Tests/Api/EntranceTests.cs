@@ -21,12 +21,18 @@ public sealed class EntranceTests(Shop shop)
     [InlineData("TYPO", "no listener TYPO")]
     public void Naming_a_listener_is_no_way_around_the_login(string name, string words) => Assert.Contains(words, Assert.Throws<Refusal>(() => Choose(name)).Message);
 
-    private Entrance Choose(string name)
+    [Theory]
+    [InlineData("listener.name.safe.ssl.client.auth", "127.0.0.1:2")]
+    [InlineData("ssl.client.auth", "127.0.0.1:3")]
+    public void A_listener_that_requires_a_certificate_comes_last(string key, string address) =>
+        Assert.Equal(address, Choose("required", key).OptionsOf(null, TimeProvider.System).BootstrapServers);
+
+    private Entrance Choose(string value, string key = "barnabas.console.listener.name")
     {
         var cluster = shop.Site.Cluster.Broker.Image.Cluster;
         Endpoint[] endpoints = [new("OPEN", "127.0.0.1", 1, Plaintext), new("CLEAR", "127.0.0.1", 2, SaslPlaintext), new("SAFE", "127.0.0.1", 3, SaslSsl)];
         return Entrance.Choose(
-            BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1", ["sasl.enabled.mechanisms"] = "PLAIN", ["barnabas.console.listener.name"] = name }),
+            BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1", ["sasl.enabled.mechanisms"] = "PLAIN", [key] = value }),
             cluster with { Brokers = cluster.Brokers.SetItem(1, cluster.Brokers[1] with { Endpoints = [.. endpoints] }) });
     }
 }

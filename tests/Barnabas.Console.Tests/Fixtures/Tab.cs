@@ -39,10 +39,14 @@ internal sealed class Tab(IPage page)
             await page.GotoAsync($"{origin}/#/nowhere");
             await SeeAsync("There is no such page");
         }
+        else
+        {
+            await page.GotoAsync("about:blank");
+        }
 
         _origin = origin;
-        await page.GotoAsync($"{origin}/#/{fragment}");
         _requests.Clear();
+        await page.GotoAsync($"{origin}/#/{fragment}");
     }
 
     /// <summary>Activates a control with the keyboard.</summary>
@@ -78,7 +82,7 @@ internal sealed class Tab(IPage page)
             if (Environment.GetEnvironmentVariable("BARNABAS_SCREENSHOTS") is { Length: > 0 } directory)
             {
                 await page.EvaluateAsync("scrollTo(0, 0)");
-                await page.ScreenshotAsync(new() { Path = Machine.InCheckout($"{directory}/{name}{suffix}.png"), Caret = ScreenshotCaret.Initial });
+                await page.ScreenshotAsync(new() { Path = Machine.InCheckout($"{directory}/{name}{suffix}.png"), Caret = ScreenshotCaret.Initial, FullPage = name is "cluster" or "moving" });
                 // Only for pictures, because it depends on the machine's fonts.
                 Assert.Empty(await page.EvaluateAsync<string[]>("[...document.querySelectorAll('.table')].filter(box => box.scrollWidth > box.clientWidth).map(box => `${box.ariaLabel} is cut off`)"));
             }
@@ -87,6 +91,12 @@ internal sealed class Tab(IPage page)
             Assert.Equal("", await ViolationsAsync(scheme == ColorScheme.Dark ? "color-contrast" : null));
         }
 
+        AssertUndisturbed();
+    }
+
+    /// <summary>No script has failed, the policy has blocked nothing, and no request has left the host.</summary>
+    public void AssertUndisturbed()
+    {
         Assert.Empty(_faults);
         Assert.All(_requests, request => Assert.StartsWith($"{_origin}/", request));
     }

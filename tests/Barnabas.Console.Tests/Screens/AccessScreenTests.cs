@@ -23,8 +23,17 @@ public sealed class AccessScreenTests(Shop shop)
 
         const string Rule = "alice may read topic orders from any host", Quota = "User alice may produce 1 MiB a second to each broker";
         await tab.PressAsync("Add ACL");
-        await tab.FillAsync("User", "alice");
+        await tab.FillAsync("User", "*");
         await tab.FillAsync("Name", "orders");
+        await tab.FillAsync("Host", "192.0.2.7");
+        await tab.ChooseAsync("Permission", "Deny");
+        await tab.ChooseAsync("Match", "Starts with");
+        await tab.SeeAsync("Nobody may read any topic that starts with orders from 192.0.2.7");
+        await tab.FillAsync("User", "alice");
+        await tab.FillAsync("Host", "");
+        await tab.ChooseAsync("Match", "Is named");
+        await tab.SeeAsync("alice may not read topic orders from any host");
+        await tab.ChooseAsync("Permission", "Allow");
         await tab.SeeAsync(Rule);
         await tab.InspectAsync("access");
         await tab.ConfirmAsync("Add");

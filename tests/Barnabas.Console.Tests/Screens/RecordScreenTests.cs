@@ -127,10 +127,13 @@ public sealed class RecordScreenTests(Shop shop)
         await tab.SeeAsync($"{Markup} @SUM(A1)");
         await tab.ConfirmAsync("Close");
         await tab.FollowAsync("Groups");
+        await tab.SeeAsync(Group);
+        await tab.InspectAsync("topic-groups");
         await tab.FollowAsync(Group);
         await tab.PressAsync("Delete group");
         await tab.SeeAsync($"Delete {Group}?");
         await tab.ConfirmAsync("Delete");
         Assert.DoesNotContain(await shop.Site.Cluster.Admin.ListGroupsAsync(), group => group.GroupId == Group);
+        tab.AssertUndisturbed();
     }
 }

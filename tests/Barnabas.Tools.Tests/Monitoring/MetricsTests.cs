@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Net;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
@@ -100,6 +101,20 @@ public sealed partial class MetricsTests
         Assert.NotEmpty(NamesIn("config/grafana-dashboard.json"));
         Assert.Subset(exported, NamesIn("config/grafana-dashboard.json"));
         Assert.Subset(exported, NamesIn("docs/operations.md"));
+    }
+
+    [Fact]
+    public void The_dashboard_uses_only_labels_that_the_manual_lists_for_each_metric()
+    {
+        string[] manual = File.ReadAllLines(Path.Combine(Repository.Root, "docs/monitoring.md"));
+        var panels = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "config/grafana-dashboard.json")))!["panels"]!.AsArray();
+        Assert.All(panels.SelectMany(static panel => panel!["targets"]!.AsArray()), target =>
+        {
+            string query = $"{target!["expr"]} {target["legendFormat"]}", metric = MetricName().Match(query).Value.Replace("_bucket", "");
+            string[] listed = manual.First(line => line.StartsWith('|') && line.Contains($"`{metric}`")).Split('|')[2].Split(',', StringSplitOptions.TrimEntries);
+            var used = Regex.Matches(query, @"by \((?:(?<label>\w+),? ?)+\)|\{\{(?<label>\w+)|(?<label>\w+)[=!]~?""").SelectMany(static use => use.Groups["label"].Captures);
+            Assert.Empty(used.Select(static label => label.Value).Except([.. listed, "job", "instance", "le"]));
+        });
     }
 
     private static HashSet<string> NamesIn(string path) =>

@@ -57,9 +57,11 @@ export function Cluster() {
     return (
         <>
             <Heading title="Cluster">
-                <code class="muted" title="Cluster id">
-                    {resource.data?.clusterId}
-                </code>
+                {resource.data?.clusterId && (
+                    <span class="muted">
+                        Id <code>{resource.data.clusterId}</code>
+                    </span>
+                )}
             </Heading>
             <Await resource={resource}>
                 {({ partitions, hasQuorum, controller, voters, brokers, troubles, moves }) => (

@@ -1,7 +1,7 @@
 import { Events } from "../cluster/why";
 import { change, url, type Figure } from "../page/api";
 import { Dialog, Opens } from "../page/forms";
-import { Await, Facts, figure, Heading, link, Tabs } from "../page/layout";
+import { Await, Facts, figure, Heading, link, Tabs, NoCommits } from "../page/layout";
 import { useResource } from "../page/live";
 import { href, parameter } from "../page/route";
 import { amount, minor, Table, text } from "../page/table";
@@ -69,7 +69,7 @@ export function Group() {
                     <>
                         <Facts
                             facts={{
-                                Lag: figure(lag),
+                                Lag: lags?.length ? figure(lag) : <NoCommits />,
                                 State: spaced(state),
                                 Members: members.length,
                                 Protocol: type.toLowerCase(),

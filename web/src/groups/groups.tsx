@@ -1,5 +1,5 @@
 import { type Figure } from "../page/api";
-import { Await, Badge, Facts, figure, Heading, link, Search, searched } from "../page/layout";
+import { Await, Badge, Facts, figure, Heading, link, Search, searched, NoCommits } from "../page/layout";
 import { useResource } from "../page/live";
 import { amount, minor, Table, text } from "../page/table";
 import { number, spaced, total } from "../page/words";
@@ -28,7 +28,7 @@ export const GroupTable = ({ groups, empty }: { groups: GroupSummary[]; empty: s
             },
             minor(text("Protocol", (group) => group.type)),
             minor(amount("Topics", (group) => group.topics)),
-            amount("Lag", (group) => group.lag),
+            { ...amount("Lag", (group) => group.lag), cell: (group) => (group.topics === 0 ? <NoCommits /> : figure(group.lag)) },
         ]}
     />
 );

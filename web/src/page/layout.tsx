@@ -112,3 +112,10 @@ export function searched<T>(rows: T[], textOf: (row: T) => string) {
     const words = parameter("q").toLowerCase().split(" ");
     return rows.filter((row) => words.every((word) => textOf(row).toLowerCase().includes(word)));
 }
+
+/** Stands for a lag that does not exist, which is neither zero nor unknown. */
+export const NoCommits = () => (
+    <span class="muted" title="No offsets are committed">
+        –
+    </span>
+);

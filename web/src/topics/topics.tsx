@@ -1,6 +1,6 @@
 import { change, url, type Figure } from "../page/api";
 import { Dialog, Field, Opens, optionalNumber, type Values } from "../page/forms";
-import { Await, Badge, Facts, figure, Heading, link, Search, searched } from "../page/layout";
+import { Await, Badge, Facts, figure, Heading, link, NoCommits, Search, searched } from "../page/layout";
 import { useResource } from "../page/live";
 import { parameter, setParameters } from "../page/route";
 import { amount, minor, Table } from "../page/table";
@@ -93,7 +93,7 @@ export function Topics() {
                                     title: "Worst lag",
                                     style: "number",
                                     order: (topic) => (topic.groups === 0 ? -1 : (topic.lag ?? Infinity)),
-                                    cell: (topic) => (topic.groups === 0 ? <span class="muted">–</span> : figure(topic.lag)),
+                                    cell: (topic) => (topic.groups === 0 ? <NoCommits /> : figure(topic.lag)),
                                 },
                             ]}
                         />
