@@ -33,7 +33,10 @@ public sealed record AdminOptions : ClientOptions
     /// <summary>The options that differ from their defaults, as Kafka's properties with their dotted names.</summary>
     public IReadOnlyDictionary<string, string> ToProperties() => AdminTable.Table.ToProperties(this);
 
-    internal override bool IsBusy => false;
+    /// <summary>Set by the console for the connections of its searches.</summary>
+    internal bool FetchesRecords { get; init; }
+
+    internal override bool IsBusy => FetchesRecords;
 
     /// <summary>For <c>ToString</c>: the keys that differ from their default, with secrets hidden.</summary>
     protected override bool PrintMembers(StringBuilder builder) => OptionText.Print(builder, AdminTable.Table, this);

@@ -27,15 +27,18 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options) : IAsyncDisp
 
     private readonly ClusterClient _cluster = new(options, Chance.New());
 
+    /// <summary>Its connections have threads of their own, so records are not received on the threads that serve this node's producers.</summary>
+    private readonly ClusterClient _fetching = new(options with { FetchesRecords = true }, Chance.New());
+
     public Task ConnectAsync() => WithinPatienceAsync(cancellation => _cluster.RequireBrokersAsync(cancellation).AsTask());
 
     /// <summary>The caller disposes the answer.</summary>
     public Task<BrokerAnswer<T>> AskAsync<T>(int broker, IRequest<T> request, short highestVersion)
-        where T : class, IResponse, IMessageType<T>, new() => ReachAsync(broker, cancellation => _cluster.AskAsync(broker, request.ApiKey, _ => request, cancellation, highestVersion));
+        where T : class, IResponse, IMessageType<T>, new() => ReachAsync(_cluster, broker, cancellation => _cluster.AskAsync(broker, request.ApiKey, _ => request, cancellation, highestVersion));
 
     /// <summary>Blocks, and is woken without the thread pool. The caller disposes the answer.</summary>
     public BrokerAnswer<FetchResponse> Fetch(int broker, FetchRequest request, short highestVersion) =>
-        ReachAsync(broker, cancellation => _cluster.AskDirectlyAsync(broker, ApiKey.Fetch, _ => request, highestVersion, cancellation)).GetAwaiter().GetResult();
+        ReachAsync(_fetching, broker, cancellation => _fetching.AskDirectlyAsync(broker, ApiKey.Fetch, _ => request, highestVersion, cancellation)).GetAwaiter().GetResult();
 
     /// <summary>For answers without byte or record fields.</summary>
     public async Task<T> SendAsync<T>(int broker, IRequest<T> request, short highestVersion = short.MaxValue)
@@ -104,7 +107,11 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options) : IAsyncDisp
         }
     }
 
-    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _fetching.DisposeAsync();
+        await _cluster.DisposeAsync();
+    }
 
     /// <summary>The partitions of a topic must be adjacent.</summary>
     private static ListOffsetsRequest RequestFor(PartitionFacts[] partitions, long time)
@@ -123,16 +130,16 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options) : IAsyncDisp
         return request;
     }
 
-    private Task<T> ReachAsync<T>(int broker, Func<CancellationToken, Task<T>> call) => WithinPatienceAsync(async cancellation =>
+    private Task<T> ReachAsync<T>(ClusterClient cluster, int broker, Func<CancellationToken, Task<T>> call) => WithinPatienceAsync(async cancellation =>
     {
         if (broker < 0)
         {
             throw new KafkaException(ErrorCode.LeaderNotAvailable, "The partition has no leader.");
         }
 
-        if (!_cluster.View.Brokers.ContainsKey(broker))
+        if (!cluster.View.Brokers.ContainsKey(broker))
         {
-            await _cluster.RefreshAsync(cancellation);
+            await cluster.RefreshAsync(cancellation);
         }
 
         return await call(cancellation);
@@ -147,7 +154,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options) : IAsyncDisp
         }
         catch (OperationCanceledException e)
         {
-            throw new KafkaTimeoutException($"The broker did not answer within {Patience.TotalSeconds} s. {_cluster.Trouble}".TrimEnd(), e);
+            throw new KafkaTimeoutException($"The broker did not answer within {Patience.TotalSeconds} s. {_cluster.Trouble ?? _fetching.Trouble}".TrimEnd(), e);
         }
     }
 }
