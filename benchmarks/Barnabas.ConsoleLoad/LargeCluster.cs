@@ -11,7 +11,7 @@ namespace Barnabas.ConsoleLoad;
 /// <summary>Ten tabs of Chromium on the topic list of a large cluster: how soon each is usable, and what they cost the broker.</summary>
 internal static class LargeCluster
 {
-    private const int Topics = 5000, Groups = 10_000, Tabs = 10;
+    private const int Topics = 5000, Groups = 10_000, Tabs = 10, Visits = 5, LongerThanASurveyLivesMs = 5000;
 
     /// <summary>Milliseconds from the navigation to the first frame that shows a topic's lag.</summary>
     private const string Usable = """
@@ -61,12 +61,29 @@ internal static class LargeCluster
         for (int second = 0; second < 40; second++)
         {
             // A list that does not change would not be sent again.
-            await producer.SendAsync(new("topic-0", "key", "value"));
+            await producer.SendAsync(new("topic-1", "key", "value"));
             await Task.Delay(1000);
             peak = Math.Max(peak, node.ResidentMegabytes());
         }
 
         Console.WriteLine($"{Tabs} tabs, all refreshing: {before:F0} MB before, at most {peak:F0} MB, {node.ResidentMegabytes():F0} MB at the end");
+        await MeasureOnlyTabAsync(window, node.ConsoleUrl!);
+    }
+
+    /// <summary>With no other tab open, the node has to survey the cluster first.</summary>
+    private static async Task MeasureOnlyTabAsync(IBrowserContext window, string url)
+    {
+        List<double> loads = [];
+        while (loads.Count < Visits)
+        {
+            await Task.WhenAll(window.Pages.ToArray().Select(page => page.CloseAsync()));
+            var tab = await window.NewPageAsync();
+            await Task.Delay(LongerThanASurveyLivesMs);
+            await tab.GotoAsync(url);
+            loads.Add(await tab.EvaluateAsync<double>("window.usable"));
+        }
+
+        Console.WriteLine($"the list in the only tab: median {loads.Percentile(50):F0} ms, at most {loads.Max():F0} ms");
     }
 
     private static async Task FillAsync(string servers)

@@ -6,7 +6,7 @@ namespace Barnabas.ConsoleLoad;
 /// <summary>The time until a new broker listens and its memory a second later, with the console off and on in turn.</summary>
 internal static class StartCost
 {
-    private const int Rounds = 7;
+    private const int Rounds = 25;
 
     public static async Task MeasureAsync(string executable)
     {
