@@ -156,7 +156,7 @@ public sealed class LogManager : IDisposable
         }
 
         _context.Batches.CleanUp();
-        ReleaseFailed();
+        ReleaseFailed(_context.Background);
         foreach (LogDirectory directory in _directories.Where(static directory => directory.IsOnline))
         {
             Guarded(directory, directory.DeletedNames.Sync);
@@ -259,7 +259,7 @@ public sealed class LogManager : IDisposable
             log.CloseHandles();
         }
 
-        ReleaseFailed();
+        ReleaseFailed(static work => work());
         _deleted.Close();
         _logs.Clear();
         foreach (LogDirectory directory in _directories)
@@ -508,12 +508,18 @@ public sealed class LogManager : IDisposable
         _releases.Enqueue(log.CloseHandles);
     }
 
-    /// <summary>Closes the files in failed directories, so that their disks can be unmounted.</summary>
-    private void ReleaseFailed()
+    /// <summary>Closes the files in failed directories, so that their disks can be unmounted. That may hang for as long as such a disk does.</summary>
+    private void ReleaseFailed(Action<Action> run)
     {
+        List<Action> releases = [];
         while (_releases.TryDequeue(out Action? release))
         {
-            release();
+            releases.Add(release);
+        }
+
+        if (releases.Count > 0)
+        {
+            run(() => releases.ForEach(static release => release()));
         }
     }
 }

@@ -106,12 +106,20 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     public Task PublishAgainAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions)
     {
         var published = new Completion(_options.Threads);
-        bool isPosted = _work.Writer.TryWrite(new Work(null, () =>
+        return _work.Writer.TryWrite(new Work(null, Publish, published)) ? published.Task : Task.FromException(Stopped());
+
+        void Publish()
         {
-            _metadata.PublishAgain(partitions);
-            published.Complete();
-        }));
-        return isPosted ? published.Task : Task.FromException(Stopped());
+            try
+            {
+                _metadata.PublishAgain(partitions);
+            }
+            finally
+            {
+                // A failure ends the loop, which reports it.
+                published.Complete();
+            }
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -253,6 +261,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         while (_work.Reader.TryRead(out Work work))
         {
             work.Decision?.Fail(exception);
+            work.Waiter?.Fail(exception);
         }
 
         _completion.Fail(exception);
@@ -347,5 +356,5 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     }
 
     /// <summary>A decision for the active controller, or something else to do on the loop.</summary>
-    private readonly record struct Work(ControllerWork? Decision, Action? Action);
+    private readonly record struct Work(ControllerWork? Decision, Action? Action, Completion? Waiter = null);
 }

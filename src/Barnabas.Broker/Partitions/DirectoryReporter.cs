@@ -19,6 +19,7 @@ internal sealed partial class DirectoryReporter(int brokerId, PartitionTable tab
 
     private readonly ConcurrentQueue<(Guid TopicId, TopicPartition Id)> _unreported = new();
     private long _brokerEpoch = NotRegistered;
+    private bool _hasWarned;
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -104,25 +105,31 @@ internal sealed partial class DirectoryReporter(int brokerId, PartitionTable tab
         try
         {
             var response = await controller.AssignReplicasToDirsAsync(request).ConfigureAwait(false);
-            if (response.ErrorCode != ErrorCode.None)
+            if (response.ErrorCode == ErrorCode.None)
             {
-                LogRefused(response.ErrorCode);
+                _hasWarned = false;
+                return;
             }
+
+            LogRefused(NextLevel(), response.ErrorCode);
         }
         catch (ControllerUnavailableException failure)
         {
-            foreach (var replica in replicas)
-            {
-                _unreported.Enqueue(replica);
-            }
+            LogFailed(NextLevel(), failure);
+        }
 
-            LogFailed(failure);
+        foreach (var replica in replicas)
+        {
+            _unreported.Enqueue(replica);
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The controller did not record which log directories hold the partitions: {Error}")]
-    private partial void LogRefused(ErrorCode error);
+    /// <summary>Reports are repeated every second, and one warning is enough.</summary>
+    private LogLevel NextLevel() => Interlocked.Exchange(ref _hasWarned, true) ? LogLevel.Debug : LogLevel.Warning;
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The controller could not be told which log directories hold the partitions; the broker keeps trying")]
-    private partial void LogFailed(Exception failure);
+    [LoggerMessage(Message = "The controller did not record which log directories hold the partitions: {Error}")]
+    private partial void LogRefused(LogLevel level, ErrorCode error);
+
+    [LoggerMessage(Message = "The controller could not be told which log directories hold the partitions; the broker keeps trying")]
+    private partial void LogFailed(LogLevel level, Exception failure);
 }

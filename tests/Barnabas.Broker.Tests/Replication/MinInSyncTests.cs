@@ -15,11 +15,11 @@ public sealed class MinInSyncTests
         var configs = ImmutableDictionary<string, string>.Empty.Add("min.insync.replicas", "2");
         (await kafka.Admin.CreateTopicsAsync([new("orders") { Assignments = [[1, 2]], Configs = configs }])).EnsureSuccess();
         await kafka.Node(2).StopAsync();
-        // Metadata is applied in order, so a broker that leads this topic knows that the other has left.
+        // Metadata is applied in order, so a broker that takes records of this topic knows that the other has left.
         (await kafka.Admin.CreateTopicsAsync([new("later") { Assignments = [[1]] }])).EnsureSuccess();
-        await kafka.LeaderAsync(new("later", 0));
         await using var careful = kafka.CreateProducer<int, int>(new() { Acks = Acks.All, EnableIdempotence = false, Retries = 0 });
         await using var hasty = kafka.CreateProducer<int, int>(new() { Acks = Acks.Leader, EnableIdempotence = false });
+        await hasty.SendAsync(new("later", 0, 0));
 
         var refusal = await Assert.ThrowsAnyAsync<KafkaException>(() => careful.SendAsync(new("orders", 0, 0)));
 

@@ -48,8 +48,13 @@ public sealed class StartScriptTests
         await Task.WhenAll(new[] { first, second, third }.Select(static node => node.SeeAsync("Barnabas listens on")));
 
         string topics = $"bin/kafka-topics.sh --bootstrap-server localhost:{ports["19092"]} --topic orders";
-        await using var shell = checkout.Start($"{topics} --create && {topics} --describe");
-        Assert.Matches(@"(?s)min.insync.replicas=2.*Isr: \d,\d,\d", (await shell.EndAsync()).Succeeded().Out);
+        await using var creating = checkout.Start($"{topics} --create");
+        (await creating.EndAsync()).Succeeded();
+        await Until.ReachedAsync("the topic has three replicas, of which two must have each record", async () =>
+        {
+            await using var describing = checkout.Start($"{topics} --describe");
+            return Regex.IsMatch((await describing.EndAsync()).Out, @"(?s)min.insync.replicas=2.*Isr: \d,\d,\d");
+        });
 
         RealTool Start(int id) => checkout.Start(
             $"bin/kafka-storage.sh format -t tUhPDcXgTYqq51kyxS8Cjg -c config/cluster/server-{id}.properties && exec bin/kafka-server-start.sh config/cluster/server-{id}.properties");

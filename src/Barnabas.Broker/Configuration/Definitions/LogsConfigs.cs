@@ -15,7 +15,7 @@ internal static class LogsConfigs
         List("log.dirs", High).DistinctNonEmpty().ActedOn()
             .Doc("Directories of the partition logs, separated by commas."),
         Long("log.dir.failure.timeout.ms", Low).Default(30_000).AtLeast(1).ActedOn()
-            .Doc("Stop the broker if it cannot report a failed directory to the controller for this long."),
+            .Doc("Stop a KRaft broker that for this long cannot hand a partition in a failed directory to another in-sync replica."),
         List("cordoned.log.dirs", Medium, PerBroker).Default("").Distinct()
             .Doc("Directories that receive no new partitions."),
         Int("log.segment.bytes", High, ClusterWide).Default(1_073_741_824).AtLeast(1_048_576).ActedOn()

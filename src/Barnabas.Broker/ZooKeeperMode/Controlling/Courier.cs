@@ -123,11 +123,14 @@ internal sealed class Courier(
 
     private ErrorCode NoteLost(LeaderAndIsrResponse response)
     {
-        _lost = _lost.Union(
+        // A replica is back if it was moved away, and then to a good disk of this broker.
+        _lost = _lost.Except(Answered(ErrorCode.None)).Union(Answered(ErrorCode.KafkaStorageError));
+        return response.ErrorCode;
+
+        IEnumerable<(Guid, int)> Answered(ErrorCode error) =>
             from topic in response.Topics
             from partition in topic.PartitionErrors
-            where partition.ErrorCode == ErrorCode.KafkaStorageError
-            select (topic.TopicId, partition.PartitionIndex));
-        return response.ErrorCode;
+            where partition.ErrorCode == error
+            select (topic.TopicId, partition.PartitionIndex);
     }
 }
