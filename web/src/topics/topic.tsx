@@ -99,7 +99,7 @@ function Partitions({ topic, partitions }: { topic: string; partitions: Partitio
                     text("Replicas", (row) => row.replicas.join(", "), "minor"),
                     { title: "Out of sync", cell: (row) => (row.outOfSync.length ? <Badge tone="warn">{row.outOfSync.join(", ")}</Badge> : "–") },
                     minor(amount("First offset", (row) => row.start)),
-                    amount("End offset", (row) => row.end),
+                    minor(amount("End offset", (row) => row.end)),
                     minor(amount("Size", (row) => row.bytes, bytes)),
                     actions((row) => (
                         <Opens label={`Reassign partition ${row.index}`} dialog={<Reassign topic={topic} partition={row.index} from={row.replicas} />}>
