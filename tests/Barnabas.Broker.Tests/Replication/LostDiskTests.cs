@@ -162,13 +162,15 @@ public sealed class LostDiskTests
             Configs = ImmutableDictionary<string, string>.Empty.Add("internal.segment.bytes", "1000"),
         };
         (await kafka.Admin.CreateTopicsAsync([topic])).EnsureSuccess();
-        await kafka.LeaderAsync(new(Topic, 0));
         int[] lost = [];
         await Wait.UntilAsync(() =>
         {
             lost = [.. Enumerable.Range(0, Partitions).Where(partition => kafka.Node(Unlucky).Disk.DirectoryExists($"{Disk}/{Topic}-{partition}"))];
             return Task.FromResult(lost.Length == Partitions / 2);
         });
+        // The directories exist before their partitions are served, and some tests send without retries.
+        await using var producer = kafka.CreateProducer<int, int>(new() { Acks = Acks.All, EnableIdempotence = false });
+        await producer.SendAsync(new ProducerRecord<int, int>(Topic, lost[^1], null, 0, 0));
         return lost;
     }
 
