@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Barnabas.Broker.Authorization;
+using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Messages;
@@ -9,7 +10,7 @@ namespace Barnabas.Broker.Fetching;
 /// <summary>
 /// Fetch: v0 and v1 return message format v0, v2 and v3 return format v1 (both down-converted), later versions return record batches. v3 limits the size of the
 /// whole response, but always returns at least one batch; v4 adds the isolation level; v7 sessions (KIP-227); v9 leader epochs; v10 zstd; v12 reports log
-/// divergence; v13 identifies topics by id; v15 moves the replica id into a tagged field. Thread-safe.
+/// divergence; v13 identifies topics by id; v15 moves the replica id into a tagged field; v16 names the current leader. Thread-safe.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions, FetchDownConverter downConverter, int fetchMaxBytes, TimeProvider time)
@@ -24,6 +25,8 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
 
     /// <summary>Gets to know what followers get.</summary>
     internal ReplicationThrottle? Throttle { get; init; }
+
+    internal LeaderHints? Hints { get; init; }
 
     /// <summary>Followers need CLUSTER_ACTION, consumers READ on each topic: see <see cref="FetchRights"/>.</summary>
     private protected override FetchResponse? Authorize(RequestContext context, FetchRequest request) => null;
@@ -142,13 +145,12 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
     /// <summary>Down-conversion for old clients is slow, so it runs off the thread that serves the connections.</summary>
     private ValueTask<FetchResponse?> ConcludeAsync(RequestContext context, FetchContext fetch, List<(FetchedPartition, FetchPartitionResult)> results)
     {
-        short version = context.ApiVersion;
-        return FetchDownConverter.Converts(version)
-            ? new(context.RunUnordered<FetchResponse?>(() => Conclude(version, fetch, results)))
-            : new(Conclude(version, fetch, results));
+        return FetchDownConverter.Converts(context.ApiVersion)
+            ? new(context.RunUnordered<FetchResponse?>(() => Conclude(context, fetch, results)))
+            : new(Conclude(context, fetch, results));
     }
 
-    private FetchResponse Conclude(short version, FetchContext fetch, List<(FetchedPartition Partition, FetchPartitionResult Result)> results)
+    private FetchResponse Conclude(RequestContext context, FetchContext fetch, List<(FetchedPartition Partition, FetchPartitionResult Result)> results)
     {
         var response = new FetchResponse { SessionId = fetch.Conclude(results) };
         FetchResponse.FetchableTopicResponse? topic = null;
@@ -165,9 +167,10 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
                 response.Responses.Add(topic);
             }
 
-            topic.Partitions.Add(ToMessage(partition, downConverter.Convert(result, partition, version)));
+            topic.Partitions.Add(ToMessage(partition, downConverter.Convert(result, partition, context.ApiVersion)));
         }
 
+        Hints?.AddTo(response, context);
         return response;
     }
 

@@ -61,9 +61,10 @@ internal sealed class BrokerHandlers
             : null;
         Quotas = new(image, configuration.Value.QuotaWindowNum, configuration.Value.QuotaWindowMs, options.Threads, time);
         var tokens = configuration.Value.TokenSettings;
+        var hints = new LeaderHints(image);
         IApiHandler[] handlers =
         [
-            new ProduceHandler(partitions) { Transactions = transactions.Gate },
+            new ProduceHandler(partitions) { Transactions = transactions.Gate, Hints = hints },
             new FetchHandler(
                 new FetchReader(partitions),
                 sessions,
@@ -73,6 +74,7 @@ internal sealed class BrokerHandlers
             {
                 Followers = replication.Followers,
                 Throttle = replication.Throttles.Leader,
+                Hints = hints,
             },
             new ListOffsetsHandler(partitions),
             new DeleteRecordsHandler(partitions),

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Barnabas.Broker.Authorization;
+using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Transactions;
@@ -12,9 +13,9 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Broker.Producing;
 
 /// <summary>
-/// Produce: v0 to v2 carry message formats v0 and v1 (up-converted), later versions record batches; v7 allows zstd; v8 reports which records are invalid; v13
-/// identifies topics by id. Thread-safe. A batch is appended while the connection's next request is received, straight from the receive buffer, where its
-/// offsets and epochs are filled in.
+/// Produce: v0 to v2 carry message formats v0 and v1 (up-converted), later versions record batches; v7 allows zstd; v8 reports which records are invalid; v10
+/// names the current leader; v13 identifies topics by id. Thread-safe. A batch is appended while the connection's next request is received, straight from the
+/// receive buffer, where its offsets and epochs are filled in.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<ProduceRequest, ProduceResponse>
@@ -31,10 +32,12 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     /// <summary>Asks the coordinators of transactions. Without it, transactional records are refused.</summary>
     internal TransactionGate? Transactions { get; init; }
 
+    internal LeaderHints? Hints { get; init; }
+
     /// <summary>Also needs WRITE on each topic: see <see cref="TakeRefused"/>.</summary>
     private protected override ProduceResponse? Authorize(RequestContext context, ProduceRequest request) =>
         request.TransactionalId is { } id && IsTransactional(request) && !context.May(Right.WriteTransactionalId, id)
-            ? Answer(request, new() { Responses = request.TopicData.ConvertAll(static topic => Refused(topic, ErrorCode.TransactionalIdAuthorizationFailed)) })
+            ? Answer(context, request, new() { Responses = request.TopicData.ConvertAll(static topic => Refused(topic, ErrorCode.TransactionalIdAuthorizationFailed)) })
             : null;
 
     protected override ValueTask<ProduceResponse?> AnswerAsync(RequestContext context, ProduceRequest request) =>
@@ -61,7 +64,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     {
         var response = await ProduceAsync(context, request).ConfigureAwait(false) ?? new();
         response.Responses.AddRange(refused);
-        return Answer(request, response);
+        return Answer(context, request, response);
     }
 
     private ValueTask<ProduceResponse?> ProduceAsync(RequestContext context, ProduceRequest request)
@@ -80,7 +83,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
         }
 
         var appended = Append(context, request, mayWait: false, beginning);
-        return appended.IsComplete ? new(Answer(request, appended.Response)) : AnswerAfterAsync(context, request, Task.FromResult(appended));
+        return appended.IsComplete ? new(Answer(context, request, appended.Response)) : AnswerAfterAsync(context, request, Task.FromResult(appended));
     }
 
     /// <summary>Waits for what is still being appended, and with acks=all until it is on all in-sync replicas. Later requests of the connection go on meanwhile.</summary>
@@ -94,7 +97,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
             await appended.CommitAsync(TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0))).ConfigureAwait(false);
         }
 
-        return Answer(request, appended.Response);
+        return Answer(context, request, appended.Response);
     }
 
     /// <summary>Appends records of which some are the first of a transaction in their partition, once its coordinator has consented.</summary>
@@ -167,10 +170,11 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
         return produced;
     }
 
-    private static ProduceResponse? Answer(ProduceRequest request, ProduceResponse response)
+    private ProduceResponse? Answer(RequestContext context, ProduceRequest request, ProduceResponse response)
     {
         if (request.Acks != AcksNone)
         {
+            Hints?.AddTo(response, context);
             return response;
         }
 

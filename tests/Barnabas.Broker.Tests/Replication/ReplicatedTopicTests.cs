@@ -72,6 +72,38 @@ public sealed class ReplicatedTopicTests : IAsyncLifetime
         static (ErrorCode, long) OutcomeOf(ProduceResponse response) => (response.Responses[0].PartitionResponses[0].ErrorCode, response.Responses[0].PartitionResponses[0].BaseOffset);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Broker_that_does_not_lead_tells_a_producer_where_the_leader_is(int asked)
+    {
+        await Wait.UntilAsync(() => Task.FromResult(_kafka.Node(asked).Broker.Image.Topics.Find(Orders.Topic) is not null));
+        await using var connection = await ConnectAsync(asked);
+
+        var response = await EmbeddedBroker.CallAsync(connection, EmbeddedBroker.ProduceRequestOf(Orders.Topic, 0, "astray"), 10);
+
+        var partition = response.Responses[0].PartitionResponses[0];
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, 1, 0), (partition.ErrorCode, partition.CurrentLeader.LeaderId, partition.CurrentLeader.LeaderEpoch));
+        Assert.Equal([(1, _kafka.Node(1).Broker.Listeners[0].Port)], response.NodeEndpoints.Select(static node => (node.NodeId, node.Port)));
+    }
+
+    [Fact]
+    public async Task Consumer_with_an_old_leader_epoch_is_told_the_current_one()
+    {
+        await _kafka.Node(1).StopAsync();
+        await SetAsync(ConfigResource.Topic(Orders.Topic), "min.insync.replicas", "1");
+        await SendAsync("to the new leader");
+        await using var connection = await ConnectAsync(2);
+        var request = EmbeddedBroker.FetchRequestOf(Orders.Topic, 0);
+        (request.Topics[0].TopicId, request.Topics[0].Partitions[0].CurrentLeaderEpoch) = (_kafka.Node(2).Broker.Image.Topics.Find(Orders.Topic)!.Id, 0);
+
+        var response = await EmbeddedBroker.CallAsync(connection, request, 16);
+
+        var partition = response.Responses[0].Partitions[0];
+        Assert.Equal((ErrorCode.FencedLeaderEpoch, 2, 1), (partition.ErrorCode, partition.CurrentLeader.LeaderId, partition.CurrentLeader.LeaderEpoch));
+        Assert.Equal([(2, _kafka.Node(2).Broker.Listeners[0].Port)], response.NodeEndpoints.Select(static node => (node.NodeId, node.Port)));
+    }
+
     [Fact]
     public async Task Leader_that_is_cut_off_disconnects_its_clients()
     {
