@@ -281,89 +281,13 @@ public sealed class LogManager : IDisposable
 
     private void Load()
     {
-        foreach (LogDirectory directory in _directories)
-        {
-            try
-            {
-                directory.Enter();
-            }
-            catch (IOException exception) when (exception is not DirectoryInUseException)
-            {
-                OnFailure(directory.DirectoryPath, exception);
-            }
-        }
-
-        Moving.FinishInterrupted();
-        var highWatermarks = new ConcurrentDictionary<TopicPartition, long>();
-        var loaded = new ConcurrentQueue<PartitionLog>();
-        _options.Context.Threads.ForEach(_directories.Where(static directory => directory.IsOnline), _directories.Length, directory => Load(directory, loaded, highWatermarks));
-        HighWatermarks = highWatermarks;
-        Take(loaded);
-        if (!_directories.Any(directory => directory.IsOnline))
-        {
-            throw new IOException("None of the log directories is usable.");
-        }
-
+        HighWatermarks = new StartupLoad(this, _logs, _deleted, _options, _context).Run();
         if (!HadCleanShutdown && !_logs.IsEmpty)
         {
             // Update the checkpoints: recovery has rewritten indexes below the old recovery points, and a log that it
             // cut off may end below its old cleaner offset.
             CheckpointRecoveryPoints();
             _checkpoints.Write(LogDirectory.CleanerOffsetFile);
-        }
-    }
-
-    private void Load(LogDirectory directory, ConcurrentQueue<PartitionLog> loaded, ConcurrentDictionary<TopicPartition, long> highWatermarks)
-    {
-        try
-        {
-            var checkpoint = directory.ReadCheckpoint(LogDirectory.HighWatermarkFile);
-            var loader = new DirectoryLoader(directory, _options, _context);
-            foreach (PartitionLog log in loader.Load())
-            {
-                loaded.Enqueue(log);
-            }
-
-            foreach ((TopicPartition partition, long offset) in checkpoint)
-            {
-                if (loader.Partitions.Contains(partition))
-                {
-                    // Two directories name a partition that was on its way from one to the other. The later offset is right, because it never goes back.
-                    highWatermarks.AddOrUpdate(partition, offset, (_, other) => Math.Max(offset, other));
-                }
-            }
-
-            loader.Deleted.ForEach(path => _deleted.Add(path, _context.Now));
-        }
-        catch (IOException exception)
-        {
-            // Applies to a full disk too, because a directory that was not loaded must not be taken for one without these logs.
-            OnFailure(directory.DirectoryPath, exception);
-        }
-    }
-
-    /// <summary>Registers the loaded logs.</summary>
-    /// <exception cref="IOException">A partition is in two directories, and only a person can tell which copy is the right one.</exception>
-    private void Take(ConcurrentQueue<PartitionLog> loaded)
-    {
-        string? doubled = null;
-        foreach (PartitionLog log in loaded)
-        {
-            bool isCopy = log.DirectoryPath.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal);
-            if (isCopy ? !Moving.TryAdd(log) : !_logs.TryAdd(log.TopicPartition, log))
-            {
-                doubled = $"{log.TopicPartition} is in two log directories, {(isCopy ? Moving.Find(log.TopicPartition) : Get(log.TopicPartition))!.DirectoryPath} and {log.DirectoryPath}. Move the outdated one away.";
-                log.CloseHandles();
-            }
-            else
-            {
-                DirectoryOf(log).CountLogs(1);
-            }
-        }
-
-        if (doubled is not null)
-        {
-            throw new IOException(doubled);
         }
     }
 
