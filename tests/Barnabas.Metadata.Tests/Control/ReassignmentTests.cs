@@ -98,6 +98,23 @@ public sealed class ReassignmentTests
         Assert.Equal(3, Partition.Leader);
     }
 
+    [Theory]
+    [InlineData(null, 1, 2)]
+    [InlineData(new[] { 3, 2 }, 3, 2)]
+    public void Move_that_is_cancelled_or_changed_keeps_the_minimum_of_copies_until_others_have_caught_up(int[]? target, params int[] atTheEnd)
+    {
+        _controller.RequireInSync(ConfigResource.Topic("t"), 2);
+        Move([3, 4]);
+        _controller.ReportIsr(_topic, 1, 3);
+
+        Assert.Equal(ErrorCode.None, Move(target?.ToList()));
+        Assert.Equal([1, 3], Partition.Isr);
+
+        _controller.ReportIsr(_topic, 1, 3, 2);
+        Assert.Equal(atTheEnd, Partition.Replicas);
+        Assert.Empty(List().Topics);
+    }
+
     [Fact]
     public void Impossible_moves_are_refused()
     {

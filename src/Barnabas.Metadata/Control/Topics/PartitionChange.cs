@@ -104,6 +104,16 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         return IsEmpty(record) ? null : new VersionedRecord(record, MetadataVersion.PartitionChangeRecordVersion);
     }
 
+    /// <summary>
+    /// Whether the partition can do without all other replicas: those that stay have min.insync.replicas copies of what is committed, or as many as there are now.
+    /// Otherwise one broker's loss of power could cost acknowledged records (decision 33).
+    /// </summary>
+    public bool KeepsEnoughCopies(ImmutableArray<int> staying)
+    {
+        int needed = Math.Min(Math.Min(MinInSyncReplicas, staying.Length), partition.Isr.Length + _elr.Length);
+        return staying.Count(replica => Isr.Contains(replica) || (ElrEnabled && StaysEligible(replica))) >= needed;
+    }
+
     private static bool IsEmpty(PartitionChangeRecord record) =>
         record.Leader == PartitionRegistration.NoLeaderChange && record.Isr is null && record.EligibleLeaderReplicas is null
         && record.LastKnownElr is null && record.LeaderRecoveryState < 0 && record.Replicas is null && record.AddingReplicas is null
@@ -114,7 +124,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
     private void CompleteReassignment()
     {
-        if (Assignment.IsComplete(Isr))
+        if (Assignment.IsComplete(Isr) && KeepsEnoughCopies(Assignment.Target))
         {
             Isr = Isr.RemoveRange(Assignment.Removing);
             Assignment = new(Assignment.Target, [], []);
@@ -130,8 +140,10 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
         _elr = Isr.Length >= MinInSyncReplicas
             ? []
-            : [.. Assignment.Replicas.Where(r => (_elr.Contains(r) || partition.Isr.Contains(r)) && !Isr.Contains(r) && r != UncleanShutdownReplica).Order()];
+            : [.. Assignment.Replicas.Where(replica => StaysEligible(replica) && !Isr.Contains(replica)).Order()];
     }
+
+    private bool StaysEligible(int replica) => (_elr.Contains(replica) || partition.Isr.Contains(replica)) && replica != UncleanShutdownReplica;
 
     /// <returns>Whether the leader was chosen uncleanly.</returns>
     private bool Elect(PartitionChangeRecord record)

@@ -131,6 +131,13 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
             return new ApiError(ErrorCode.NoReassignmentInProgress);
         }
 
+        if (partition.Isr.Any(present.Original.Contains) && !change.KeepsEnoughCopies(present.Original))
+        {
+            // The new replicas that are needed stay until the old ones have caught up.
+            change.Assignment = Reassignment.To(partition, present.Original);
+            return ApiError.None;
+        }
+
         change.Assignment = new(present.Original, [], []);
         change.Isr = partition.Isr.RemoveRange(present.Adding);
         if (change.Isr.IsEmpty)
