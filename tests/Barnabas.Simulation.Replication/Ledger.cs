@@ -107,6 +107,9 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
         replica.LostIn = EpochOf(broker.Id);
     }
 
+    /// <summary>A broker has deleted a log that it was told to give up. Nobody may count on that log any more.</summary>
+    public void OnDeleted(SimulatedBroker broker) => _replicas.Remove(broker.Id);
+
     /// <summary>Whether the broker has lost records, and has not caught up since.</summary>
     public bool HasLost(int broker) => ReplicaOf(broker).LostIn != Replica.Complete;
 

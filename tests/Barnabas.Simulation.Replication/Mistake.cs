@@ -37,4 +37,7 @@ internal enum Mistake
 
     /// <summary>Producers repeat a batch as if it were a new one.</summary>
     ForgetSequence,
+
+    /// <summary>The controller takes the new replicas of a move for in sync at once.</summary>
+    TrustNewReplicas,
 }

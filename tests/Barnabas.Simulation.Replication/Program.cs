@@ -3,6 +3,7 @@ using System.Globalization;
 using Barnabas.Simulation.Replication;
 
 // Runs seeds and prints the hash of each run with its outcome. --trace also prints everything that happened; --sabotage builds a mistake in.
+// With "moves", partitions are moved between brokers meanwhile.
 string Value(string option, string otherwise) => Array.IndexOf(args, option) is >= 0 and var at && at + 1 < args.Length ? args[at + 1] : otherwise;
 
 int first = int.Parse(Value("--first", "1"), CultureInfo.InvariantCulture);
@@ -13,7 +14,7 @@ var watch = Stopwatch.StartNew();
 int failed = 0;
 for (int seed = first; seed < first + seeds; seed++)
 {
-    var outcome = SimulatedCluster.Run(seed, mistake, log);
+    var outcome = SimulatedCluster.Run(seed, mistake, log, args.Contains("moves"));
     failed += outcome.Failure is null ? 0 : 1;
     Console.WriteLine(outcome);
 }

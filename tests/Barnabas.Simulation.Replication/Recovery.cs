@@ -3,8 +3,8 @@ using Barnabas.Metadata.Images;
 namespace Barnabas.Simulation.Replication;
 
 /// <summary>
-/// The second part of a run: just enough brokers get a perfect world, the others are gone for good. Producers and consumers have to get on, and every replica that is
-/// left has to join the ISR.
+/// The second part of a run: just enough brokers get a perfect world, the others are gone for good. Producers and consumers have to get on, every replica that is
+/// left has to join the ISR, and moves to those brokers have to end.
 /// </summary>
 internal sealed class Recovery(SimulatedCluster cluster, Random random)
 {
@@ -37,17 +37,22 @@ internal sealed class Recovery(SimulatedCluster cluster, Random random)
             cluster.Events.RunUntil(cluster.Events.Now + Step);
             bool produces = cluster.Producers.Select((producer, i) => producer.Acknowledged >= acknowledged[i] + BatchesToAcknowledge).All(static done => done);
             bool consumes = cluster.Consumers.TrueForAll(consumer => consumer.Position >= ends[consumer.Partition]);
-            if (produces && consumes && Partitions().All(partition => partition.Replicas.All(replica => partition.Isr.Contains(replica) == core.Contains(replica))))
+            if (produces && consumes && Partitions().All(partition => HasSettled(partition, core)))
             {
                 return;
             }
         }
 
         throw new InvariantException($"brokers {string.Join(',', core)} made no progress without faults: " + string.Join("; ", Partitions().Select((partition, i) =>
-            $"partition {i} leader {partition.Leader} ISR {string.Join(',', partition.Isr)} ELR {string.Join(',', partition.EligibleLeaderReplicas)} "
+            $"partition {i} replicas {string.Join(',', partition.Replicas)} leader {partition.Leader} "
+            + $"ISR {string.Join(',', partition.Isr)} ELR {string.Join(',', partition.EligibleLeaderReplicas)} "
             + $"committed {cluster.Ledgers[i].End} consumed {cluster.Consumers[i].Position} "
             + $"acknowledged {string.Join(',', cluster.Producers.Select((producer, p) => producer.Acknowledged - acknowledged[p]))}")));
     }
+
+    private static bool HasSettled(PartitionRegistration partition, HashSet<int> core) =>
+        partition.Replicas.All(replica => partition.Isr.Contains(replica) == core.Contains(replica))
+        && ((partition.AddingReplicas.IsEmpty && partition.RemovingReplicas.IsEmpty) || !partition.Target().All(core.Contains));
 
     private IEnumerable<PartitionRegistration> Partitions() => Enumerable.Range(0, cluster.Ledgers.Count).Select(cluster.Registered);
 
@@ -66,9 +71,9 @@ internal sealed class Recovery(SimulatedCluster cluster, Random random)
 
         foreach (var partition in Partitions())
         {
-            foreach (int replica in partition.Replicas.OrderBy(_ => random.Next()))
+            foreach (int replica in partition.Target().OrderBy(_ => random.Next()))
             {
-                if (partition.Replicas.Count(core.Contains) < cluster.Settings.MinInSync)
+                if (partition.Target().Count(core.Contains) < cluster.Settings.MinInSync)
                 {
                     core.Add(replica);
                 }

@@ -5,9 +5,10 @@ namespace Barnabas.Simulation.Replication;
 /// <summary>The circumstances of a run. They are drawn from the seed too, so that runs differ in kind and not only in luck.</summary>
 internal sealed record Settings
 {
-    public Settings(Random random)
+    public Settings(Random random, bool hasMoves)
     {
-        Brokers = random.Next(4) == 0 ? 4 : 3;
+        HasMoves = hasMoves;
+        Brokers = (random.Next(4) == 0 ? 4 : 3) + (hasMoves ? 1 : 0);
         Partitions = 1 + random.Next(2);
         MinInSync = random.Next(4) == 0 ? 1 : 2;
         HasElr = random.Next(4) != 0;
@@ -24,6 +25,9 @@ internal sealed record Settings
         MaxLag = 500 + random.Next(4000);
         MaxWait = 50 + random.Next(450);
     }
+
+    /// <summary>Whether an <see cref="Operator"/> is at work.</summary>
+    public bool HasMoves { get; }
 
     public int Brokers { get; }
 

@@ -232,12 +232,17 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
         }
     }
 
-    /// <summary>Does what the broker's publisher does: opens logs, leads and follows.</summary>
+    /// <summary>Does what the broker's publisher does: opens and deletes logs, leads and follows.</summary>
     void IMetadataPublisher.OnMetadataChange(MetadataChange change)
     {
         if (change.Delta.Topics?.LocalChanges(Id) is not { } changes)
         {
             return;
+        }
+
+        foreach (int index in _logs.Keys.Where(index => !change.Image.Topics.Partition(SimulatedCluster.Topic, index)!.Replicas.Contains(Id)).ToArray())
+        {
+            Delete(index);
         }
 
         foreach (var replica in changes.Followers.Concat(changes.Leaders))
@@ -263,6 +268,23 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
                 }
             }
         }
+    }
+
+    private void Delete(int index)
+    {
+        _cluster.Trace.Add(Id, "deletes its log", index);
+        if (_partitions.Remove(index, out var partition))
+        {
+            _table.Remove(partition.TopicId, [index]);
+            Unfollow(partition);
+            partition.OnRemoved(isDeleted: false);
+        }
+
+        _logs[index].CloseHandles();
+        _logs.Remove(index);
+        Disk.Files.DeleteDirectory(PathOf(index));
+        Disk.Checkpoints.Remove(index);
+        _cluster.Ledgers[index].OnDeleted(this);
     }
 
     private Partition Open(LocalReplicaChanges.ChangedReplica replica)

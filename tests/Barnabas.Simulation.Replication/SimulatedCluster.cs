@@ -22,10 +22,10 @@ internal sealed class SimulatedCluster
     private long _values = 1;
     private long _producerIds;
 
-    private SimulatedCluster(int seed, Mistake mistake, TextWriter? log)
+    private SimulatedCluster(int seed, Mistake mistake, TextWriter? log, bool hasMoves)
     {
         _random = new Random(seed);
-        Settings = new Settings(_random);
+        Settings = new Settings(_random, hasMoves);
         Mistake = mistake;
         Trace = new Trace(Events, log);
         log?.WriteLine(Settings);
@@ -67,12 +67,13 @@ internal sealed class SimulatedCluster
     /// <param name="seed">Decides everything that happens.</param>
     /// <param name="mistake">A mistake that is built in.</param>
     /// <param name="log">Takes a line for everything that happens.</param>
-    public static Outcome Run(int seed, Mistake mistake = Mistake.None, TextWriter? log = null)
+    /// <param name="hasMoves">Whether partitions are moved between brokers meanwhile.</param>
+    public static Outcome Run(int seed, Mistake mistake = Mistake.None, TextWriter? log = null, bool hasMoves = false)
     {
         var context = SynchronizationContext.Current;
         // The real handlers await, and go on at once on this thread only if there is no context.
         SynchronizationContext.SetSynchronizationContext(null);
-        var cluster = new SimulatedCluster(seed, mistake, log);
+        var cluster = new SimulatedCluster(seed, mistake, log, hasMoves);
         try
         {
             cluster.Live();
@@ -172,6 +173,11 @@ internal sealed class SimulatedCluster
         }
 
         _faults.Begin();
+        if (Settings.HasMoves)
+        {
+            new Operator(this, new Random(_random.Next())).Begin();
+        }
+
         Events.RunUntil(Events.Now + Chaos);
         new Recovery(this, new Random(_random.Next())).Run();
     }

@@ -135,6 +135,14 @@ internal sealed class SimulatedController : SimulatedProcess
         VersionedRecord[] records = _cluster.Mistake == Mistake.KeepFencedInIsr && isFencing
             ? [.. decided.Where(static record => record.Message is not PartitionChangeRecord)]
             : [.. decided];
+        if (_cluster.Mistake == Mistake.TrustNewReplicas)
+        {
+            foreach (var move in records.Select(static record => record.Message).OfType<PartitionChangeRecord>().Where(static change => change.AddingReplicas is [_, ..]))
+            {
+                move.Isr = [.. (move.Isr ?? [.. _cluster.Registered(move.PartitionId).Isr]).Union(move.AddingReplicas!.Where(Image.Cluster.IsActive))];
+            }
+        }
+
         var batch = new MetadataBatch(records, Context.NextOffset, Events.Now);
         _controller.Replay(batch.Records, batch.BaseOffset, 1, batch.Time);
         Log.Add(batch);

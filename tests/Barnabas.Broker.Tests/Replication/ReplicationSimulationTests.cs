@@ -9,9 +9,11 @@ public sealed class ReplicationSimulationTests
     /// <summary>A deliberate mistake must be found within this many seeds.</summary>
     private const int SeedsToNotice = 30;
 
-    [Fact]
-    public void A_cluster_loses_nothing_and_recovers() =>
-        Assert.Empty(Enumerable.Range(1, 50).AsParallel().Select(static seed => SimulatedCluster.Run(seed)).Where(static outcome => outcome.Failure is not null));
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_cluster_loses_nothing_and_recovers(bool hasMoves) =>
+        Assert.Empty(Enumerable.Range(1, 50).AsParallel().Select(seed => SimulatedCluster.Run(seed, hasMoves: hasMoves)).Where(static outcome => outcome.Failure is not null));
 
     [Fact]
     public void Seed_7_a_broker_that_registers_again_leaves_the_isr() => Assert.Null(SimulatedCluster.Run(7).Failure);
@@ -25,10 +27,13 @@ public sealed class ReplicationSimulationTests
     [Fact]
     public void Seed_940_a_leader_that_proposes_two_isrs_keeps_their_answers_apart() => Assert.Null(SimulatedCluster.Run(940).Failure);
 
+    [Fact]
+    public void Seed_739_a_cancelled_move_keeps_the_second_copy() => Assert.Null(SimulatedCluster.Run(739, hasMoves: true).Failure);
+
     [Theory]
     [MemberData(nameof(Mistakes))]
-    public void A_mistake_is_noticed(string mistake) =>
-        Assert.Contains(Enumerable.Range(1, SeedsToNotice), seed => SimulatedCluster.Run(seed, Enum.Parse<Mistake>(mistake)).Failure is not null);
+    public void A_mistake_is_noticed(string mistake) => Assert.Contains(
+        Enumerable.Range(1, SeedsToNotice), seed => SimulatedCluster.Run(seed, Enum.Parse<Mistake>(mistake), hasMoves: mistake == nameof(Mistake.TrustNewReplicas)).Failure is not null);
 
     /// <summary>Two processes hash strings differently, which a run must not depend on.</summary>
     [Fact]
