@@ -78,6 +78,17 @@ install_tools() {
     done
 }
 
+# Unpacked instead of installed, because Debian's package would start a server.
+unpack_prometheus() {
+    local directory=$PWD/artifacts/prometheus
+    PATH=$PATH:$directory/usr/bin
+    if ! command -v prometheus >/dev/null; then
+        mkdir -p "$directory"
+        (cd "$directory" && apt-get download prometheus && dpkg --extract prometheus_*.deb .) >"$results/prometheus.log" 2>&1 ||
+            note "NOT INSTALLED: prometheus; the tests that need it are skipped"
+    fi
+}
+
 # ---- Build and checks ----
 
 # Runs a check of the whole tree: its output is shown only when it fails, and its failure counts as a failed test.
@@ -109,6 +120,7 @@ if ! command -v dotnet >/dev/null; then
 fi
 
 install_tools
+unpack_prometheus
 # Twice, because a package source may be out of reach for a moment.
 check restore bash -c 'dotnet restore Barnabas.slnx || dotnet restore Barnabas.slnx' || finish 0 "$broken" 0
 # Optimized, which the simulations need, but with the assertions of a debug build.

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.ServerSentEvents;
 using System.Text.Json.Nodes;
+using Barnabas.Broker;
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Records;
@@ -23,10 +24,15 @@ internal sealed class Site(KafkaCluster cluster, ConsoleServer server) : IAsyncD
     public static async Task<Site> StartAsync(KafkaClusterOptions? options = null, string address = "127.0.0.1:0", TimeProvider? time = null)
     {
         var cluster = await KafkaCluster.StartAsync(options);
-        var broker = cluster.Broker;
+        return new(cluster, await ServeAsync(cluster.Broker, address, time));
+    }
+
+    /// <summary>Opens the HTTP port of a broker.</summary>
+    public static async Task<ConsoleServer> ServeAsync(KafkaBroker broker, string address = "127.0.0.1:0", TimeProvider? time = null)
+    {
         var server = await ConsoleServer.StartAsync(HttpAddress.Parse(address), broker.Monitor.Configuration, () => broker, time ?? TimeProvider.System, NullLoggerFactory.Instance);
         server.Monitoring.Attach(broker);
-        return new(cluster, server);
+        return server;
     }
 
     /// <summary>Makes a call such as "GET topics", and checks its status.</summary>
