@@ -11,7 +11,7 @@ namespace Barnabas.ConsoleLoad;
 /// <summary>Ten tabs of Chromium on the topic list of a large cluster: how soon each is usable, and what they cost the broker.</summary>
 internal static class LargeCluster
 {
-    private const int Topics = 5000, Groups = 10_000, Tabs = 10, Visits = 5, LongerThanASurveyLivesMs = 5000;
+    private const int Topics = 5000, Groups = 10_000, Tabs = 10, Visits = 5, SettlingMs = 2000, LongerThanASurveyLivesMs = 5000;
 
     /// <summary>Milliseconds from the navigation to the first frame that shows a topic's lag.</summary>
     private const string Usable = """
@@ -36,22 +36,32 @@ internal static class LargeCluster
         }
         """;
 
+    /// <summary>The slowest list that a user meets: neither the node nor the browser has run the console's code before.</summary>
+    public static async Task MeasureFirstAsync(string executable)
+    {
+        using var playwright = await Playwright.CreateAsync();
+        List<double> loads = [];
+        while (loads.Count < Visits)
+        {
+            using var node = await StartFilledAsync(executable);
+            await using var browser = await StartBrowserAsync(playwright);
+            loads.Add(await VisitAsync(await browser.NewContextAsync(), node, SettlingMs));
+        }
+
+        Console.WriteLine($"the first list of a new node in a new browser: median {loads.Percentile(50):F0} ms, from {loads.Min():F0} to {loads.Max():F0} ms");
+    }
+
     public static async Task MeasureAsync(string executable)
     {
-        using var node = await NodeProcess.StartAsync([executable], Figures.ConsoleOn);
-        await FillAsync(node.BootstrapServers!);
+        using var node = await StartFilledAsync(executable);
         using var playwright = await Playwright.CreateAsync();
-        await using var browser = await Machine.StartChromiumAsync(playwright) ?? throw new FileNotFoundException("Install chromium.");
+        await using var browser = await StartBrowserAsync(playwright);
         var window = await browser.NewContextAsync();
-        await window.AddInitScriptAsync(Usable);
         double before = node.ResidentMegabytes(), peak = before;
         List<double> loads = [];
         while (loads.Count < Tabs)
         {
-            var tab = await window.NewPageAsync();
-            await Task.Delay(2000);
-            await tab.GotoAsync(node.ConsoleUrl!);
-            loads.Add(await tab.EvaluateAsync<double>("window.usable"));
+            loads.Add(await VisitAsync(window, node, SettlingMs));
             peak = Math.Max(peak, node.ResidentMegabytes());
         }
 
@@ -67,23 +77,48 @@ internal static class LargeCluster
         }
 
         Console.WriteLine($"{Tabs} tabs, all refreshing: {before:F0} MB before, at most {peak:F0} MB, {node.ResidentMegabytes():F0} MB at the end");
-        await MeasureOnlyTabAsync(window, node.ConsoleUrl!);
+        await MeasureOnlyTabAsync(window, node);
     }
 
     /// <summary>With no other tab open, the node has to survey the cluster first.</summary>
-    private static async Task MeasureOnlyTabAsync(IBrowserContext window, string url)
+    private static async Task MeasureOnlyTabAsync(IBrowserContext window, NodeProcess node)
     {
         List<double> loads = [];
         while (loads.Count < Visits)
         {
             await Task.WhenAll(window.Pages.ToArray().Select(page => page.CloseAsync()));
-            var tab = await window.NewPageAsync();
-            await Task.Delay(LongerThanASurveyLivesMs);
-            await tab.GotoAsync(url);
-            loads.Add(await tab.EvaluateAsync<double>("window.usable"));
+            loads.Add(await VisitAsync(window, node, LongerThanASurveyLivesMs));
         }
 
         Console.WriteLine($"the list in the only tab: median {loads.Percentile(50):F0} ms, at most {loads.Max():F0} ms");
+    }
+
+    /// <summary>Opens a tab, waits, and returns how long the list then takes.</summary>
+    private static async Task<double> VisitAsync(IBrowserContext window, NodeProcess node, int pauseMs)
+    {
+        var tab = await window.NewPageAsync();
+        await tab.AddInitScriptAsync(Usable);
+        await Task.Delay(pauseMs);
+        await tab.GotoAsync(node.ConsoleUrl!);
+        return await tab.EvaluateAsync<double>("window.usable");
+    }
+
+    private static async Task<IBrowser> StartBrowserAsync(IPlaywright playwright) =>
+        await Machine.StartChromiumAsync(playwright) ?? throw new FileNotFoundException("Install chromium.");
+
+    private static async Task<NodeProcess> StartFilledAsync(string executable)
+    {
+        var node = await NodeProcess.StartAsync([executable], Figures.ConsoleOn);
+        try
+        {
+            await FillAsync(node.BootstrapServers!);
+            return node;
+        }
+        catch
+        {
+            node.Dispose();
+            throw;
+        }
     }
 
     private static async Task FillAsync(string servers)

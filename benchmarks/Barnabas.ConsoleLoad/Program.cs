@@ -1,9 +1,15 @@
 using Barnabas.ConsoleLoad;
 
-Dictionary<string, Func<string, Task>> measurements = new() { ["start"] = StartCost.MeasureAsync, ["lists"] = LargeCluster.MeasureAsync, ["search"] = SearchBesideProduce.MeasureAsync };
+Dictionary<string, Func<string, Task>> measurements = new()
+{
+    ["start"] = StartCost.MeasureAsync,
+    ["first"] = LargeCluster.MeasureFirstAsync,
+    ["lists"] = LargeCluster.MeasureAsync,
+    ["search"] = SearchBesideProduce.MeasureAsync,
+};
 if (args is not [var executable, .. var chosen] || !chosen.All(measurements.ContainsKey))
 {
-    Console.Error.WriteLine("Measures what the web console costs. Arguments: EXECUTABLE [start] [lists] [search]");
+    Console.Error.WriteLine("Measures what the web console costs. Arguments: EXECUTABLE [start] [first] [lists] [search]");
     return 1;
 }
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 
 namespace Barnabas.WebConsole.Serving;
@@ -26,13 +25,20 @@ internal sealed class EventStreams(TimeProvider time)
             http.Response.ContentType = MediaType;
             // Otherwise nginx holds events back until its buffer is full.
             http.Response.Headers["X-Accel-Buffering"] = "no";
-            var fingerprint = new Fingerprint();
+            int sent = await SendAsync(http, "message", await ask());
             while (true)
             {
-                object answer = await ask();
-                // An empty comment tells the client that the node is alive.
-                await (fingerprint.Update(answer) ? SendAsync(http, "message", answer) : http.Response.WriteAsync(":\n\n", http.RequestAborted));
                 await Task.Delay(interval, time, http.RequestAborted);
+                object answer = await ask();
+                if (await Fingerprint.WriteAsync(Stream.Null, answer, http.RequestAborted) != sent)
+                {
+                    sent = await SendAsync(http, "message", answer);
+                }
+                else
+                {
+                    // An empty comment tells the client that the node is alive.
+                    await http.Response.WriteAsync(":\n\n", http.RequestAborted);
+                }
             }
         }
         finally
@@ -44,10 +50,12 @@ internal sealed class EventStreams(TimeProvider time)
     public static bool HasBegun(HttpResponse response) => response is { HasStarted: true, ContentType: MediaType };
 
     /// <summary>Unlike .NET's SseFormatter, never holds a whole event in memory. JSON escapes line breaks, so the data is one line.</summary>
-    public static async Task SendAsync(HttpContext http, string type, object data)
+    /// <returns>The fingerprint of the data.</returns>
+    public static async Task<int> SendAsync(HttpContext http, string type, object data)
     {
         await http.Response.WriteAsync($"event: {type}\ndata: ", http.RequestAborted);
-        await JsonSerializer.SerializeAsync(http.Response.Body, data, ApiCall.Json, http.RequestAborted);
+        int fingerprint = await Fingerprint.WriteAsync(http.Response.Body, data, http.RequestAborted);
         await http.Response.WriteAsync("\n\n", http.RequestAborted);
+        return fingerprint;
     }
 }

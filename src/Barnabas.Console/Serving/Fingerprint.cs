@@ -1,33 +1,47 @@
-using System.Buffers;
 using System.Text.Json;
 
 namespace Barnabas.WebConsole.Serving;
 
-/// <summary>Tells whether an answer's JSON has changed, without keeping the JSON. Owned by one stream.</summary>
-internal sealed class Fingerprint : IBufferWriter<byte>
+/// <summary>Hashes an answer's JSON on its way to another stream, so that a change shows without keeping the JSON. Used once.</summary>
+internal sealed class Fingerprint(Stream target) : Stream
 {
-    private const int PieceBytes = 4096;
-
-    private byte[] _piece = [];
     private HashCode _hash;
-    private int? _last;
 
-    /// <summary>Returns true if the answer differs from the previous one.</summary>
-    public bool Update(object answer)
+    public override bool CanRead => false;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    private int Hash => _hash.ToHashCode();
+
+    /// <summary>Writes an answer, and returns its hash.</summary>
+    public static async Task<int> WriteAsync(Stream target, object answer, CancellationToken cancellation)
     {
-        using (var writer = new Utf8JsonWriter(this))
-        {
-            JsonSerializer.Serialize(writer, answer, ApiCall.Json);
-        }
-
-        int? previous = _last;
-        (_last, _hash, _piece) = (_hash.ToHashCode(), default, []);
-        return _last != previous;
+        var fingerprint = new Fingerprint(target);
+        await JsonSerializer.SerializeAsync(fingerprint, answer, ApiCall.Json, cancellation);
+        return fingerprint.Hash;
     }
 
-    public void Advance(int count) => _hash.AddBytes(_piece.AsSpan(0, count));
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        _hash.AddBytes(buffer.Span);
+        return target.WriteAsync(buffer, cancellationToken);
+    }
 
-    public Memory<byte> GetMemory(int sizeHint = 0) => Math.Max(sizeHint, PieceBytes) is var size && size > _piece.Length ? _piece = new byte[size] : _piece;
+    public override Task FlushAsync(CancellationToken cancellationToken) => target.FlushAsync(cancellationToken);
 
-    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+    public override void Flush() => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
 }
