@@ -1,6 +1,7 @@
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
@@ -47,6 +48,9 @@ public sealed class KafkaBroker : IAsyncDisposable
 
     /// <summary>The metadata that the broker has applied so far.</summary>
     internal MetadataImage Image => _parts.Image;
+
+    /// <summary>The replicas on this node.</summary>
+    internal PartitionTable Partitions => _parts.Partitions;
 
     /// <summary>The node's metrics, history and readiness.</summary>
     internal NodeMonitor Monitor => _parts.Monitor;

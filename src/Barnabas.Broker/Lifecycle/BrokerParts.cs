@@ -87,6 +87,8 @@ internal sealed class BrokerParts
 
     public required NodeMonitor Monitor { get; init; }
 
+    public required PartitionTable Partitions { get; init; }
+
     /// <summary>Has the listeners of clients or, on a node that is only a controller, those of the other nodes.</summary>
     public SocketServer Server => _clientServer ?? _controllerServer!;
 
@@ -252,7 +254,7 @@ internal sealed class BrokerParts
                 cleaner.Start();
             }
 
-            return new(identity, handlers, logs, metadata, replication, znodes, groups, transactions, sasl, clientServer, controllerServer, storageLoop, cleaner, failed, logger) { Monitor = monitor };
+            return new(identity, handlers, logs, metadata, replication, znodes, groups, transactions, sasl, clientServer, controllerServer, storageLoop, cleaner, failed, logger) { Monitor = monitor, Partitions = partitions };
         }
         catch (Exception failure)
         {

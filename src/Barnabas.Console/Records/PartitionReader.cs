@@ -9,21 +9,32 @@ using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
 
-/// <summary>Fetches records from a partition's leader, and charges the budget for them. Owned by one search.</summary>
-internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partition, ReadBudget budget, CancellationToken cancellation)
+/// <summary>
+/// Fetches records from a partition's leader, and charges the budget for them. If that is this node, only the first read is a request, at which the broker
+/// checks the user's rights. Owned by one call of a search, which lasts about a second.
+/// </summary>
+internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partition, LocalLog? local, ReadBudget budget, CancellationToken cancellation)
 {
     /// <summary>The last version of Fetch and of Produce that calls topics by name.</summary>
     public const short VersionWithNames = 12;
 
-    private const int FetchBytes = 128 << 10, LargestBatchBytes = 32 << 20;
+    private const int FetchBytes = 128 << 10, LargestLocalBytes = 512 << 10, LargestBatchBytes = 32 << 20;
+
+    private bool _mayRead;
 
     /// <summary>Returns false to stop after this record.</summary>
     public delegate bool Visitor(in Record record, string? transaction);
 
     public long BytesRead { get; private set; }
 
-    /// <summary>Visits the records of one fetch that lie in a range of offsets. Returns where the next fetch begins.</summary>
-    public long Read(long from, long until, Visitor visit, bool isStable = true)
+    /// <summary>A short page wastes little of the budget, and a long search wakes up seldom.</summary>
+    private int LocalBytes => (int)Math.Clamp(BytesRead, FetchBytes, LargestLocalBytes);
+
+    /// <summary>Visits the records of one read that lie in a range of offsets. Returns where the next read begins.</summary>
+    public long Read(long from, long until, Visitor visit) =>
+        (_mayRead ? local?.Read(from, LocalBytes, data => Take(data, from, until, visit, isStable: true)) : null) ?? Fetch(from, until, visit, isStable: true);
+
+    private long Fetch(long from, long until, Visitor visit, bool isStable)
     {
         var request = new FetchRequest
         {
@@ -39,19 +50,20 @@ internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partit
         }
 
         Failure.ThrowIf(data.ErrorCode, data.ErrorCode == ErrorCode.TopicAuthorizationFailed ? $"You may not read topic {partition.Topic}." : null);
-        if (data.Records.Length == 0)
-        {
-            return isStable ? Read(from, until, visit, isStable: false) : until;
-        }
+        _mayRead = true;
+        return data.Records.Length > 0 ? Take(data, from, until, visit, isStable) : isStable ? Fetch(from, until, visit, isStable: false) : until;
+    }
 
-        var began = budget.Now;
-        long next = Visit(data, from, until, visit, isStable);
+    private long Take(FetchResponse.PartitionData data, long from, long until, Visitor visit, bool isStable)
+    {
+        var work = new PoliteWork(budget);
+        long next = Visit(data, from, until, visit, isStable, work);
         BytesRead += data.Records.Length;
-        budget.Pay(data.Records.Length, budget.Now - began, cancellation);
+        budget.Pay(data.Records.Length, work.Spent, cancellation);
         return next > from ? next : throw new InvalidRecordsException($"The batch at offset {from} is damaged, or in a format from before Kafka 0.11.");
     }
 
-    private static long Visit(FetchResponse.PartitionData data, long next, long until, Visitor visit, bool isStable)
+    private static long Visit(FetchResponse.PartitionData data, long next, long until, Visitor visit, bool isStable, PoliteWork work)
     {
         var aborted = new AbortedTransactions(data.AbortedTransactions ?? []);
         var batches = new RecordBatchEnumerator(data.Records.Memory.Span);
@@ -68,6 +80,7 @@ internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partit
                 using var records = BatchRecords.Open(data.Records.Memory.Slice(batches.Position, batch.SizeInBytes), LargestBatchBytes);
                 foreach (ref readonly var record in records)
                 {
+                    work.GiveWay();
                     if (record.Offset >= next && record.Offset < until && !visit(record, transaction))
                     {
                         return record.Offset + 1;

@@ -1,3 +1,5 @@
+using Barnabas.Network.Frames;
+
 namespace Barnabas.WebConsole.Records;
 
 /// <summary>Paces all searches of a node together, so that producers and consumers keep the disks and the processors. Thread-safe.</summary>
@@ -14,13 +16,13 @@ internal sealed class ReadBudget(TimeProvider time)
     private readonly long _began = time.GetTimestamp();
     private TimeSpan _paidUntil = -Credit;
 
+    /// <summary>For records that are read from a <see cref="LocalLog"/>.</summary>
+    public FramePool Buffers { get; } = new(maxIdleBytes: 2 << 20);
+
     /// <summary>A monotonic clock.</summary>
     public TimeSpan Now => time.GetElapsedTime(_began);
 
-    /// <summary>
-    /// Runs a search, when it is its turn, on a thread of its own. A search wakes hundreds of times a second, and a thread of the pool would spin after each
-    /// time, on a processor that a producer needs.
-    /// </summary>
+    /// <summary>Runs a search, when it is its turn, on a thread of its own, because it waits for the disk and for its budget.</summary>
     public async Task<T> RunAsync<T>(Func<T> search, CancellationToken cancellation)
     {
         await _turns.WaitAsync(cancellation);

@@ -39,7 +39,8 @@ internal static class RecordApi
             .. from range in ranges
                let partition = Pick(all, range.Partition)
                let retained = range with { Low = Math.Max(range.Low, partition.Start ?? 0) }
-               select new PartitionScan(new(brokers, partition, budget, call.Aborted), retained, filter, query.From == RecordQuery.Origin.Newest),
+               let reader = new PartitionReader(brokers, partition, LocalLog.Of(call.Node, partition, budget), budget, call.Aborted)
+               select new PartitionScan(reader, retained, filter, query.From == RecordQuery.Origin.Newest),
         ];
         return new(
             scans.All(static scan => scan.IsDone) ? [] : await budget.RunAsync(() => RecordSearch.Run(scans, budget, gaps, isTail), call.Aborted),

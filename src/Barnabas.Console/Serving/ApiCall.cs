@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Barnabas.Broker;
 using Barnabas.Client.Administration;
 using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
@@ -9,7 +10,7 @@ using Microsoft.AspNetCore.Http;
 namespace Barnabas.WebConsole.Serving;
 
 /// <summary>One request to the JSON API, made in a session.</summary>
-internal sealed class ApiCall(HttpContext http, Session session)
+internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker node)
 {
     /// <summary>Strict, because a misspelt field must not turn into a default.</summary>
     public static JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
@@ -21,6 +22,8 @@ internal sealed class ApiCall(HttpContext http, Session session)
     };
 
     public Session Session => session;
+
+    public KafkaBroker Node => node;
 
     public AdminClient Admin => session.Admin;
 

@@ -33,12 +33,12 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
             var entrance = EntranceFor(http);
             if (!http.Request.Path.StartsWithSegments("/api", out var path))
             {
-                await ServeFileAsync(http);
                 if (http.Request.Headers["Sec-Fetch-Dest"] == "document" && SiteRules.IsOwn(http.Request))
                 {
                     _sessions.Anticipate(http, entrance);
                 }
 
+                await ServeFileAsync(http);
                 return;
             }
 
@@ -88,7 +88,7 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
         // Checks the user for each event, so that a stream does not outlive a session or a right.
         async Task<object> AskAsync()
         {
-            var call = new ApiCall(http, _sessions.Require(http, EntranceFor(http)));
+            var call = new ApiCall(http, _sessions.Require(http, EntranceFor(http)), Node);
             HostAcls.Check(Node.Image.Acls, call.Session.User, SiteRules.PeerOf(http));
             try
             {

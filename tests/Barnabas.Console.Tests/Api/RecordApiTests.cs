@@ -1,4 +1,7 @@
 using System.Text.Json.Nodes;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing.Fakes;
 using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Api;
@@ -35,6 +38,40 @@ public sealed class RecordApiTests(Shop shop)
         var places = (await ReadAsync("large", "")).Select(record => $"{record["partition"]}@{record["offset"]}").ToArray();
         Assert.Equal(24, places.Length);
         Assert.Distinct(places);
+    }
+
+    [Theory]
+    [InlineData("oldest", 0, 1)]
+    [InlineData("newest", 2000, -1)]
+    public async Task A_long_search_reads_this_nodes_log_with_few_requests(string from, int first, int step)
+    {
+        await using var site = await Site.StartAsync();
+        await site.FillAsync<string>("long", 1, 2001, id => new("", null, $$"""{"id":{{id}},"rare":{{id % 500}},"text":"{{new string('x', 2000)}}"}"""));
+        int fetches = 0, calls = 0;
+        site.Cluster.Replies.On(ApiKey.Fetch, _ => FakeReply.Change<FetchResponse>(_ => Interlocked.Increment(ref fetches)));
+        List<int> ids = [];
+        for (JsonArray? rest = null; rest is not []; calls++)
+        {
+            var page = await site.CallAsync("POST records/search?topic=long", new { from, filter = ".rare=0", rest });
+            ids.AddRange(page["records"]!.AsArray().Select(record => IdOf(record!)));
+            rest = page["rest"]!.AsArray();
+        }
+
+        Assert.Equal(Enumerable.Range(0, 5).Select(number => first + (500 * number * step)), ids);
+        Assert.InRange(fetches, 1, calls);
+    }
+
+    [Fact]
+    public async Task A_search_is_subject_to_quotas()
+    {
+        await using var site = await Site.StartAsync();
+        await site.FillAsync<byte[]>("metered", 1, 20, _ => new("", null, new byte[100_000]));
+        await site.CallAsync("PUT quotas", new { key = "consumer_byte_rate", value = 50_000, user = "ANONYMOUS" });
+        await Wait.UntilAsync(() => Task.FromResult(!site.Cluster.Broker.Image.ClientQuotas.Entities.IsEmpty));
+
+        var page = await site.CallAsync("POST records/search?topic=metered", new { from = "oldest", filter = "nothing" });
+
+        Assert.InRange((long)page["bytesRead"]!, 1, 1_500_000);
     }
 
     [Fact]

@@ -1,0 +1,70 @@
+using Barnabas.Broker;
+using Barnabas.Broker.Fetching;
+using Barnabas.Broker.Partitions;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
+using Barnabas.WebConsole.Surveys;
+
+namespace Barnabas.WebConsole.Records;
+
+/// <summary>
+/// Reads a partition that this node leads on the caller's thread, so that the threads which serve producers have no part in it. It checks no rights: use it only
+/// after the broker has answered a fetch of the same user. Owned by one search.
+/// </summary>
+internal sealed class LocalLog(Partition partition, ReadBudget budget)
+{
+    private const int Consumer = -1, CopyBytes = 32 << 10;
+
+    /// <summary>Returns null if another broker leads the partition, or if the cluster has quotas, which count only requests.</summary>
+    public static LocalLog? Of(KafkaBroker node, PartitionFacts facts, ReadBudget budget) =>
+        node.Image.ClientQuotas.Entities.IsEmpty && node.Partitions.Find(facts.Topic, facts.Index, out var led) == ErrorCode.None ? new(led!, budget) : null;
+
+    /// <summary>
+    /// Lends committed records to <paramref name="use"/>, and returns its result. Returns null if there are none or they cannot be read; a fetch then tells why.
+    /// </summary>
+    public long? Read(long from, int maxBytes, Func<FetchResponse.PartitionData, long> use)
+    {
+        var asked = new FetchedPartition(FetchKey.ById(partition.TopicId, partition.Id.Partition)) { FetchOffset = from, MaxBytes = maxBytes };
+        var result = partition.Read(asked, maxBytes, atLeastOneBatch: true, new(maxBytes, MinBytes: 0, IsolationLevel.ReadCommitted, AtLeastOneBatch: true, Consumer));
+        using var region = result.Records.Source as FileRegionSource;
+        if (region is not { Length: > 0 })
+        {
+            return null;
+        }
+
+        byte[] buffer = budget.Buffers.Rent(region.Length);
+        try
+        {
+            var records = buffer.AsMemory(0, region.Length);
+            return TryCopy(region, records.Span) ? use(new() { Records = new(records), AbortedTransactions = result.AbortedTransactions }) : null;
+        }
+        finally
+        {
+            budget.Buffers.Return(buffer);
+        }
+    }
+
+    private bool TryCopy(FileRegionSource region, Span<byte> destination)
+    {
+        var work = new PoliteWork(budget);
+        try
+        {
+            for (int at = 0; at < destination.Length; at += CopyBytes)
+            {
+                work.GiveWay();
+                var piece = destination[at..Math.Min(at + CopyBytes, destination.Length)];
+                if (region.Read(at, piece) < piece.Length)
+                {
+                    return false;
+                }
+            }
+
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+}
