@@ -12,16 +12,20 @@ internal static class TokenLife
     public static async Task CheckAsync(string connection, string user)
     {
         await SameAsync("create", $"--create --max-life-time-period 7200000 --owner-principal User:by-{{by}} --renewer-principal User:{user}");
-        await Until.ReachedAsync("the token is there", async () => (await OursAsync()).Length == 1);
-        await SameAsync("describe", "--describe --owner-principal User:by-{by}");
-        JsonElement created = (await OursAsync())[0];
+        // Each call may reach another broker, which need not have heard of the token yet.
+        JsonElement[] tokens = [];
+        await Until.ReachedAsync("the token is there", async () => (tokens = await OursAsync()).Length == 1);
+        await Until.ReachedAsync(
+            "the token is described as in Expected/delegation-tokens-describe.txt",
+            async () => await Record.ExceptionAsync(() => SameAsync("describe", "--describe --owner-principal User:by-{by}")) is null);
+        JsonElement created = tokens[0];
         Assert.Equal(TimeSpan.FromHours(2), DateOf(created, "maxDate") - DateOf(created, "issueDate"));
         string hmac = created.GetProperty("hmac").GetString()!;
 
         string renewed = await RunAsync($"--renew --hmac {hmac} --renew-time-period 600000");
 
         Assert.Matches(@"^Calling renew token operation with hmac :\[hidden\] , renew-time-period :600000\nCompleted renew operation. New expiry date : [\dT:-]{16}\n$", renewed);
-        await Until.ReachedAsync("the token has its new expiry", async () => DateOf((await OursAsync())[0], "expiryDate") < DateOf(created, "expiryDate"));
+        await Until.ReachedAsync("the token has its new expiry", async () => await OursAsync() is [var token] && DateOf(token, "expiryDate") < DateOf(created, "expiryDate"));
         await RunAsync($"--expire --hmac {hmac}");
         await Until.ReachedAsync("the token is gone", async () => (await OursAsync()).Length == 0);
 

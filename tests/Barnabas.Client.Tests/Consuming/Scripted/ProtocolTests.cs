@@ -58,6 +58,8 @@ public sealed class ProtocolTests : ScriptedConsumers
         var log = new RebalanceLog();
         await using var consumer = Member(GroupProtocol.Auto, listener: log);
         await ReadAsync(consumer, 1);
+        // Otherwise the poll that gets the partition back may read the record again.
+        await Time.RunAsync(consumer.CommitAsync(TestContext.Current.CancellationToken));
         Cluster.On(ApiKey.ConsumerGroupHeartbeat, Refuse(ErrorCode.UnsupportedVersion));
 
         await PollUntilAsync(consumer, () => Cluster.Count(ApiKey.SyncGroup) > 0 && log.Told.Count == 3);
