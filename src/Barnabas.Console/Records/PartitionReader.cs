@@ -11,7 +11,7 @@ namespace Barnabas.WebConsole.Records;
 
 /// <summary>
 /// Fetches records from a partition's leader, and charges the budget for them. If that is this node, only the first read is a request, at which the broker
-/// checks the user's rights. Owned by one call of a search, which lasts about a second.
+/// checks the user's rights. Owned by one call of a search, which lasts a few seconds at most.
 /// </summary>
 internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partition, LocalLog? local, ReadBudget budget, CancellationToken cancellation)
 {
@@ -24,6 +24,9 @@ internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partit
 
     /// <summary>Returns false to stop after this record.</summary>
     public delegate bool Visitor(in Record record, string? transaction);
+
+    /// <summary>Whether it reads at half the speed, for the sake of producers.</summary>
+    public bool IsSlow { get; init; }
 
     public long BytesRead { get; private set; }
 
@@ -59,7 +62,7 @@ internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partit
         var work = new PoliteWork(budget);
         long next = Visit(data, from, until, visit, isStable, work);
         BytesRead += data.Records.Length;
-        budget.Pay(data.Records.Length, work.Spent, cancellation);
+        budget.Pay(data.Records.Length * (IsSlow ? 2L : 1), work.Spent, cancellation);
         return next > from ? next : throw new InvalidRecordsException($"The batch at offset {from} is damaged, or in a format from before Kafka 0.11.");
     }
 

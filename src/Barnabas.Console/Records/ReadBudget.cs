@@ -19,6 +19,8 @@ internal sealed class ReadBudget(TimeProvider time)
     /// <summary>For records that are read from a <see cref="LocalLog"/>.</summary>
     public FramePool Buffers { get; } = new(maxIdleBytes: 2 << 20);
 
+    public WriteWatch Writes { get; } = new();
+
     /// <summary>A monotonic clock.</summary>
     public TimeSpan Now => time.GetElapsedTime(_began);
 
@@ -37,7 +39,7 @@ internal sealed class ReadBudget(TimeProvider time)
     }
 
     /// <summary>Blocks until the bytes read and the time spent filtering them are paid for.</summary>
-    public void Pay(int bytes, TimeSpan work, CancellationToken cancellation)
+    public void Pay(long bytes, TimeSpan work, CancellationToken cancellation)
     {
         TimeSpan debt;
         lock (_gate)

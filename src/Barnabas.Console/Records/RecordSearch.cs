@@ -11,7 +11,8 @@ internal static class RecordSearch
 
     private const int MostBytes = 4 << 20;
 
-    private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(1);
+    /// <summary>A call with nothing to show goes on for longer, because each one costs the threads that serve producers a few requests.</summary>
+    private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(1), LongestEmptyCall = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// Partitions that cannot be read are added to <paramref name="gaps"/>, and stay unread. A search ends its page where an unread record might come next. A
@@ -19,7 +20,7 @@ internal static class RecordSearch
     /// </summary>
     public static List<FoundRecord> Run(PartitionScan[] scans, ReadBudget budget, List<string> gaps, bool isTail)
     {
-        var deadline = budget.Now + LongestCall;
+        var began = budget.Now;
         var waiting = new PriorityQueue<PartitionScan, (double, bool)>(scans.Where(static scan => !scan.IsDone).Select(static scan => (scan, scan.Rank)));
         List<FoundRecord> page = [];
         long bytes = 0;
@@ -29,7 +30,7 @@ internal static class RecordSearch
             {
                 page.Add(record);
             }
-            else if (bytes > MostBytes || budget.Now > deadline)
+            else if (bytes > MostBytes || budget.Now - began > (bytes == 0 && !isTail ? LongestEmptyCall : LongestCall))
             {
                 if (isTail)
                 {

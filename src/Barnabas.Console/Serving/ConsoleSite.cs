@@ -33,12 +33,12 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
             var entrance = EntranceFor(http);
             if (!http.Request.Path.StartsWithSegments("/api", out var path))
             {
+                await ServeFileAsync(http);
                 if (http.Request.Headers["Sec-Fetch-Dest"] == "document" && SiteRules.IsOwn(http.Request))
                 {
                     _sessions.Anticipate(http, entrance);
                 }
 
-                await ServeFileAsync(http);
                 return;
             }
 

@@ -69,7 +69,7 @@ const prepend = (found: Found, page: Page): Found => ({
     skipped: found.skipped + (found.ends ? offsetsIn(page.rest) : 0),
 });
 
-/** The node reads for about a second a call, so this calls again until a page is full. */
+/** The node reads for a few seconds a call, so this calls again until a page is full. */
 export function useSearch(topic: string, query: Query) {
     const [state, setState] = useState(nothing);
     const running = useRef(new AbortController());
