@@ -39,12 +39,19 @@ internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics tra
             traffic.OnFetched(fetched, byFollower);
         }
 
-        if (response is not null && _errors.Enabled && ResponseErrors.Of(response) is { } errors)
+        if (_errors.Enabled && response is IErrorSource source)
         {
-            foreach (var error in errors)
-            {
-                _errors.Add(1, request, new("error", ErrorTable.Get(error).Name));
-            }
+            CountErrors(source, request);
+        }
+    }
+
+    private void CountErrors(IErrorSource response, KeyValuePair<string, object?> request)
+    {
+        List<ErrorCode>? errors = null;
+        response.CollectErrors(ref errors);
+        for (int i = 0; i < errors?.Count; i++)
+        {
+            _errors.Add(1, request, new("error", ErrorTable.Get(errors[i]).Name));
         }
     }
 

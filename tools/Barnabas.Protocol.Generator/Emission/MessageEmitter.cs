@@ -9,12 +9,14 @@ internal sealed class MessageEmitter
     private readonly MessageDefinition _message;
     private readonly MessageModel _model;
     private readonly CodeWriter _code = new();
+    private readonly ErrorsEmitter _errors;
 
     public MessageEmitter(SchemaFile file, MessageDefinition message)
     {
         _file = file;
         _message = message;
         _model = new MessageModel(message);
+        _errors = new(_model, _code);
     }
 
     public string Emit()
@@ -59,6 +61,7 @@ internal sealed class MessageEmitter
         _code.Line();
         string check = $"ProtocolException.ThrowIfUnknownVersion(\"{_message.Name}\", version, {versions.Lowest}, {versions.Highest});";
         EmitCodec(fields, versions, check);
+        _errors.Emit("void IErrorSource.CollectErrors", fields);
         foreach (StructDefinition structure in _message.Structs.Where(s => !_model.Live(s).IsEmpty))
         {
             _code.Line();
@@ -100,6 +103,11 @@ internal sealed class MessageEmitter
                 }
 
                 break;
+        }
+
+        if (_errors.HoldErrors(_message.Fields))
+        {
+            yield return "IErrorSource";
         }
 
         yield return $"IMessageType<{_message.Name}>";
@@ -146,6 +154,7 @@ internal sealed class MessageEmitter
         }
 
         EmitCodec(fields, live, null);
+        _errors.Emit("internal void CollectErrors", fields);
         bool inArray = AllFields().Any(f => f.Type.StructName == structure.Name && f.Type.IsArray);
         bool single = AllFields().Any(f => f.Type.StructName == structure.Name && !f.Type.IsArray && (f.Tag is not null || !f.NullableVersions.IsEmpty));
         if (single || inArray)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AddOffsetsToTxn (API key 25), versions 0 to 4.</summary>
-public sealed class AddOffsetsToTxnResponse : IThrottledResponse, IThrottleable, IMessageType<AddOffsetsToTxnResponse>
+public sealed class AddOffsetsToTxnResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AddOffsetsToTxnResponse>
 {
     public static ApiKey Key => ApiKey.AddOffsetsToTxn;
 
@@ -61,6 +61,14 @@ public sealed class AddOffsetsToTxnResponse : IThrottledResponse, IThrottleable,
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AddPartitionsToTxn (API key 24), versions 0 to 5.</summary>
-public sealed class AddPartitionsToTxnResponse : IThrottledResponse, IThrottleable, IMessageType<AddPartitionsToTxnResponse>
+public sealed class AddPartitionsToTxnResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AddPartitionsToTxnResponse>
 {
     public static ApiKey Key => ApiKey.AddPartitionsToTxn;
 
@@ -101,6 +101,22 @@ public sealed class AddPartitionsToTxnResponse : IThrottledResponse, IThrottleab
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in ResultsByTransaction)
+        {
+            part.CollectErrors(ref errors);
+        }
+        foreach (var part in ResultsByTopicV3AndBelow)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class AddPartitionsToTxnResult : IMessage
     {
         public string TransactionalId { get; set; } = "";
@@ -121,6 +137,14 @@ public sealed class AddPartitionsToTxnResponse : IThrottledResponse, IThrottleab
             writer.WriteString(TransactionalId, true, "TransactionalId");
             writer.WriteList(TopicResults, version, true, false, "TopicResults");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in TopicResults)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static AddPartitionsToTxnResult Read(ref MessageReader reader, short version)
@@ -182,6 +206,14 @@ public sealed class AddPartitionsToTxnResponse : IThrottledResponse, IThrottleab
             }
         }
 
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in ResultsByPartition)
+            {
+                part.CollectErrors(ref errors);
+            }
+        }
+
         internal static AddPartitionsToTxnTopicResult Read(ref MessageReader reader, short version)
         {
             AddPartitionsToTxnTopicResult value = new();
@@ -238,6 +270,14 @@ public sealed class AddPartitionsToTxnResponse : IThrottledResponse, IThrottleab
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (PartitionErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(PartitionErrorCode);
             }
         }
 

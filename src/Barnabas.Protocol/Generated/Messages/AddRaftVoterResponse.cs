@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AddRaftVoter (API key 80), versions 0 to 1.</summary>
-public sealed class AddRaftVoterResponse : IThrottledResponse, IThrottleable, IMessageType<AddRaftVoterResponse>
+public sealed class AddRaftVoterResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AddRaftVoterResponse>
 {
     public static ApiKey Key => ApiKey.AddRaftVoter;
 
@@ -54,5 +54,13 @@ public sealed class AddRaftVoterResponse : IThrottledResponse, IThrottleable, IM
         writer.WriteInt16((short)ErrorCode);
         writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AllocateProducerIds (API key 67), version 0.</summary>
-public sealed class AllocateProducerIdsResponse : IThrottledResponse, IThrottleable, IMessageType<AllocateProducerIdsResponse>
+public sealed class AllocateProducerIdsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AllocateProducerIdsResponse>
 {
     public static ApiKey Key => ApiKey.AllocateProducerIds;
 
@@ -58,5 +58,13 @@ public sealed class AllocateProducerIdsResponse : IThrottledResponse, IThrottlea
         writer.WriteInt64(ProducerIdStart);
         writer.WriteInt32(ProducerIdLen);
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AlterClientQuotas (API key 49), versions 0 to 1.</summary>
-public sealed class AlterClientQuotasResponse : IThrottledResponse, IThrottleable, IMessageType<AlterClientQuotasResponse>
+public sealed class AlterClientQuotasResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AlterClientQuotasResponse>
 {
     public static ApiKey Key => ApiKey.AlterClientQuotas;
 
@@ -64,6 +64,14 @@ public sealed class AlterClientQuotasResponse : IThrottledResponse, IThrottleabl
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Entries)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class EntryData : IMessage
     {
         public ErrorCode ErrorCode { get; set; }
@@ -99,6 +107,14 @@ public sealed class AlterClientQuotasResponse : IThrottledResponse, IThrottleabl
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

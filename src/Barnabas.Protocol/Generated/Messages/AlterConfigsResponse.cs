@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AlterConfigs (API key 33), versions 0 to 2.</summary>
-public sealed class AlterConfigsResponse : IThrottledResponse, IThrottleable, IMessageType<AlterConfigsResponse>
+public sealed class AlterConfigsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AlterConfigsResponse>
 {
     public static ApiKey Key => ApiKey.AlterConfigs;
 
@@ -64,6 +64,14 @@ public sealed class AlterConfigsResponse : IThrottledResponse, IThrottleable, IM
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Responses)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class AlterConfigsResourceResponse : IMessage
     {
         public ErrorCode ErrorCode { get; set; }
@@ -103,6 +111,14 @@ public sealed class AlterConfigsResponse : IThrottledResponse, IThrottleable, IM
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AlterPartitionReassignments (API key 45), versions 0 to 1.</summary>
-public sealed class AlterPartitionReassignmentsResponse : IThrottledResponse, IThrottleable, IMessageType<AlterPartitionReassignmentsResponse>
+public sealed class AlterPartitionReassignmentsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AlterPartitionReassignmentsResponse>
 {
     public static ApiKey Key => ApiKey.AlterPartitionReassignments;
 
@@ -71,6 +71,18 @@ public sealed class AlterPartitionReassignmentsResponse : IThrottledResponse, IT
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Responses)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class ReassignableTopicResponse : IMessage
     {
         public string Name { get; set; } = "";
@@ -91,6 +103,14 @@ public sealed class AlterPartitionReassignmentsResponse : IThrottledResponse, IT
             writer.WriteString(Name, true, "Name");
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static ReassignableTopicResponse Read(ref MessageReader reader, short version)
@@ -142,6 +162,14 @@ public sealed class AlterPartitionReassignmentsResponse : IThrottledResponse, IT
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static ReassignablePartitionResponse Read(ref MessageReader reader, short version)

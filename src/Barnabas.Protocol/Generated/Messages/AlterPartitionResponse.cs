@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AlterPartition (API key 56), versions 0 to 3.</summary>
-public sealed class AlterPartitionResponse : IThrottledResponse, IThrottleable, IMessageType<AlterPartitionResponse>
+public sealed class AlterPartitionResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AlterPartitionResponse>
 {
     public static ApiKey Key => ApiKey.AlterPartition;
 
@@ -56,6 +56,18 @@ public sealed class AlterPartitionResponse : IThrottledResponse, IThrottleable, 
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class TopicData : IMessage
     {
         /// <summary>Versions 0-1.</summary>
@@ -94,6 +106,14 @@ public sealed class AlterPartitionResponse : IThrottledResponse, IThrottleable, 
             }
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static TopicData Read(ref MessageReader reader, short version)
@@ -168,6 +188,14 @@ public sealed class AlterPartitionResponse : IThrottledResponse, IThrottleable, 
             }
             writer.WriteInt32(PartitionEpoch);
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionData Read(ref MessageReader reader, short version)

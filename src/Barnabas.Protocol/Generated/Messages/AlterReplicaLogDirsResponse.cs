@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AlterReplicaLogDirs (API key 34), versions 0 to 2.</summary>
-public sealed class AlterReplicaLogDirsResponse : IThrottledResponse, IThrottleable, IMessageType<AlterReplicaLogDirsResponse>
+public sealed class AlterReplicaLogDirsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AlterReplicaLogDirsResponse>
 {
     public static ApiKey Key => ApiKey.AlterReplicaLogDirs;
 
@@ -64,6 +64,14 @@ public sealed class AlterReplicaLogDirsResponse : IThrottledResponse, IThrottlea
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class AlterReplicaLogDirTopicResult : IMessage
     {
         public string TopicName { get; set; } = "";
@@ -95,6 +103,14 @@ public sealed class AlterReplicaLogDirsResponse : IThrottledResponse, IThrottlea
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -154,6 +170,14 @@ public sealed class AlterReplicaLogDirsResponse : IThrottledResponse, IThrottlea
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AlterShareGroupOffsets (API key 91), version 0.</summary>
-public sealed class AlterShareGroupOffsetsResponse : IThrottledResponse, IThrottleable, IMessageType<AlterShareGroupOffsetsResponse>
+public sealed class AlterShareGroupOffsetsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AlterShareGroupOffsetsResponse>
 {
     public static ApiKey Key => ApiKey.AlterShareGroupOffsets;
 
@@ -60,6 +60,18 @@ public sealed class AlterShareGroupOffsetsResponse : IThrottledResponse, IThrott
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Responses)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class AlterShareGroupOffsetsResponseTopic : IMessage
     {
         public string TopicName { get; set; } = "";
@@ -84,6 +96,14 @@ public sealed class AlterShareGroupOffsetsResponse : IThrottledResponse, IThrott
             writer.WriteUuid(TopicId);
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static AlterShareGroupOffsetsResponseTopic Read(ref MessageReader reader, short version)
@@ -135,6 +155,14 @@ public sealed class AlterShareGroupOffsetsResponse : IThrottledResponse, IThrott
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static AlterShareGroupOffsetsResponsePartition Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AlterUserScramCredentials (API key 51), version 0.</summary>
-public sealed class AlterUserScramCredentialsResponse : IThrottledResponse, IThrottleable, IMessageType<AlterUserScramCredentialsResponse>
+public sealed class AlterUserScramCredentialsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AlterUserScramCredentialsResponse>
 {
     public static ApiKey Key => ApiKey.AlterUserScramCredentials;
 
@@ -52,6 +52,14 @@ public sealed class AlterUserScramCredentialsResponse : IThrottledResponse, IThr
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class AlterUserScramCredentialsResult : IMessage
     {
         public string User { get; set; } = "";
@@ -76,6 +84,14 @@ public sealed class AlterUserScramCredentialsResponse : IThrottledResponse, IThr
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static AlterUserScramCredentialsResult Read(ref MessageReader reader, short version)

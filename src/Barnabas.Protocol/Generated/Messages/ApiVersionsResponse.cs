@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ApiVersions (API key 18), versions 0 to 4.</summary>
-public sealed class ApiVersionsResponse : IThrottledResponse, IThrottleable, IMessageType<ApiVersionsResponse>
+public sealed class ApiVersionsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ApiVersionsResponse>
 {
     public static ApiKey Key => ApiKey.ApiVersions;
 
@@ -144,6 +144,14 @@ public sealed class ApiVersionsResponse : IThrottledResponse, IThrottleable, IMe
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 

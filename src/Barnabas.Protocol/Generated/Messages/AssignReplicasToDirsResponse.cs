@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of AssignReplicasToDirs (API key 73), version 0.</summary>
-public sealed class AssignReplicasToDirsResponse : IThrottledResponse, IThrottleable, IMessageType<AssignReplicasToDirsResponse>
+public sealed class AssignReplicasToDirsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<AssignReplicasToDirsResponse>
 {
     public static ApiKey Key => ApiKey.AssignReplicasToDirs;
 
@@ -56,6 +56,18 @@ public sealed class AssignReplicasToDirsResponse : IThrottledResponse, IThrottle
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Directories)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class DirectoryData : IMessage
     {
         public Guid Id { get; set; }
@@ -76,6 +88,14 @@ public sealed class AssignReplicasToDirsResponse : IThrottledResponse, IThrottle
             writer.WriteUuid(Id);
             writer.WriteList(Topics, version, true, false, "Topics");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Topics)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static DirectoryData Read(ref MessageReader reader, short version)
@@ -125,6 +145,14 @@ public sealed class AssignReplicasToDirsResponse : IThrottledResponse, IThrottle
             writer.WriteTaggedFields(UnknownTaggedFields);
         }
 
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
+        }
+
         internal static TopicData Read(ref MessageReader reader, short version)
         {
             TopicData value = new();
@@ -170,6 +198,14 @@ public sealed class AssignReplicasToDirsResponse : IThrottledResponse, IThrottle
             writer.WriteInt32(PartitionIndex);
             writer.WriteInt16((short)ErrorCode);
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionData Read(ref MessageReader reader, short version)

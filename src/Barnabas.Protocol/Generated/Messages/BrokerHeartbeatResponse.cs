@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of BrokerHeartbeat (API key 63), versions 0 to 2.</summary>
-public sealed class BrokerHeartbeatResponse : IThrottledResponse, IThrottleable, IMessageType<BrokerHeartbeatResponse>
+public sealed class BrokerHeartbeatResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<BrokerHeartbeatResponse>
 {
     public static ApiKey Key => ApiKey.BrokerHeartbeat;
 
@@ -62,5 +62,13 @@ public sealed class BrokerHeartbeatResponse : IThrottledResponse, IThrottleable,
         writer.WriteBoolean(IsFenced);
         writer.WriteBoolean(ShouldShutDown);
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 }

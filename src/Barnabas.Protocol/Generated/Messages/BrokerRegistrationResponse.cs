@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of BrokerRegistration (API key 62), versions 0 to 4.</summary>
-public sealed class BrokerRegistrationResponse : IThrottledResponse, IThrottleable, IMessageType<BrokerRegistrationResponse>
+public sealed class BrokerRegistrationResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<BrokerRegistrationResponse>
 {
     public static ApiKey Key => ApiKey.BrokerRegistration;
 
@@ -54,5 +54,13 @@ public sealed class BrokerRegistrationResponse : IThrottledResponse, IThrottleab
         writer.WriteInt16((short)ErrorCode);
         writer.WriteInt64(BrokerEpoch);
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 }

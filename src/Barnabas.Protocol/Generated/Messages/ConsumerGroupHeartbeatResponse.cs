@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ConsumerGroupHeartbeat (API key 68), versions 0 to 1.</summary>
-public sealed class ConsumerGroupHeartbeatResponse : IThrottledResponse, IThrottleable, IMessageType<ConsumerGroupHeartbeatResponse>
+public sealed class ConsumerGroupHeartbeatResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ConsumerGroupHeartbeatResponse>
 {
     public static ApiKey Key => ApiKey.ConsumerGroupHeartbeat;
 
@@ -71,6 +71,14 @@ public sealed class ConsumerGroupHeartbeatResponse : IThrottledResponse, IThrott
         writer.WriteInt8(Assignment is null ? (sbyte)-1 : (sbyte)1);
         Assignment?.Encode(writer, version);
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 
     public sealed class AssignmentData : IMessage

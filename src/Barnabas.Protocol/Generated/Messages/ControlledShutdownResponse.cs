@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ControlledShutdown (API key 7), versions 0 to 3.</summary>
-public sealed class ControlledShutdownResponse : IResponse, IMessageType<ControlledShutdownResponse>
+public sealed class ControlledShutdownResponse : IResponse, IErrorSource, IMessageType<ControlledShutdownResponse>
 {
     public static ApiKey Key => ApiKey.ControlledShutdown;
 
@@ -61,6 +61,14 @@ public sealed class ControlledShutdownResponse : IResponse, IMessageType<Control
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 

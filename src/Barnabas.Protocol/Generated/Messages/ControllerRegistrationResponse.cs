@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ControllerRegistration (API key 70), version 0.</summary>
-public sealed class ControllerRegistrationResponse : IThrottledResponse, IThrottleable, IMessageType<ControllerRegistrationResponse>
+public sealed class ControllerRegistrationResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ControllerRegistrationResponse>
 {
     public static ApiKey Key => ApiKey.ControllerRegistration;
 
@@ -54,5 +54,13 @@ public sealed class ControllerRegistrationResponse : IThrottledResponse, IThrott
         writer.WriteInt16((short)ErrorCode);
         writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of CreateAcls (API key 30), versions 0 to 3.</summary>
-public sealed class CreateAclsResponse : IThrottledResponse, IThrottleable, IMessageType<CreateAclsResponse>
+public sealed class CreateAclsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<CreateAclsResponse>
 {
     public static ApiKey Key => ApiKey.CreateAcls;
 
@@ -64,6 +64,14 @@ public sealed class CreateAclsResponse : IThrottledResponse, IThrottleable, IMes
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class AclCreationResult : IMessage
     {
         public ErrorCode ErrorCode { get; set; }
@@ -95,6 +103,14 @@ public sealed class CreateAclsResponse : IThrottledResponse, IThrottleable, IMes
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of CreateDelegationToken (API key 38), versions 0 to 3.</summary>
-public sealed class CreateDelegationTokenResponse : IThrottledResponse, IThrottleable, IMessageType<CreateDelegationTokenResponse>
+public sealed class CreateDelegationTokenResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<CreateDelegationTokenResponse>
 {
     public static ApiKey Key => ApiKey.CreateDelegationToken;
 
@@ -119,6 +119,14 @@ public sealed class CreateDelegationTokenResponse : IThrottledResponse, IThrottl
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of CreatePartitions (API key 37), versions 0 to 3.</summary>
-public sealed class CreatePartitionsResponse : IThrottledResponse, IThrottleable, IMessageType<CreatePartitionsResponse>
+public sealed class CreatePartitionsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<CreatePartitionsResponse>
 {
     public static ApiKey Key => ApiKey.CreatePartitions;
 
@@ -64,6 +64,14 @@ public sealed class CreatePartitionsResponse : IThrottledResponse, IThrottleable
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class CreatePartitionsTopicResult : IMessage
     {
         public string Name { get; set; } = "";
@@ -99,6 +107,14 @@ public sealed class CreatePartitionsResponse : IThrottledResponse, IThrottleable
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

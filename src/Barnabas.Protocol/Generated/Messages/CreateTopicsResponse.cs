@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of CreateTopics (API key 19), versions 0 to 7.</summary>
-public sealed class CreateTopicsResponse : IThrottledResponse, IThrottleable, IMessageType<CreateTopicsResponse>
+public sealed class CreateTopicsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<CreateTopicsResponse>
 {
     public static ApiKey Key => ApiKey.CreateTopics;
 
@@ -68,6 +68,14 @@ public sealed class CreateTopicsResponse : IThrottledResponse, IThrottleable, IM
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
         }
     }
 
@@ -184,6 +192,18 @@ public sealed class CreateTopicsResponse : IThrottledResponse, IThrottleable, IM
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
+            if (TopicConfigErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(TopicConfigErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DeleteAcls (API key 31), versions 0 to 3.</summary>
-public sealed class DeleteAclsResponse : IThrottledResponse, IThrottleable, IMessageType<DeleteAclsResponse>
+public sealed class DeleteAclsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DeleteAclsResponse>
 {
     public static ApiKey Key => ApiKey.DeleteAcls;
 
@@ -64,6 +64,14 @@ public sealed class DeleteAclsResponse : IThrottledResponse, IThrottleable, IMes
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in FilterResults)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class DeleteAclsFilterResult : IMessage
     {
         public ErrorCode ErrorCode { get; set; }
@@ -99,6 +107,18 @@ public sealed class DeleteAclsResponse : IThrottledResponse, IThrottleable, IMes
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
+            foreach (var part in MatchingAcls)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -197,6 +217,14 @@ public sealed class DeleteAclsResponse : IThrottledResponse, IThrottleable, IMes
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

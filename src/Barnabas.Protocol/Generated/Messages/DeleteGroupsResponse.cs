@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DeleteGroups (API key 42), versions 0 to 2.</summary>
-public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IMessageType<DeleteGroupsResponse>
+public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DeleteGroupsResponse>
 {
     public static ApiKey Key => ApiKey.DeleteGroups;
 
@@ -64,6 +64,14 @@ public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IM
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class DeletableGroupResult : IMessage
     {
         public string GroupId { get; set; } = "";
@@ -95,6 +103,14 @@ public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IM
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

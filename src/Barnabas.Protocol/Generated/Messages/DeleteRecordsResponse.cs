@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DeleteRecords (API key 21), versions 0 to 2.</summary>
-public sealed class DeleteRecordsResponse : IThrottledResponse, IThrottleable, IMessageType<DeleteRecordsResponse>
+public sealed class DeleteRecordsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DeleteRecordsResponse>
 {
     public static ApiKey Key => ApiKey.DeleteRecords;
 
@@ -64,6 +64,14 @@ public sealed class DeleteRecordsResponse : IThrottledResponse, IThrottleable, I
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class DeleteRecordsTopicResult : IMessage
     {
         public string Name { get; set; } = "";
@@ -95,6 +103,14 @@ public sealed class DeleteRecordsResponse : IThrottledResponse, IThrottleable, I
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -158,6 +174,14 @@ public sealed class DeleteRecordsResponse : IThrottledResponse, IThrottleable, I
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

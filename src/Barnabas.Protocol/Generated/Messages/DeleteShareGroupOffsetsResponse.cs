@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DeleteShareGroupOffsets (API key 92), version 0.</summary>
-public sealed class DeleteShareGroupOffsetsResponse : IThrottledResponse, IThrottleable, IMessageType<DeleteShareGroupOffsetsResponse>
+public sealed class DeleteShareGroupOffsetsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DeleteShareGroupOffsetsResponse>
 {
     public static ApiKey Key => ApiKey.DeleteShareGroupOffsets;
 
@@ -60,6 +60,18 @@ public sealed class DeleteShareGroupOffsetsResponse : IThrottledResponse, IThrot
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Responses)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class DeleteShareGroupOffsetsResponseTopic : IMessage
     {
         public string TopicName { get; set; } = "";
@@ -88,6 +100,14 @@ public sealed class DeleteShareGroupOffsetsResponse : IThrottledResponse, IThrot
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static DeleteShareGroupOffsetsResponseTopic Read(ref MessageReader reader, short version)

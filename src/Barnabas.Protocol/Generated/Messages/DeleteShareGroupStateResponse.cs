@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DeleteShareGroupState (API key 86), version 0.</summary>
-public sealed class DeleteShareGroupStateResponse : IResponse, IMessageType<DeleteShareGroupStateResponse>
+public sealed class DeleteShareGroupStateResponse : IResponse, IErrorSource, IMessageType<DeleteShareGroupStateResponse>
 {
     public static ApiKey Key => ApiKey.DeleteShareGroupState;
 
@@ -48,6 +48,14 @@ public sealed class DeleteShareGroupStateResponse : IResponse, IMessageType<Dele
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class DeleteStateResult : IMessage
     {
         public Guid TopicId { get; set; }
@@ -68,6 +76,14 @@ public sealed class DeleteShareGroupStateResponse : IResponse, IMessageType<Dele
             writer.WriteUuid(TopicId);
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static DeleteStateResult Read(ref MessageReader reader, short version)
@@ -119,6 +135,14 @@ public sealed class DeleteShareGroupStateResponse : IResponse, IMessageType<Dele
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionResult Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DeleteTopics (API key 20), versions 0 to 6.</summary>
-public sealed class DeleteTopicsResponse : IThrottledResponse, IThrottleable, IMessageType<DeleteTopicsResponse>
+public sealed class DeleteTopicsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DeleteTopicsResponse>
 {
     public static ApiKey Key => ApiKey.DeleteTopics;
 
@@ -68,6 +68,14 @@ public sealed class DeleteTopicsResponse : IThrottledResponse, IThrottleable, IM
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Responses)
+        {
+            part.CollectErrors(ref errors);
         }
     }
 
@@ -131,6 +139,14 @@ public sealed class DeleteTopicsResponse : IThrottledResponse, IThrottleable, IM
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

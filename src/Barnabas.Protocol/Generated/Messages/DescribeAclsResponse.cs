@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeAcls (API key 29), versions 0 to 3.</summary>
-public sealed class DescribeAclsResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeAclsResponse>
+public sealed class DescribeAclsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeAclsResponse>
 {
     public static ApiKey Key => ApiKey.DescribeAcls;
 
@@ -69,6 +69,14 @@ public sealed class DescribeAclsResponse : IThrottledResponse, IThrottleable, IM
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 

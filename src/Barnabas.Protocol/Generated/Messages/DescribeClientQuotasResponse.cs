@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeClientQuotas (API key 48), versions 0 to 1.</summary>
-public sealed class DescribeClientQuotasResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeClientQuotasResponse>
+public sealed class DescribeClientQuotasResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeClientQuotasResponse>
 {
     public static ApiKey Key => ApiKey.DescribeClientQuotas;
 
@@ -69,6 +69,14 @@ public sealed class DescribeClientQuotasResponse : IThrottledResponse, IThrottle
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeCluster (API key 60), versions 0 to 2.</summary>
-public sealed class DescribeClusterResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeClusterResponse>
+public sealed class DescribeClusterResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeClusterResponse>
 {
     public static ApiKey Key => ApiKey.DescribeCluster;
 
@@ -85,6 +85,14 @@ public sealed class DescribeClusterResponse : IThrottledResponse, IThrottleable,
         writer.WriteList(Brokers, version, true, false, "Brokers");
         writer.WriteInt32(ClusterAuthorizedOperations);
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 
     public sealed class DescribeClusterBroker : IMessage

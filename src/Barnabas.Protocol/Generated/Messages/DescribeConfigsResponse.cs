@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeConfigs (API key 32), versions 0 to 4.</summary>
-public sealed class DescribeConfigsResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeConfigsResponse>
+public sealed class DescribeConfigsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeConfigsResponse>
 {
     public static ApiKey Key => ApiKey.DescribeConfigs;
 
@@ -64,6 +64,14 @@ public sealed class DescribeConfigsResponse : IThrottledResponse, IThrottleable,
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class DescribeConfigsResult : IMessage
     {
         public ErrorCode ErrorCode { get; set; }
@@ -107,6 +115,14 @@ public sealed class DescribeConfigsResponse : IThrottledResponse, IThrottleable,
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

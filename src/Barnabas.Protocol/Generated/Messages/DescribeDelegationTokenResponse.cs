@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeDelegationToken (API key 41), versions 0 to 3.</summary>
-public sealed class DescribeDelegationTokenResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeDelegationTokenResponse>
+public sealed class DescribeDelegationTokenResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeDelegationTokenResponse>
 {
     public static ApiKey Key => ApiKey.DescribeDelegationToken;
 
@@ -65,6 +65,14 @@ public sealed class DescribeDelegationTokenResponse : IThrottledResponse, IThrot
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeGroups (API key 15), versions 0 to 6.</summary>
-public sealed class DescribeGroupsResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeGroupsResponse>
+public sealed class DescribeGroupsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeGroupsResponse>
 {
     public static ApiKey Key => ApiKey.DescribeGroups;
 
@@ -68,6 +68,14 @@ public sealed class DescribeGroupsResponse : IThrottledResponse, IThrottleable, 
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Groups)
+        {
+            part.CollectErrors(ref errors);
         }
     }
 
@@ -148,6 +156,14 @@ public sealed class DescribeGroupsResponse : IThrottledResponse, IThrottleable, 
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeLogDirs (API key 35), versions 0 to 5.</summary>
-public sealed class DescribeLogDirsResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeLogDirsResponse>
+public sealed class DescribeLogDirsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeLogDirsResponse>
 {
     public static ApiKey Key => ApiKey.DescribeLogDirs;
 
@@ -72,6 +72,18 @@ public sealed class DescribeLogDirsResponse : IThrottledResponse, IThrottleable,
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
         }
     }
 
@@ -143,6 +155,14 @@ public sealed class DescribeLogDirsResponse : IThrottledResponse, IThrottleable,
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeProducers (API key 61), version 0.</summary>
-public sealed class DescribeProducersResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeProducersResponse>
+public sealed class DescribeProducersResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeProducersResponse>
 {
     public static ApiKey Key => ApiKey.DescribeProducers;
 
@@ -52,6 +52,14 @@ public sealed class DescribeProducersResponse : IThrottledResponse, IThrottleabl
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class TopicResponse : IMessage
     {
         public string Name { get; set; } = "";
@@ -72,6 +80,14 @@ public sealed class DescribeProducersResponse : IThrottledResponse, IThrottleabl
             writer.WriteString(Name, true, "Name");
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static TopicResponse Read(ref MessageReader reader, short version)
@@ -127,6 +143,14 @@ public sealed class DescribeProducersResponse : IThrottledResponse, IThrottleabl
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteList(ActiveProducers, version, true, false, "ActiveProducers");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionResponse Read(ref MessageReader reader, short version)

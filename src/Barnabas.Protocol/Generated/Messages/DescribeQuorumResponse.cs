@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeQuorum (API key 55), versions 0 to 2.</summary>
-public sealed class DescribeQuorumResponse : IResponse, IMessageType<DescribeQuorumResponse>
+public sealed class DescribeQuorumResponse : IResponse, IErrorSource, IMessageType<DescribeQuorumResponse>
 {
     public static ApiKey Key => ApiKey.DescribeQuorum;
 
@@ -78,6 +78,18 @@ public sealed class DescribeQuorumResponse : IResponse, IMessageType<DescribeQuo
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class TopicData : IMessage
     {
         public string TopicName { get; set; } = "";
@@ -98,6 +110,14 @@ public sealed class DescribeQuorumResponse : IResponse, IMessageType<DescribeQuo
             writer.WriteString(TopicName, true, "TopicName");
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static TopicData Read(ref MessageReader reader, short version)
@@ -176,6 +196,14 @@ public sealed class DescribeQuorumResponse : IResponse, IMessageType<DescribeQuo
             writer.WriteList(CurrentVoters, version, true, false, "CurrentVoters");
             writer.WriteList(Observers, version, true, false, "Observers");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionData Read(ref MessageReader reader, short version)

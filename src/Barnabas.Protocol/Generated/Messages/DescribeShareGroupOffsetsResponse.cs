@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeShareGroupOffsets (API key 90), versions 0 to 1.</summary>
-public sealed class DescribeShareGroupOffsetsResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeShareGroupOffsetsResponse>
+public sealed class DescribeShareGroupOffsetsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeShareGroupOffsetsResponse>
 {
     public static ApiKey Key => ApiKey.DescribeShareGroupOffsets;
 
@@ -52,6 +52,14 @@ public sealed class DescribeShareGroupOffsetsResponse : IThrottledResponse, IThr
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Groups)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class DescribeShareGroupOffsetsResponseGroup : IMessage
     {
         public string GroupId { get; set; } = "";
@@ -80,6 +88,18 @@ public sealed class DescribeShareGroupOffsetsResponse : IThrottledResponse, IThr
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Topics)
+            {
+                part.CollectErrors(ref errors);
+            }
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static DescribeShareGroupOffsetsResponseGroup Read(ref MessageReader reader, short version)
@@ -131,6 +151,14 @@ public sealed class DescribeShareGroupOffsetsResponse : IThrottledResponse, IThr
             writer.WriteUuid(TopicId);
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static DescribeShareGroupOffsetsResponseTopic Read(ref MessageReader reader, short version)
@@ -201,6 +229,14 @@ public sealed class DescribeShareGroupOffsetsResponse : IThrottledResponse, IThr
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static DescribeShareGroupOffsetsResponsePartition Read(ref MessageReader reader, short version)

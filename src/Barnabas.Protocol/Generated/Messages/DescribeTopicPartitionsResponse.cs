@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeTopicPartitions (API key 75), version 0.</summary>
-public sealed class DescribeTopicPartitionsResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeTopicPartitionsResponse>
+public sealed class DescribeTopicPartitionsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeTopicPartitionsResponse>
 {
     public static ApiKey Key => ApiKey.DescribeTopicPartitions;
 
@@ -57,6 +57,14 @@ public sealed class DescribeTopicPartitionsResponse : IThrottledResponse, IThrot
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class DescribeTopicPartitionsResponseTopic : IMessage
     {
         public ErrorCode ErrorCode { get; set; }
@@ -93,6 +101,18 @@ public sealed class DescribeTopicPartitionsResponse : IThrottledResponse, IThrot
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteInt32(TopicAuthorizedOperations);
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static DescribeTopicPartitionsResponseTopic Read(ref MessageReader reader, short version)
@@ -168,6 +188,14 @@ public sealed class DescribeTopicPartitionsResponse : IThrottledResponse, IThrot
             writer.WriteInt32List(LastKnownElr, true, true, "LastKnownElr");
             writer.WriteInt32List(OfflineReplicas, true, false, "OfflineReplicas");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static DescribeTopicPartitionsResponsePartition Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeTransactions (API key 65), version 0.</summary>
-public sealed class DescribeTransactionsResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeTransactionsResponse>
+public sealed class DescribeTransactionsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeTransactionsResponse>
 {
     public static ApiKey Key => ApiKey.DescribeTransactions;
 
@@ -50,6 +50,14 @@ public sealed class DescribeTransactionsResponse : IThrottledResponse, IThrottle
         writer.WriteInt32(ThrottleTimeMs);
         writer.WriteList(TransactionStates, version, true, false, "TransactionStates");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in TransactionStates)
+        {
+            part.CollectErrors(ref errors);
+        }
     }
 
     public sealed class TransactionStateData : IMessage
@@ -96,6 +104,14 @@ public sealed class DescribeTransactionsResponse : IThrottledResponse, IThrottle
             writer.WriteInt16(ProducerEpoch);
             writer.WriteList(Topics, version, true, false, "Topics");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static TransactionStateData Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of DescribeUserScramCredentials (API key 50), version 0.</summary>
-public sealed class DescribeUserScramCredentialsResponse : IThrottledResponse, IThrottleable, IMessageType<DescribeUserScramCredentialsResponse>
+public sealed class DescribeUserScramCredentialsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DescribeUserScramCredentialsResponse>
 {
     public static ApiKey Key => ApiKey.DescribeUserScramCredentials;
 
@@ -60,6 +60,18 @@ public sealed class DescribeUserScramCredentialsResponse : IThrottledResponse, I
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class DescribeUserScramCredentialsResult : IMessage
     {
         public string User { get; set; } = "";
@@ -88,6 +100,14 @@ public sealed class DescribeUserScramCredentialsResponse : IThrottledResponse, I
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteList(CredentialInfos, version, true, false, "CredentialInfos");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static DescribeUserScramCredentialsResult Read(ref MessageReader reader, short version)

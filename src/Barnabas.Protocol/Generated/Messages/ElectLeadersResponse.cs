@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ElectLeaders (API key 43), versions 0 to 2.</summary>
-public sealed class ElectLeadersResponse : IThrottledResponse, IThrottleable, IMessageType<ElectLeadersResponse>
+public sealed class ElectLeadersResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ElectLeadersResponse>
 {
     public static ApiKey Key => ApiKey.ElectLeaders;
 
@@ -79,6 +79,18 @@ public sealed class ElectLeadersResponse : IThrottledResponse, IThrottleable, IM
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in ReplicaElectionResults)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class ReplicaElectionResult : IMessage
     {
         public string Topic { get; set; } = "";
@@ -110,6 +122,14 @@ public sealed class ElectLeadersResponse : IThrottledResponse, IThrottleable, IM
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in PartitionResult)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -173,6 +193,14 @@ public sealed class ElectLeadersResponse : IThrottledResponse, IThrottleable, IM
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

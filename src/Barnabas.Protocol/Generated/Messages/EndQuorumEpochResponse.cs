@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of EndQuorumEpoch (API key 54), versions 0 to 1.</summary>
-public sealed class EndQuorumEpochResponse : IResponse, IMessageType<EndQuorumEpochResponse>
+public sealed class EndQuorumEpochResponse : IResponse, IErrorSource, IMessageType<EndQuorumEpochResponse>
 {
     public static ApiKey Key => ApiKey.EndQuorumEpoch;
 
@@ -95,6 +95,18 @@ public sealed class EndQuorumEpochResponse : IResponse, IMessageType<EndQuorumEp
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class TopicData : IMessage
     {
         public string TopicName { get; set; } = "";
@@ -126,6 +138,14 @@ public sealed class EndQuorumEpochResponse : IResponse, IMessageType<EndQuorumEp
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -193,6 +213,14 @@ public sealed class EndQuorumEpochResponse : IResponse, IMessageType<EndQuorumEp
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of EndTxn (API key 26), versions 0 to 5.</summary>
-public sealed class EndTxnResponse : IThrottledResponse, IThrottleable, IMessageType<EndTxnResponse>
+public sealed class EndTxnResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<EndTxnResponse>
 {
     public static ApiKey Key => ApiKey.EndTxn;
 
@@ -83,6 +83,14 @@ public sealed class EndTxnResponse : IThrottledResponse, IThrottleable, IMessage
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of Envelope (API key 58), version 0.</summary>
-public sealed class EnvelopeResponse : IResponse, IMessageType<EnvelopeResponse>
+public sealed class EnvelopeResponse : IResponse, IErrorSource, IMessageType<EnvelopeResponse>
 {
     public static ApiKey Key => ApiKey.Envelope;
 
@@ -50,5 +50,13 @@ public sealed class EnvelopeResponse : IResponse, IMessageType<EnvelopeResponse>
         writer.WriteNullableBytes(ResponseData, true);
         writer.WriteInt16((short)ErrorCode);
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 }

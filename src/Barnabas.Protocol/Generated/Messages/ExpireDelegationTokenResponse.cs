@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ExpireDelegationToken (API key 40), versions 0 to 2.</summary>
-public sealed class ExpireDelegationTokenResponse : IThrottledResponse, IThrottleable, IMessageType<ExpireDelegationTokenResponse>
+public sealed class ExpireDelegationTokenResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ExpireDelegationTokenResponse>
 {
     public static ApiKey Key => ApiKey.ExpireDelegationToken;
 
@@ -65,6 +65,14 @@ public sealed class ExpireDelegationTokenResponse : IThrottledResponse, IThrottl
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of Fetch (API key 1), versions 0 to 18.</summary>
-public sealed class FetchResponse : IThrottledResponse, IThrottleable, IMessageType<FetchResponse>
+public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<FetchResponse>
 {
     public static ApiKey Key => ApiKey.Fetch;
 
@@ -128,6 +128,18 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IMessageT
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Responses)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class FetchableTopicResponse : IMessage
     {
         /// <summary>Versions 0-12.</summary>
@@ -177,6 +189,14 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IMessageT
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -367,6 +387,14 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IMessageT
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

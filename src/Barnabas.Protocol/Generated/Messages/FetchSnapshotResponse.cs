@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of FetchSnapshot (API key 59), versions 0 to 1.</summary>
-public sealed class FetchSnapshotResponse : IThrottledResponse, IThrottleable, IMessageType<FetchSnapshotResponse>
+public sealed class FetchSnapshotResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<FetchSnapshotResponse>
 {
     public static ApiKey Key => ApiKey.FetchSnapshot;
 
@@ -87,6 +87,18 @@ public sealed class FetchSnapshotResponse : IThrottledResponse, IThrottleable, I
         writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class TopicSnapshot : IMessage
     {
         public string Name { get; set; } = "";
@@ -107,6 +119,14 @@ public sealed class FetchSnapshotResponse : IThrottledResponse, IThrottleable, I
             writer.WriteString(Name, true, "Name");
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static TopicSnapshot Read(ref MessageReader reader, short version)
@@ -198,6 +218,14 @@ public sealed class FetchSnapshotResponse : IThrottledResponse, IThrottleable, I
                 writer.EndTag(start);
             }
             writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionSnapshot Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of FindCoordinator (API key 10), versions 0 to 6.</summary>
-public sealed class FindCoordinatorResponse : IThrottledResponse, IThrottleable, IMessageType<FindCoordinatorResponse>
+public sealed class FindCoordinatorResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<FindCoordinatorResponse>
 {
     public static ApiKey Key => ApiKey.FindCoordinator;
 
@@ -153,6 +153,18 @@ public sealed class FindCoordinatorResponse : IThrottledResponse, IThrottleable,
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Coordinators)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class Coordinator : IMessage
     {
         public string Key { get; set; } = "";
@@ -189,6 +201,14 @@ public sealed class FindCoordinatorResponse : IThrottledResponse, IThrottleable,
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static Coordinator Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of GetTelemetrySubscriptions (API key 71), version 0.</summary>
-public sealed class GetTelemetrySubscriptionsResponse : IThrottledResponse, IThrottleable, IMessageType<GetTelemetrySubscriptionsResponse>
+public sealed class GetTelemetrySubscriptionsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<GetTelemetrySubscriptionsResponse>
 {
     public static ApiKey Key => ApiKey.GetTelemetrySubscriptions;
 
@@ -78,5 +78,13 @@ public sealed class GetTelemetrySubscriptionsResponse : IThrottledResponse, IThr
         writer.WriteBoolean(DeltaTemporality);
         writer.WriteStringList(RequestedMetrics, true, false, "RequestedMetrics");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 }

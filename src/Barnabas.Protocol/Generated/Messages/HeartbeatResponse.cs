@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of Heartbeat (API key 12), versions 0 to 4.</summary>
-public sealed class HeartbeatResponse : IThrottledResponse, IThrottleable, IMessageType<HeartbeatResponse>
+public sealed class HeartbeatResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<HeartbeatResponse>
 {
     public static ApiKey Key => ApiKey.Heartbeat;
 
@@ -68,6 +68,14 @@ public sealed class HeartbeatResponse : IThrottledResponse, IThrottleable, IMess
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of IncrementalAlterConfigs (API key 44), versions 0 to 1.</summary>
-public sealed class IncrementalAlterConfigsResponse : IThrottledResponse, IThrottleable, IMessageType<IncrementalAlterConfigsResponse>
+public sealed class IncrementalAlterConfigsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<IncrementalAlterConfigsResponse>
 {
     public static ApiKey Key => ApiKey.IncrementalAlterConfigs;
 
@@ -64,6 +64,14 @@ public sealed class IncrementalAlterConfigsResponse : IThrottledResponse, IThrot
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Responses)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class AlterConfigsResourceResponse : IMessage
     {
         public ErrorCode ErrorCode { get; set; }
@@ -103,6 +111,14 @@ public sealed class IncrementalAlterConfigsResponse : IThrottledResponse, IThrot
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of InitProducerId (API key 22), versions 0 to 6.</summary>
-public sealed class InitProducerIdResponse : IThrottledResponse, IThrottleable, IMessageType<InitProducerIdResponse>
+public sealed class InitProducerIdResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<InitProducerIdResponse>
 {
     public static ApiKey Key => ApiKey.InitProducerId;
 
@@ -99,6 +99,14 @@ public sealed class InitProducerIdResponse : IThrottledResponse, IThrottleable, 
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

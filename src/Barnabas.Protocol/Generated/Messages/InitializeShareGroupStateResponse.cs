@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of InitializeShareGroupState (API key 83), version 0.</summary>
-public sealed class InitializeShareGroupStateResponse : IResponse, IMessageType<InitializeShareGroupStateResponse>
+public sealed class InitializeShareGroupStateResponse : IResponse, IErrorSource, IMessageType<InitializeShareGroupStateResponse>
 {
     public static ApiKey Key => ApiKey.InitializeShareGroupState;
 
@@ -48,6 +48,14 @@ public sealed class InitializeShareGroupStateResponse : IResponse, IMessageType<
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class InitializeStateResult : IMessage
     {
         public Guid TopicId { get; set; }
@@ -68,6 +76,14 @@ public sealed class InitializeShareGroupStateResponse : IResponse, IMessageType<
             writer.WriteUuid(TopicId);
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static InitializeStateResult Read(ref MessageReader reader, short version)
@@ -119,6 +135,14 @@ public sealed class InitializeShareGroupStateResponse : IResponse, IMessageType<
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionResult Read(ref MessageReader reader, short version)

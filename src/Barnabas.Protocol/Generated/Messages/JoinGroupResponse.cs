@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of JoinGroup (API key 11), versions 0 to 9.</summary>
-public sealed class JoinGroupResponse : IThrottledResponse, IThrottleable, IMessageType<JoinGroupResponse>
+public sealed class JoinGroupResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<JoinGroupResponse>
 {
     public static ApiKey Key => ApiKey.JoinGroup;
 
@@ -121,6 +121,14 @@ public sealed class JoinGroupResponse : IThrottledResponse, IThrottleable, IMess
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of LeaderAndIsr (API key 4), versions 0 to 7.</summary>
-public sealed class LeaderAndIsrResponse : IResponse, IMessageType<LeaderAndIsrResponse>
+public sealed class LeaderAndIsrResponse : IResponse, IErrorSource, IMessageType<LeaderAndIsrResponse>
 {
     public static ApiKey Key => ApiKey.LeaderAndIsr;
 
@@ -90,6 +90,22 @@ public sealed class LeaderAndIsrResponse : IResponse, IMessageType<LeaderAndIsrR
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in PartitionErrors)
+        {
+            part.CollectErrors(ref errors);
+        }
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class LeaderAndIsrTopicError : IMessage
     {
         public Guid TopicId { get; set; }
@@ -110,6 +126,14 @@ public sealed class LeaderAndIsrResponse : IResponse, IMessageType<LeaderAndIsrR
             writer.WriteUuid(TopicId);
             writer.WriteList(PartitionErrors, version, true, false, "PartitionErrors");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in PartitionErrors)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static LeaderAndIsrTopicError Read(ref MessageReader reader, short version)
@@ -179,6 +203,14 @@ public sealed class LeaderAndIsrResponse : IResponse, IMessageType<LeaderAndIsrR
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of LeaveGroup (API key 13), versions 0 to 5.</summary>
-public sealed class LeaveGroupResponse : IThrottledResponse, IThrottleable, IMessageType<LeaveGroupResponse>
+public sealed class LeaveGroupResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<LeaveGroupResponse>
 {
     public static ApiKey Key => ApiKey.LeaveGroup;
 
@@ -86,6 +86,18 @@ public sealed class LeaveGroupResponse : IThrottledResponse, IThrottleable, IMes
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Members)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class MemberResponse : IMessage
     {
         public string MemberId { get; set; } = "";
@@ -121,6 +133,14 @@ public sealed class LeaveGroupResponse : IThrottledResponse, IThrottleable, IMes
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ListConfigResources (API key 74), versions 0 to 1.</summary>
-public sealed class ListConfigResourcesResponse : IThrottledResponse, IThrottleable, IMessageType<ListConfigResourcesResponse>
+public sealed class ListConfigResourcesResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ListConfigResourcesResponse>
 {
     public static ApiKey Key => ApiKey.ListConfigResources;
 
@@ -54,6 +54,14 @@ public sealed class ListConfigResourcesResponse : IThrottledResponse, IThrottlea
         writer.WriteInt16((short)ErrorCode);
         writer.WriteList(ConfigResources, version, true, false, "ConfigResources");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 
     public sealed class ConfigResource : IMessage

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ListGroups (API key 16), versions 0 to 5.</summary>
-public sealed class ListGroupsResponse : IThrottledResponse, IThrottleable, IMessageType<ListGroupsResponse>
+public sealed class ListGroupsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ListGroupsResponse>
 {
     public static ApiKey Key => ApiKey.ListGroups;
 
@@ -72,6 +72,14 @@ public sealed class ListGroupsResponse : IThrottledResponse, IThrottleable, IMes
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 

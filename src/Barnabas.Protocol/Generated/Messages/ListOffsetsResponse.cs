@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ListOffsets (API key 2), versions 0 to 11.</summary>
-public sealed class ListOffsetsResponse : IThrottledResponse, IThrottleable, IMessageType<ListOffsetsResponse>
+public sealed class ListOffsetsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ListOffsetsResponse>
 {
     public static ApiKey Key => ApiKey.ListOffsets;
 
@@ -71,6 +71,14 @@ public sealed class ListOffsetsResponse : IThrottledResponse, IThrottleable, IMe
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class ListOffsetsTopicResponse : IMessage
     {
         public string Name { get; set; } = "";
@@ -102,6 +110,14 @@ public sealed class ListOffsetsResponse : IThrottledResponse, IThrottleable, IMe
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -221,6 +237,14 @@ public sealed class ListOffsetsResponse : IThrottledResponse, IThrottleable, IMe
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

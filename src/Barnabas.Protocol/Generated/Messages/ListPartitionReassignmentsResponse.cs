@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ListPartitionReassignments (API key 46), version 0.</summary>
-public sealed class ListPartitionReassignmentsResponse : IThrottledResponse, IThrottleable, IMessageType<ListPartitionReassignmentsResponse>
+public sealed class ListPartitionReassignmentsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ListPartitionReassignmentsResponse>
 {
     public static ApiKey Key => ApiKey.ListPartitionReassignments;
 
@@ -58,6 +58,14 @@ public sealed class ListPartitionReassignmentsResponse : IThrottledResponse, ITh
         writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
         writer.WriteList(Topics, version, true, false, "Topics");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 
     public sealed class OngoingTopicReassignment : IMessage

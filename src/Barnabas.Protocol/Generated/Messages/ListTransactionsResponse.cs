@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ListTransactions (API key 66), versions 0 to 2.</summary>
-public sealed class ListTransactionsResponse : IThrottledResponse, IThrottleable, IMessageType<ListTransactionsResponse>
+public sealed class ListTransactionsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ListTransactionsResponse>
 {
     public static ApiKey Key => ApiKey.ListTransactions;
 
@@ -58,6 +58,14 @@ public sealed class ListTransactionsResponse : IThrottledResponse, IThrottleable
         writer.WriteStringList(UnknownStateFilters, true, false, "UnknownStateFilters");
         writer.WriteList(TransactionStates, version, true, false, "TransactionStates");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 
     public sealed class TransactionStateData : IMessage

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of Metadata (API key 3), versions 0 to 13.</summary>
-public sealed class MetadataResponse : IThrottledResponse, IThrottleable, IMessageType<MetadataResponse>
+public sealed class MetadataResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<MetadataResponse>
 {
     public static ApiKey Key => ApiKey.Metadata;
 
@@ -120,6 +120,18 @@ public sealed class MetadataResponse : IThrottledResponse, IThrottleable, IMessa
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 
@@ -279,6 +291,18 @@ public sealed class MetadataResponse : IThrottledResponse, IThrottleable, IMessa
             }
         }
 
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
+        }
+
         internal static MetadataResponseTopic Read(ref MessageReader reader, short version)
         {
             MetadataResponseTopic value = new();
@@ -369,6 +393,14 @@ public sealed class MetadataResponse : IThrottledResponse, IThrottleable, IMessa
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

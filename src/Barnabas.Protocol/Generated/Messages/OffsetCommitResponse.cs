@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of OffsetCommit (API key 8), versions 0 to 10.</summary>
-public sealed class OffsetCommitResponse : IThrottledResponse, IThrottleable, IMessageType<OffsetCommitResponse>
+public sealed class OffsetCommitResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<OffsetCommitResponse>
 {
     public static ApiKey Key => ApiKey.OffsetCommit;
 
@@ -71,6 +71,14 @@ public sealed class OffsetCommitResponse : IThrottledResponse, IThrottleable, IM
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class OffsetCommitResponseTopic : IMessage
     {
         /// <summary>Versions 0-9.</summary>
@@ -120,6 +128,14 @@ public sealed class OffsetCommitResponse : IThrottledResponse, IThrottleable, IM
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -179,6 +195,14 @@ public sealed class OffsetCommitResponse : IThrottledResponse, IThrottleable, IM
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of OffsetDelete (API key 47), version 0.</summary>
-public sealed class OffsetDeleteResponse : IThrottledResponse, IThrottleable, IMessageType<OffsetDeleteResponse>
+public sealed class OffsetDeleteResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<OffsetDeleteResponse>
 {
     public static ApiKey Key => ApiKey.OffsetDelete;
 
@@ -58,6 +58,18 @@ public sealed class OffsetDeleteResponse : IThrottledResponse, IThrottleable, IM
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class OffsetDeleteResponseTopic : IMessage
     {
         public string Name { get; set; } = "";
@@ -79,6 +91,14 @@ public sealed class OffsetDeleteResponse : IThrottledResponse, IThrottleable, IM
             if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -128,6 +148,14 @@ public sealed class OffsetDeleteResponse : IThrottledResponse, IThrottleable, IM
             if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

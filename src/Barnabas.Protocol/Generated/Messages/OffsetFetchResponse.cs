@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of OffsetFetch (API key 9), versions 0 to 10.</summary>
-public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IMessageType<OffsetFetchResponse>
+public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<OffsetFetchResponse>
 {
     public static ApiKey Key => ApiKey.OffsetFetch;
 
@@ -108,6 +108,22 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IMe
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Groups)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class OffsetFetchResponseTopic : IMessage
     {
         public string Name { get; set; } = "";
@@ -139,6 +155,14 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IMe
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -220,6 +244,14 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IMe
             }
         }
 
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
+        }
+
         internal static OffsetFetchResponsePartition Read(ref MessageReader reader, short version)
         {
             OffsetFetchResponsePartition value = new();
@@ -269,6 +301,18 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IMe
             writer.WriteList(Topics, version, true, false, "Topics");
             writer.WriteInt16((short)ErrorCode);
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Topics)
+            {
+                part.CollectErrors(ref errors);
+            }
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static OffsetFetchResponseGroup Read(ref MessageReader reader, short version)
@@ -336,6 +380,14 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IMe
             writer.WriteTaggedFields(UnknownTaggedFields);
         }
 
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
+        }
+
         internal static OffsetFetchResponseTopics Read(ref MessageReader reader, short version)
         {
             OffsetFetchResponseTopics value = new();
@@ -393,6 +445,14 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IMe
             writer.WriteNullableString(Metadata, true, "Metadata");
             writer.WriteInt16((short)ErrorCode);
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static OffsetFetchResponsePartitions Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of OffsetForLeaderEpoch (API key 23), versions 0 to 4.</summary>
-public sealed class OffsetForLeaderEpochResponse : IThrottledResponse, IThrottleable, IMessageType<OffsetForLeaderEpochResponse>
+public sealed class OffsetForLeaderEpochResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<OffsetForLeaderEpochResponse>
 {
     public static ApiKey Key => ApiKey.OffsetForLeaderEpoch;
 
@@ -71,6 +71,14 @@ public sealed class OffsetForLeaderEpochResponse : IThrottledResponse, IThrottle
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class OffsetForLeaderTopicResult : IMessage
     {
         public string Topic { get; set; } = "";
@@ -102,6 +110,14 @@ public sealed class OffsetForLeaderEpochResponse : IThrottledResponse, IThrottle
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -176,6 +192,14 @@ public sealed class OffsetForLeaderEpochResponse : IThrottledResponse, IThrottle
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of Produce (API key 0), versions 0 to 13.</summary>
-public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IMessageType<ProduceResponse>
+public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ProduceResponse>
 {
     public static ApiKey Key => ApiKey.Produce;
 
@@ -102,6 +102,14 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IMessag
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Responses)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class TopicProduceResponse : IMessage
     {
         /// <summary>Versions 0-12.</summary>
@@ -151,6 +159,14 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IMessag
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in PartitionResponses)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -291,6 +307,14 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IMessag
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of PushTelemetry (API key 72), version 0.</summary>
-public sealed class PushTelemetryResponse : IThrottledResponse, IThrottleable, IMessageType<PushTelemetryResponse>
+public sealed class PushTelemetryResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<PushTelemetryResponse>
 {
     public static ApiKey Key => ApiKey.PushTelemetry;
 
@@ -50,5 +50,13 @@ public sealed class PushTelemetryResponse : IThrottledResponse, IThrottleable, I
         writer.WriteInt32(ThrottleTimeMs);
         writer.WriteInt16((short)ErrorCode);
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 }

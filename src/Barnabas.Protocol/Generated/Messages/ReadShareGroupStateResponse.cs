@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ReadShareGroupState (API key 84), version 0.</summary>
-public sealed class ReadShareGroupStateResponse : IResponse, IMessageType<ReadShareGroupStateResponse>
+public sealed class ReadShareGroupStateResponse : IResponse, IErrorSource, IMessageType<ReadShareGroupStateResponse>
 {
     public static ApiKey Key => ApiKey.ReadShareGroupState;
 
@@ -48,6 +48,14 @@ public sealed class ReadShareGroupStateResponse : IResponse, IMessageType<ReadSh
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class ReadStateResult : IMessage
     {
         public Guid TopicId { get; set; }
@@ -68,6 +76,14 @@ public sealed class ReadShareGroupStateResponse : IResponse, IMessageType<ReadSh
             writer.WriteUuid(TopicId);
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static ReadStateResult Read(ref MessageReader reader, short version)
@@ -131,6 +147,14 @@ public sealed class ReadShareGroupStateResponse : IResponse, IMessageType<ReadSh
             writer.WriteInt64(StartOffset);
             writer.WriteList(StateBatches, version, true, false, "StateBatches");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionResult Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ReadShareGroupStateSummary (API key 87), versions 0 to 1.</summary>
-public sealed class ReadShareGroupStateSummaryResponse : IResponse, IMessageType<ReadShareGroupStateSummaryResponse>
+public sealed class ReadShareGroupStateSummaryResponse : IResponse, IErrorSource, IMessageType<ReadShareGroupStateSummaryResponse>
 {
     public static ApiKey Key => ApiKey.ReadShareGroupStateSummary;
 
@@ -48,6 +48,14 @@ public sealed class ReadShareGroupStateSummaryResponse : IResponse, IMessageType
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class ReadStateSummaryResult : IMessage
     {
         public Guid TopicId { get; set; }
@@ -68,6 +76,14 @@ public sealed class ReadShareGroupStateSummaryResponse : IResponse, IMessageType
             writer.WriteUuid(TopicId);
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static ReadStateSummaryResult Read(ref MessageReader reader, short version)
@@ -142,6 +158,14 @@ public sealed class ReadShareGroupStateSummaryResponse : IResponse, IMessageType
                 writer.WriteInt32(DeliveryCompleteCount);
             }
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionResult Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of RemoveRaftVoter (API key 81), version 0.</summary>
-public sealed class RemoveRaftVoterResponse : IThrottledResponse, IThrottleable, IMessageType<RemoveRaftVoterResponse>
+public sealed class RemoveRaftVoterResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<RemoveRaftVoterResponse>
 {
     public static ApiKey Key => ApiKey.RemoveRaftVoter;
 
@@ -54,5 +54,13 @@ public sealed class RemoveRaftVoterResponse : IThrottledResponse, IThrottleable,
         writer.WriteInt16((short)ErrorCode);
         writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 }

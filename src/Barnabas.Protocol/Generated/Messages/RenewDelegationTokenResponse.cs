@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of RenewDelegationToken (API key 39), versions 0 to 2.</summary>
-public sealed class RenewDelegationTokenResponse : IThrottledResponse, IThrottleable, IMessageType<RenewDelegationTokenResponse>
+public sealed class RenewDelegationTokenResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<RenewDelegationTokenResponse>
 {
     public static ApiKey Key => ApiKey.RenewDelegationToken;
 
@@ -65,6 +65,14 @@ public sealed class RenewDelegationTokenResponse : IThrottledResponse, IThrottle
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of SaslAuthenticate (API key 36), versions 0 to 2.</summary>
-public sealed class SaslAuthenticateResponse : IResponse, IMessageType<SaslAuthenticateResponse>
+public sealed class SaslAuthenticateResponse : IResponse, IErrorSource, IMessageType<SaslAuthenticateResponse>
 {
     public static ApiKey Key => ApiKey.SaslAuthenticate;
 
@@ -76,6 +76,14 @@ public sealed class SaslAuthenticateResponse : IResponse, IMessageType<SaslAuthe
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

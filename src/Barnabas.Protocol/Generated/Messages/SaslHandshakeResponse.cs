@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of SaslHandshake (API key 17), versions 0 to 1.</summary>
-public sealed class SaslHandshakeResponse : IResponse, IMessageType<SaslHandshakeResponse>
+public sealed class SaslHandshakeResponse : IResponse, IErrorSource, IMessageType<SaslHandshakeResponse>
 {
     public static ApiKey Key => ApiKey.SaslHandshake;
 
@@ -51,6 +51,14 @@ public sealed class SaslHandshakeResponse : IResponse, IMessageType<SaslHandshak
         if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ShareAcknowledge (API key 79), versions 0 to 2.</summary>
-public sealed class ShareAcknowledgeResponse : IThrottledResponse, IThrottleable, IMessageType<ShareAcknowledgeResponse>
+public sealed class ShareAcknowledgeResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ShareAcknowledgeResponse>
 {
     public static ApiKey Key => ApiKey.ShareAcknowledge;
 
@@ -75,6 +75,18 @@ public sealed class ShareAcknowledgeResponse : IThrottledResponse, IThrottleable
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Responses)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class ShareAcknowledgeTopicResponse : IMessage
     {
         public Guid TopicId { get; set; }
@@ -95,6 +107,14 @@ public sealed class ShareAcknowledgeResponse : IThrottledResponse, IThrottleable
             writer.WriteUuid(TopicId);
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static ShareAcknowledgeTopicResponse Read(ref MessageReader reader, short version)
@@ -150,6 +170,14 @@ public sealed class ShareAcknowledgeResponse : IThrottledResponse, IThrottleable
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             CurrentLeader.Encode(writer, version);
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionData Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ShareFetch (API key 78), versions 0 to 2.</summary>
-public sealed class ShareFetchResponse : IThrottledResponse, IThrottleable, IMessageType<ShareFetchResponse>
+public sealed class ShareFetchResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ShareFetchResponse>
 {
     public static ApiKey Key => ApiKey.ShareFetch;
 
@@ -79,6 +79,18 @@ public sealed class ShareFetchResponse : IThrottledResponse, IThrottleable, IMes
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Responses)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class ShareFetchableTopicResponse : IMessage
     {
         public Guid TopicId { get; set; }
@@ -99,6 +111,14 @@ public sealed class ShareFetchResponse : IThrottledResponse, IThrottleable, IMes
             writer.WriteUuid(TopicId);
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static ShareFetchableTopicResponse Read(ref MessageReader reader, short version)
@@ -177,6 +197,18 @@ public sealed class ShareFetchResponse : IThrottledResponse, IThrottleable, IMes
             }
             writer.WriteList(AcquiredRecords, version, true, false, "AcquiredRecords");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
+            if (AcknowledgeErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(AcknowledgeErrorCode);
+            }
         }
 
         internal static PartitionData Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ShareGroupDescribe (API key 77), versions 0 to 1.</summary>
-public sealed class ShareGroupDescribeResponse : IThrottledResponse, IThrottleable, IMessageType<ShareGroupDescribeResponse>
+public sealed class ShareGroupDescribeResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ShareGroupDescribeResponse>
 {
     public static ApiKey Key => ApiKey.ShareGroupDescribe;
 
@@ -50,6 +50,14 @@ public sealed class ShareGroupDescribeResponse : IThrottledResponse, IThrottleab
         writer.WriteInt32(ThrottleTimeMs);
         writer.WriteList(Groups, version, true, false, "Groups");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Groups)
+        {
+            part.CollectErrors(ref errors);
+        }
     }
 
     public sealed class DescribedGroup : IMessage
@@ -100,6 +108,14 @@ public sealed class ShareGroupDescribeResponse : IThrottledResponse, IThrottleab
             writer.WriteList(Members, version, true, false, "Members");
             writer.WriteInt32(AuthorizedOperations);
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static DescribedGroup Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of ShareGroupHeartbeat (API key 76), versions 0 to 1.</summary>
-public sealed class ShareGroupHeartbeatResponse : IThrottledResponse, IThrottleable, IMessageType<ShareGroupHeartbeatResponse>
+public sealed class ShareGroupHeartbeatResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ShareGroupHeartbeatResponse>
 {
     public static ApiKey Key => ApiKey.ShareGroupHeartbeat;
 
@@ -71,6 +71,14 @@ public sealed class ShareGroupHeartbeatResponse : IThrottledResponse, IThrottlea
         writer.WriteInt8(Assignment is null ? (sbyte)-1 : (sbyte)1);
         Assignment?.Encode(writer, version);
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 
     public sealed class AssignmentData : IMessage

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of StopReplica (API key 5), versions 0 to 4.</summary>
-public sealed class StopReplicaResponse : IResponse, IMessageType<StopReplicaResponse>
+public sealed class StopReplicaResponse : IResponse, IErrorSource, IMessageType<StopReplicaResponse>
 {
     public static ApiKey Key => ApiKey.StopReplica;
 
@@ -64,6 +64,18 @@ public sealed class StopReplicaResponse : IResponse, IMessageType<StopReplicaRes
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in PartitionErrors)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class StopReplicaPartitionError : IMessage
     {
         public string TopicName { get; set; } = "";
@@ -99,6 +111,14 @@ public sealed class StopReplicaResponse : IResponse, IMessageType<StopReplicaRes
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of StreamsGroupDescribe (API key 89), version 0.</summary>
-public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottleable, IMessageType<StreamsGroupDescribeResponse>
+public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<StreamsGroupDescribeResponse>
 {
     public static ApiKey Key => ApiKey.StreamsGroupDescribe;
 
@@ -50,6 +50,14 @@ public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottle
         writer.WriteInt32(ThrottleTimeMs);
         writer.WriteList(Groups, version, true, false, "Groups");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Groups)
+        {
+            part.CollectErrors(ref errors);
+        }
     }
 
     public sealed class DescribedGroup : IMessage
@@ -101,6 +109,14 @@ public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottle
             writer.WriteList(Members, version, true, false, "Members");
             writer.WriteInt32(AuthorizedOperations);
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static DescribedGroup Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of StreamsGroupHeartbeat (API key 88), version 0.</summary>
-public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottleable, IMessageType<StreamsGroupHeartbeatResponse>
+public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<StreamsGroupHeartbeatResponse>
 {
     public static ApiKey Key => ApiKey.StreamsGroupHeartbeat;
 
@@ -98,6 +98,14 @@ public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottl
         writer.WriteInt32(EndpointInformationEpoch);
         writer.WriteList(PartitionsByUserEndpoint, version, true, true, "PartitionsByUserEndpoint");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 
     public sealed class EndpointToPartitions : IMessage

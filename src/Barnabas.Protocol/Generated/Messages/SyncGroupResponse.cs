@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of SyncGroup (API key 14), versions 0 to 5.</summary>
-public sealed class SyncGroupResponse : IThrottledResponse, IThrottleable, IMessageType<SyncGroupResponse>
+public sealed class SyncGroupResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<SyncGroupResponse>
 {
     public static ApiKey Key => ApiKey.SyncGroup;
 
@@ -94,6 +94,14 @@ public sealed class SyncGroupResponse : IThrottledResponse, IThrottleable, IMess
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of TxnOffsetCommit (API key 28), versions 0 to 5.</summary>
-public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable, IMessageType<TxnOffsetCommitResponse>
+public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<TxnOffsetCommitResponse>
 {
     public static ApiKey Key => ApiKey.TxnOffsetCommit;
 
@@ -64,6 +64,14 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class TxnOffsetCommitResponseTopic : IMessage
     {
         public string Name { get; set; } = "";
@@ -95,6 +103,14 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -154,6 +170,14 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of UnregisterBroker (API key 64), version 0.</summary>
-public sealed class UnregisterBrokerResponse : IThrottledResponse, IThrottleable, IMessageType<UnregisterBrokerResponse>
+public sealed class UnregisterBrokerResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<UnregisterBrokerResponse>
 {
     public static ApiKey Key => ApiKey.UnregisterBroker;
 
@@ -54,5 +54,13 @@ public sealed class UnregisterBrokerResponse : IThrottledResponse, IThrottleable
         writer.WriteInt16((short)ErrorCode);
         writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
         writer.WriteTaggedFields(UnknownTaggedFields);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 }

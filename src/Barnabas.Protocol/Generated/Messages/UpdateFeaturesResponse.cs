@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of UpdateFeatures (API key 57), versions 0 to 2.</summary>
-public sealed class UpdateFeaturesResponse : IThrottledResponse, IThrottleable, IMessageType<UpdateFeaturesResponse>
+public sealed class UpdateFeaturesResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<UpdateFeaturesResponse>
 {
     public static ApiKey Key => ApiKey.UpdateFeatures;
 
@@ -67,6 +67,18 @@ public sealed class UpdateFeaturesResponse : IThrottledResponse, IThrottleable, 
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class UpdatableFeatureResult : IMessage
     {
         public string Feature { get; set; } = "";
@@ -91,6 +103,14 @@ public sealed class UpdateFeaturesResponse : IThrottledResponse, IThrottleable, 
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static UpdatableFeatureResult Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of UpdateMetadata (API key 6), versions 0 to 8.</summary>
-public sealed class UpdateMetadataResponse : IResponse, IMessageType<UpdateMetadataResponse>
+public sealed class UpdateMetadataResponse : IResponse, IErrorSource, IMessageType<UpdateMetadataResponse>
 {
     public static ApiKey Key => ApiKey.UpdateMetadata;
 
@@ -57,6 +57,14 @@ public sealed class UpdateMetadataResponse : IResponse, IMessageType<UpdateMetad
         else if (UnknownTaggedFields is { Count: > 0 })
         {
             ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+        }
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
         }
     }
 }

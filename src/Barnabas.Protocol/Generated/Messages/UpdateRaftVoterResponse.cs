@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of UpdateRaftVoter (API key 82), version 0.</summary>
-public sealed class UpdateRaftVoterResponse : IThrottledResponse, IThrottleable, IMessageType<UpdateRaftVoterResponse>
+public sealed class UpdateRaftVoterResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<UpdateRaftVoterResponse>
 {
     public static ApiKey Key => ApiKey.UpdateRaftVoter;
 
@@ -78,6 +78,14 @@ public sealed class UpdateRaftVoterResponse : IThrottledResponse, IThrottleable,
             writer.EndTag(start);
         }
         writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);
+    }
+
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
     }
 
     public sealed class CurrentLeaderData : IMessage

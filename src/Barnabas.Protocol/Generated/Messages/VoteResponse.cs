@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of Vote (API key 52), versions 0 to 2.</summary>
-public sealed class VoteResponse : IResponse, IMessageType<VoteResponse>
+public sealed class VoteResponse : IResponse, IErrorSource, IMessageType<VoteResponse>
 {
     public static ApiKey Key => ApiKey.Vote;
 
@@ -83,6 +83,18 @@ public sealed class VoteResponse : IResponse, IMessageType<VoteResponse>
         writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        if (ErrorCode != ErrorCode.None)
+        {
+            (errors ??= []).Add(ErrorCode);
+        }
+        foreach (var part in Topics)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class TopicData : IMessage
     {
         public string TopicName { get; set; } = "";
@@ -103,6 +115,14 @@ public sealed class VoteResponse : IResponse, IMessageType<VoteResponse>
             writer.WriteString(TopicName, true, "TopicName");
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static TopicData Read(ref MessageReader reader, short version)
@@ -162,6 +182,14 @@ public sealed class VoteResponse : IResponse, IMessageType<VoteResponse>
             writer.WriteInt32(LeaderEpoch);
             writer.WriteBoolean(VoteGranted);
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionData Read(ref MessageReader reader, short version)

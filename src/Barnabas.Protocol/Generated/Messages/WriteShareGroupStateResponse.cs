@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of WriteShareGroupState (API key 85), versions 0 to 1.</summary>
-public sealed class WriteShareGroupStateResponse : IResponse, IMessageType<WriteShareGroupStateResponse>
+public sealed class WriteShareGroupStateResponse : IResponse, IErrorSource, IMessageType<WriteShareGroupStateResponse>
 {
     public static ApiKey Key => ApiKey.WriteShareGroupState;
 
@@ -48,6 +48,14 @@ public sealed class WriteShareGroupStateResponse : IResponse, IMessageType<Write
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Results)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class WriteStateResult : IMessage
     {
         public Guid TopicId { get; set; }
@@ -68,6 +76,14 @@ public sealed class WriteShareGroupStateResponse : IResponse, IMessageType<Write
             writer.WriteUuid(TopicId);
             writer.WriteList(Partitions, version, true, false, "Partitions");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
         }
 
         internal static WriteStateResult Read(ref MessageReader reader, short version)
@@ -119,6 +135,14 @@ public sealed class WriteShareGroupStateResponse : IResponse, IMessageType<Write
             writer.WriteInt16((short)ErrorCode);
             writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
             writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
+            }
         }
 
         internal static PartitionResult Read(ref MessageReader reader, short version)

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of WriteTxnMarkers (API key 27), versions 0 to 2.</summary>
-public sealed class WriteTxnMarkersResponse : IResponse, IMessageType<WriteTxnMarkersResponse>
+public sealed class WriteTxnMarkersResponse : IResponse, IErrorSource, IMessageType<WriteTxnMarkersResponse>
 {
     public static ApiKey Key => ApiKey.WriteTxnMarkers;
 
@@ -60,6 +60,14 @@ public sealed class WriteTxnMarkersResponse : IResponse, IMessageType<WriteTxnMa
         }
     }
 
+    void IErrorSource.CollectErrors(ref List<ErrorCode>? errors)
+    {
+        foreach (var part in Markers)
+        {
+            part.CollectErrors(ref errors);
+        }
+    }
+
     public sealed class WritableTxnMarkerResult : IMessage
     {
         public long ProducerId { get; set; }
@@ -91,6 +99,14 @@ public sealed class WriteTxnMarkersResponse : IResponse, IMessageType<WriteTxnMa
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Topics)
+            {
+                part.CollectErrors(ref errors);
             }
         }
 
@@ -153,6 +169,14 @@ public sealed class WriteTxnMarkersResponse : IResponse, IMessageType<WriteTxnMa
             }
         }
 
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            foreach (var part in Partitions)
+            {
+                part.CollectErrors(ref errors);
+            }
+        }
+
         internal static WritableTxnMarkerTopicResult Read(ref MessageReader reader, short version)
         {
             WritableTxnMarkerTopicResult value = new();
@@ -209,6 +233,14 @@ public sealed class WriteTxnMarkersResponse : IResponse, IMessageType<WriteTxnMa
             else if (UnknownTaggedFields is { Count: > 0 })
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
+            }
+        }
+
+        internal void CollectErrors(ref List<ErrorCode>? errors)
+        {
+            if (ErrorCode != ErrorCode.None)
+            {
+                (errors ??= []).Add(ErrorCode);
             }
         }
 
