@@ -28,10 +28,10 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
     {
         if (context.ApiVersion >= FirstVersionWithManyGroups)
         {
-            return new() { Groups = [.. await Task.WhenAll(request.Groups.Select(group => FetchAsync(context, group, request.RequireStable))).ConfigureAwait(false)] };
+            return new() { Groups = await FetchAsync(context, request.Groups, request.RequireStable).ConfigureAwait(false) };
         }
 
-        var only = await FetchAsync(context, OnlyGroupOf(request), request.RequireStable).ConfigureAwait(false);
+        var only = (await FetchAsync(context, [OnlyGroupOf(request)], request.RequireStable).ConfigureAwait(false))[0];
         return new()
         {
             ErrorCode = context.ApiVersion >= FirstVersionWithErrorOfAll ? only.ErrorCode : ErrorCode.None,
@@ -50,35 +50,65 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         };
     }
 
-    private async Task<OffsetFetchResponseGroup> FetchAsync(RequestContext context, OffsetFetchRequestGroup group, bool requireStable)
+    private async Task<List<OffsetFetchResponseGroup>> FetchAsync(RequestContext context, List<OffsetFetchRequestGroup> requested, bool requireStable)
     {
-        if (!context.May(Right.DescribeGroup, group.GroupId))
+        var questions = requested.ConvertAll(group => Screen(context, group));
+        var answers = await GroupsByPartition.AskAsync<Question, List<OffsetFetchResponseGroup>, OffsetFetchResponseGroup>(
+            groups,
+            questions,
+            static question => question.Group.GroupId,
+            static question => question.IsAllowed,
+            (shard, decision, some, reply) => decision.Reply(reply, [.. some.Select(question => shard.Offsets.Fetch(question.Group, requireStable))]),
+            static answers => answers,
+            static (_, error) => new() { ErrorCode = OfClients(error) }).ConfigureAwait(false);
+        for (int i = 0; i < answers.Count; i++)
         {
-            return Refused(context.ApiVersion, group, ErrorCode.GroupAuthorizationFailed);
+            answers[i] = Complete(context, questions[i], answers[i]);
         }
 
-        bool byId = context.ApiVersion >= FirstVersionWithTopicIds;
-        var unknown = byId && group.Topics is not null ? TakeUnknown(group) : [];
-        var forbidden = group.Topics is null ? [] : context.TakeRefused(group.Topics, Right.DescribeTopic, static topic => topic.Name);
-        var answer = await groups.AskAsync<OffsetFetchResponseGroup>(
-            group.GroupId, (shard, decision, reply) => shard.Offsets.Fetch(decision, group, requireStable, reply)).ConfigureAwait(false);
-        var error = answer.Response?.ErrorCode ?? OfClients(answer.Error);
-        if (error != ErrorCode.None)
+        return answers;
+    }
+
+    /// <summary>Takes the topics that the coordinator need not hear of out of the request.</summary>
+    private Question Screen(RequestContext context, OffsetFetchRequestGroup group)
+    {
+        bool isAllowed = context.May(Right.DescribeGroup, group.GroupId);
+        if (!isAllowed || group.Topics is null)
         {
-            group.Topics?.AddRange(forbidden);
-            return Refused(context.ApiVersion, group, error);
+            return new(group, isAllowed, [], []);
         }
 
-        var response = answer.Response!;
-        response.Topics.RemoveAll(topic => group.Topics is null && !context.Has(Right.DescribeTopic, topic.Name));
-        if (byId && group.Topics is null)
+        var unknown = context.ApiVersion >= FirstVersionWithTopicIds ? TakeUnknown(group) : [];
+        return new(group, isAllowed, unknown, context.TakeRefused(group.Topics, Right.DescribeTopic, static topic => topic.Name));
+    }
+
+    private OffsetFetchResponseGroup Complete(RequestContext context, Question question, OffsetFetchResponseGroup answer)
+    {
+        var group = question.Group;
+        if (answer.ErrorCode != ErrorCode.None)
         {
-            response.Topics = WithIds(response.Topics);
+            group.Topics?.AddRange(question.Forbidden);
+            return Refused(context.ApiVersion, group, answer.ErrorCode);
         }
 
-        response.Topics.AddRange(unknown);
-        response.Topics.AddRange(forbidden.Select(static topic => Refused(topic, ErrorCode.TopicAuthorizationFailed)));
-        return response;
+        if (group.Topics is not null)
+        {
+            answer.Topics.AddRange(question.Unknown);
+            answer.Topics.AddRange(question.Forbidden.Select(static topic => Refused(topic, ErrorCode.TopicAuthorizationFailed)));
+            return answer;
+        }
+
+        if (context.Authorizer is not null)
+        {
+            answer.Topics = answer.Topics.FindAll(topic => context.Has(Right.DescribeTopic, topic.Name));
+        }
+
+        if (context.ApiVersion >= FirstVersionWithTopicIds)
+        {
+            answer.Topics = WithIds(answer.Topics);
+        }
+
+        return answer;
     }
 
     /// <summary>Clients before 3.9 do not expect COORDINATOR_NOT_AVAILABLE here. NOT_COORDINATOR also makes them look for the coordinator again.</summary>
@@ -135,4 +165,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
             ErrorCode = error,
         }),
     };
+
+    private sealed record Question(
+        OffsetFetchRequestGroup Group, bool IsAllowed, IReadOnlyList<OffsetFetchResponseTopics> Unknown, IReadOnlyList<OffsetFetchRequest.OffsetFetchRequestTopics> Forbidden);
 }

@@ -47,14 +47,14 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
                 {
                     topicResponse.Partitions.Add(Failed(asked, ErrorCode.TopicAuthorizationFailed));
                 }
-                else if (!duplicates.TryGetValue((topic.Name, asked.PartitionIndex), out bool answered))
+                else if (!duplicates.TryGetValue(new(topic.Name, asked.PartitionIndex), out bool answered))
                 {
                     topicResponse.Partitions.Add(Answer(context.ApiVersion, topic.Name, asked, (IsolationLevel)request.IsolationLevel, request.ReplicaId >= 0));
                 }
                 else if (!answered)
                 {
                     topicResponse.Partitions.Add(Failed(asked, ErrorCode.InvalidRequest));
-                    duplicates[(topic.Name, asked.PartitionIndex)] = true;
+                    duplicates[new(topic.Name, asked.PartitionIndex)] = true;
                 }
             }
 
@@ -128,17 +128,17 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
     };
 
     /// <summary>Returns the partitions that are requested more than once. From v1 on, each of them gets a single error.</summary>
-    private static Dictionary<(string, int), bool> DuplicatesIn(ListOffsetsRequest request)
+    private static Dictionary<TopicPartition, bool> DuplicatesIn(ListOffsetsRequest request)
     {
-        HashSet<(string, int)> seen = [];
-        Dictionary<(string, int), bool> twice = [];
+        HashSet<TopicPartition> seen = new(request.Topics.Count);
+        Dictionary<TopicPartition, bool> twice = [];
         foreach (var topic in request.Topics)
         {
             foreach (var partition in topic.Partitions)
             {
-                if (!seen.Add((topic.Name, partition.PartitionIndex)))
+                if (!seen.Add(new(topic.Name, partition.PartitionIndex)))
                 {
-                    twice[(topic.Name, partition.PartitionIndex)] = false;
+                    twice[new(topic.Name, partition.PartitionIndex)] = false;
                 }
             }
         }

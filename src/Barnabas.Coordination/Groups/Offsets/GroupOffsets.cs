@@ -90,19 +90,35 @@ public sealed class GroupOffsets
     /// <c>OffsetFetch</c> for one group: returns the requested topics, given by name and also by id if it is not empty, or everything that the group
     /// has. A missing offset is -1. With <paramref name="requireStable"/>, an offset that an open transaction may change is an error.
     /// </summary>
-    public void Fetch(Decision decision, OffsetFetchRequestGroup request, bool requireStable, PendingReply<OffsetFetchResponseGroup> reply)
+    public void Fetch(Decision decision, OffsetFetchRequestGroup request, bool requireStable, PendingReply<OffsetFetchResponseGroup> reply) =>
+        decision.Reply(reply, Fetch(request, requireStable));
+
+    /// <summary>The same, as part of a reply about several groups.</summary>
+    internal OffsetFetchResponseGroup Fetch(OffsetFetchRequestGroup request, bool requireStable)
     {
-        var group = _groups.Find(request.GroupId);
-        var error = group?.CheckOffsetFetch(request.MemberId, request.MemberEpoch) ?? ErrorCode.None;
+        var error = _groups.Find(request.GroupId)?.CheckOffsetFetch(request.MemberId, request.MemberEpoch) ?? ErrorCode.None;
         OffsetFetchResponseGroup response = new() { GroupId = request.GroupId, ErrorCode = error };
-        if (error == ErrorCode.None)
+        if (error != ErrorCode.None)
         {
-            response.Topics = request.Topics is { } named
-                ? [.. named.Select(topic => FetchNamed(request.GroupId, topic, requireStable))]
-                : [.. _committed.Of(request.GroupId).Select(topic => FetchAll(request.GroupId, topic.Key, topic.Value, requireStable))];
+            return response;
         }
 
-        decision.Reply(reply, response);
+        if (request.Topics is { } named)
+        {
+            foreach (var topic in named)
+            {
+                response.Topics.Add(FetchNamed(request.GroupId, topic, requireStable));
+            }
+        }
+        else
+        {
+            foreach (var (topic, partitions) in _committed.Of(request.GroupId))
+            {
+                response.Topics.Add(FetchAll(request.GroupId, topic, partitions, requireStable));
+            }
+        }
+
+        return response;
     }
 
     /// <summary><c>OffsetDelete</c>. Offsets of topics that a member subscribes to are kept.</summary>
