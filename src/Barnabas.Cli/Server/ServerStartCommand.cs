@@ -46,6 +46,7 @@ internal static class ServerStartCommand
             string? clusterId = container?.GetValueOrDefault(ContainerEnvironment.ClusterId);
             await using var http = HttpService.Begin(configuration, logging);
             await using var broker = await KafkaBroker.StartAsync(new() { Configuration = configuration, Logging = logging, ClusterId = clusterId is "" ? null : clusterId }, stop.Token);
+            StartGarbage.CollectIfLarge();
             await using var otlp = configuration.Monitoring.OtlpEndpoint is "" ? null : PushMetrics(broker, logging);
             if (http is not null)
             {
