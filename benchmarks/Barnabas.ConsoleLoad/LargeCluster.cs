@@ -40,20 +40,33 @@ internal static class LargeCluster
     public static async Task MeasureFirstAsync(string executable)
     {
         using var playwright = await Playwright.CreateAsync();
-        List<double> loads = [];
-        while (loads.Count < Visits)
+        List<double> filled = [], restarted = [];
+        while (filled.Count < Visits)
         {
             using var node = await StartFilledAsync(executable);
-            await using var browser = await StartBrowserAsync(playwright);
-            loads.Add(await VisitAsync(await browser.NewContextAsync(), node, SettlingMs));
+            filled.Add(await VisitInNewBrowserAsync(node));
+            await node.RestartAsync();
+            restarted.Add(await VisitInNewBrowserAsync(node));
         }
 
-        Console.WriteLine($"the first list of a new node in a new browser: median {loads.Percentile(50):F0} ms, from {loads.Min():F0} to {loads.Max():F0} ms");
+        foreach (var (kind, loads) in new[] { ("just filled", filled), ("restarted", restarted) })
+        {
+            Console.WriteLine($"the first list of a {kind} node in a new browser: median {loads.Percentile(50):F0} ms, from {loads.Min():F0} to {loads.Max():F0} ms");
+        }
+
+        async Task<double> VisitInNewBrowserAsync(NodeProcess node)
+        {
+            await using var browser = await StartBrowserAsync(playwright);
+            return await VisitAsync(await browser.NewContextAsync(), node, SettlingMs);
+        }
     }
 
     public static async Task MeasureAsync(string executable)
     {
         using var node = await StartFilledAsync(executable);
+        // The garbage of creating the topics would hide what the tabs take. An idle node has reached its usual size after half a minute.
+        await node.RestartAsync();
+        await Task.Delay(30_000);
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await StartBrowserAsync(playwright);
         var window = await browser.NewContextAsync();

@@ -9,6 +9,7 @@ using Barnabas.Broker.Membership;
 using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
+using Barnabas.Broker.Requests;
 using Barnabas.Broker.ZooKeeperMode;
 using Barnabas.Broker.ZooKeeperMode.Membership;
 using Barnabas.Metadata.Images;
@@ -88,6 +89,8 @@ internal sealed class BrokerParts
     public required NodeMonitor Monitor { get; init; }
 
     public required PartitionTable Partitions { get; init; }
+
+    public required LocalRequests Local { get; init; }
 
     /// <summary>Has the listeners of clients or, on a node that is only a controller, those of the other nodes.</summary>
     public SocketServer Server => _clientServer ?? _controllerServer!;
@@ -254,7 +257,12 @@ internal sealed class BrokerParts
                 cleaner.Start();
             }
 
-            return new(identity, handlers, logs, metadata, replication, znodes, groups, transactions, sasl, clientServer, controllerServer, storageLoop, cleaner, failed, logger) { Monitor = monitor, Partitions = partitions };
+            return new(identity, handlers, logs, metadata, replication, znodes, groups, transactions, sasl, clientServer, controllerServer, storageLoop, cleaner, failed, logger)
+            {
+                Monitor = monitor,
+                Partitions = partitions,
+                Local = new(handlers.Broker, storage.Threads),
+            };
         }
         catch (Exception failure)
         {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Barnabas.Broker;
 using Barnabas.Client.Administration;
 using Barnabas.WebConsole.Sessions;
@@ -19,6 +20,7 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker nod
         RespectRequiredConstructorParameters = true,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         Converters = { new JsonStringEnumConverter(allowIntegerValues: false) },
+        TypeInfoResolver = JsonTypeInfoResolver.Combine(FirstAnswers.Default, new DefaultJsonTypeInfoResolver()),
     };
 
     public Session Session => session;

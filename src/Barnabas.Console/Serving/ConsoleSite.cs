@@ -19,7 +19,7 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
     private static readonly TimeSpan PageInterval = TimeSpan.FromSeconds(2), TailInterval = TimeSpan.FromSeconds(0.5);
 
     private readonly EventStreams _streams = new(time);
-    private readonly SessionTable _sessions = new(address.HasTls, time);
+    private readonly SessionTable _sessions = new(address.HasTls, broker, time);
     private readonly ReadBudget _budget = new(time);
 
     private KafkaBroker Node => broker() ?? throw new Refusal("The node is starting. Try again in a moment.", HttpStatusCode.ServiceUnavailable);

@@ -14,7 +14,7 @@ namespace Barnabas.WebConsole.Sessions;
 /// Sends a user's requests to single brokers. Unlike the admin client it never retries, so that a page can show the rest of the cluster while a broker is down.
 /// Thread-safe.
 /// </summary>
-internal sealed class BrokerCalls(int nodeId, AdminOptions options) : IAsyncDisposable
+internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? own = null) : IAsyncDisposable
 {
     /// <summary>The times that ListOffsets takes for the two ends of a log.</summary>
     public const long Latest = -1, Earliest = -2;
@@ -44,6 +44,11 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options) : IAsyncDisp
     public async Task<T> SendAsync<T>(int broker, IRequest<T> request, short highestVersion = short.MaxValue)
         where T : class, IResponse, IMessageType<T>, new()
     {
+        if (broker == nodeId && own?.Answers(request.ApiKey) == true)
+        {
+            return (T)await WithinPatienceAsync(cancellation => own.AskAsync(request, highestVersion, cancellation));
+        }
+
         using var answer = await AskAsync(broker, request, highestVersion);
         return answer.Response;
     }
@@ -58,7 +63,8 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options) : IAsyncDisp
     public Task<bool> OffersAsync(ApiKey api) => WithinPatienceAsync(async cancellation => (await _cluster.VersionsAsync(await NearestAsync(), cancellation)).Find(api) is not null);
 
     /// <summary>Describes these topics, or with null all that the user may see.</summary>
-    public async Task<MetadataResponse> MetadataAsync(string[]? topics) => await SendAsync(await NearestAsync(), TopicMetadata.RequestFor(topics, short.MaxValue));
+    public async Task<MetadataResponse> MetadataAsync(string[]? topics) =>
+        await SendAsync(own?.Answers(ApiKey.Metadata) == true ? nodeId : await NearestAsync(), TopicMetadata.RequestFor(topics, short.MaxValue));
 
     /// <summary>The partitions of a topic with their leaders, but without offsets.</summary>
     public async Task<PartitionFacts[]> PartitionsAsync(string topic)

@@ -22,6 +22,8 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
 
     public int NodeId => configuration.NodeId;
 
+    public string ListenerName => listener.Name;
+
     public bool HasLogin => Protocol.HasSasl;
 
     private SecurityProtocol Protocol => (SecurityProtocol)listener.SecurityProtocol;

@@ -8,11 +8,11 @@ internal sealed class Session : IAsyncDisposable
 {
     private readonly Lazy<AdminClient> _admin;
 
-    public Session(string? user, int nodeId, AdminOptions options)
+    public Session(string? user, int nodeId, AdminOptions options, OwnBroker own)
     {
         User = user;
         Began = LastUsed = options.Time.GetUtcNow();
-        Brokers = new(nodeId, options);
+        Brokers = new(nodeId, options, own);
         Surveys = new(Brokers, options.Time);
         _admin = new(() => new(options));
     }

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
+using Barnabas.Broker;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Security;
 using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
 using Microsoft.AspNetCore.Http;
@@ -20,12 +22,13 @@ internal sealed class SessionTable : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _logins = new(MostLoginsAtOnce);
     private readonly CookieOptions _cookie;
+    private readonly Func<KafkaBroker?> _node;
     private readonly TimeProvider _time;
     private readonly ITimer _sweeper;
 
-    public SessionTable(bool hasTls, TimeProvider time)
+    public SessionTable(bool hasTls, Func<KafkaBroker?> node, TimeProvider time)
     {
-        _time = time;
+        (_node, _time) = (node, time);
         _cookie = new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = hasTls };
         _sweeper = time.CreateTimer(state => _ = SweepAsync(), null, SweepInterval, SweepInterval);
     }
@@ -40,7 +43,7 @@ internal sealed class SessionTable : IAsyncDisposable
             session = http.Request.Method == "POST" ? await SignInAsync(http, entrance) : null;
         }
 
-        return new { user = session?.User, needsLogin = session is null, node = entrance.NodeId };
+        return new Status { User = session?.User, NeedsLogin = session is null, Node = entrance.NodeId };
     }
 
     public Session Require(HttpContext http, Entrance entrance) => Find(http, entrance) ?? throw new Refusal("Sign in first.", HttpStatusCode.Unauthorized);
@@ -57,6 +60,8 @@ internal sealed class SessionTable : IAsyncDisposable
     /// <summary>Browsers share cookies between ports, and one machine may run several nodes, or tunnels to several clusters.</summary>
     private static string CookieOf(HttpContext http, Entrance entrance) => $"barnabas-{entrance.NodeId}-{http.Request.Host.Port}";
 
+    private Session Create(Entrance entrance, string? user, SaslOptions? login) => new(user, entrance.NodeId, entrance.OptionsOf(login, _time), new(_node, entrance.ListenerName));
+
     private bool IsExpired(Session session) => _time.GetUtcNow() - session.LastUsed > LongestIdle || (session.User is not null && _time.GetUtcNow() - session.Began > LongestLife);
 
     private Session? Find(HttpContext http, Entrance entrance)
@@ -64,7 +69,7 @@ internal sealed class SessionTable : IAsyncDisposable
         lock (_gate)
         {
             var session = !entrance.HasLogin
-                ? _sessions.GetValueOrDefault(AnonymousToken) ?? (_sessions[AnonymousToken] = new(null, entrance.NodeId, entrance.OptionsOf(null, _time)))
+                ? _sessions.GetValueOrDefault(AnonymousToken) ?? (_sessions[AnonymousToken] = Create(entrance, null, null))
                 : http.Request.Cookies[CookieOf(http, entrance)] is { Length: > 0 } token ? _sessions.GetValueOrDefault(token) : null;
             session = session is { User: not null } && IsExpired(session) ? null : session;
             session?.LastUsed = _time.GetUtcNow();
@@ -99,7 +104,7 @@ internal sealed class SessionTable : IAsyncDisposable
         {
             foreach (var login in entrance.LoginsOf(credentials.User, credentials.Password))
             {
-                var session = new Session(credentials.User, entrance.NodeId, entrance.OptionsOf(login, _time));
+                var session = Create(entrance, credentials.User, login);
                 try
                 {
                     await session.Brokers.ConnectAsync();
@@ -146,6 +151,15 @@ internal sealed class SessionTable : IAsyncDisposable
         }
 
         await Task.WhenAll(ended.Select(static pair => pair.Value.DisposeAsync().AsTask()));
+    }
+
+    internal sealed class Status
+    {
+        public string? User { get; set; }
+
+        public bool NeedsLogin { get; set; }
+
+        public int Node { get; set; }
     }
 
     private sealed record Credentials(string User, string Password)

@@ -17,6 +17,9 @@ internal sealed class PartitionFacts(string topic, MetadataResponse.MetadataResp
 
     public int[] OutOfSync { get; } = OutOfSyncIn(metadata);
 
+    /// <summary>Those of <see cref="OutOfSync"/> that a move is adding, and that are still copying the partition.</summary>
+    public int[] Adding { get; set; } = [];
+
     public int[] Offline { get; } = metadata.OfflineReplicas.ToArray();
 
     /// <summary>In the order of <see cref="Replicas"/>.</summary>

@@ -48,6 +48,7 @@ internal sealed class Survey
         await AskEachAsync(brokers, AskBoundsAsync);
         Brokers = brokers.ToDictionary(static broker => broker.Id);
         ForgetUntold();
+        await MoveSurvey.MarkAsync(_calls, brokers.Find(broker => broker.Id == Controller), [.. Partitions.Where(static partition => partition.OutOfSync is not [])]);
         await AskEachAsync(brokers, broker => Groups.AskAsync(broker.Id));
         Groups.EndRound(brokers.Exists(static broker => broker.Fault is not null) || Find("__consumer_offsets")?.Partitions.Any(static partition => partition.Leader < 0) == true);
         foreach (var topic in Topics)

@@ -1,8 +1,10 @@
+using System.Text.Json.Serialization;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.WebConsole.Surveys;
 
 /// <summary>What the brokers have told about a topic. Null stands for unknown.</summary>
+[JsonConverter(typeof(TopicJson))]
 internal sealed class TopicFacts
 {
     private long? _end, _worstLagSoFar = 0;

@@ -3,6 +3,7 @@ using System.Net;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Topics;
 
@@ -12,7 +13,7 @@ internal static class TopicApi
     public static async Task<object> ListAsync(ApiCall call)
     {
         var survey = await call.SurveyAsync();
-        return new { survey.Gaps, topics = survey.Topics.Select(static topic => new TopicSummary(topic)) };
+        return new Listing { Gaps = survey.Gaps, Topics = survey.Topics };
     }
 
     public static async Task<object> DescribeAsync(ApiCall call)
@@ -22,7 +23,7 @@ internal static class TopicApi
         return new
         {
             survey.Gaps,
-            summary = new TopicSummary(topic),
+            summary = topic,
             topic.Partitions,
             groups =
                 from reader in survey.Groups.All
@@ -63,6 +64,13 @@ internal static class TopicApi
             [ConfigResource.Topic(call["topic"])] = [.. values.Select(static pair => pair.Value is null ? ConfigAlteration.Delete(pair.Key) : ConfigAlteration.Set(pair.Key, pair.Value))],
         };
         (await call.Admin.IncrementalAlterConfigsAsync(alterations, null, call.Aborted)).Values.Single().EnsureSuccess();
+    }
+
+    internal sealed class Listing
+    {
+        public string[] Gaps { get; set; } = [];
+
+        public IEnumerable<TopicFacts> Topics { get; set; } = [];
     }
 
     private sealed record Creation(int? Partitions = null, short? Replicas = null, Dictionary<string, string>? Config = null);

@@ -1,7 +1,10 @@
+using System.Text.Json;
+using Barnabas.Client.Administration;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing.Fakes;
+using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
 using Barnabas.WebConsole.Tests.Fixtures;
@@ -45,6 +48,36 @@ public sealed class SurveyTests
             await survey.UpdateAsync(TimeSpan.FromSeconds(2));
             var topic = survey.Find("orders")!;
             return (topic.Groups, topic.WorstLag, topic.Rate);
+        }
+    }
+
+    [Fact]
+    public async Task The_own_broker_tells_the_same_without_a_connection_unless_there_are_quotas()
+    {
+        await using var site = await Site.StartAsync();
+        await site.FillAsync("orders", 3, 30, Shop.Order);
+        await Task.WhenAll(Enumerable.Range(0, 10).Select(number => site.CommitAsync($"group-{number}", "orders", number, 5)));
+        var node = site.Cluster.Broker;
+        AdminOptions options = new() { BootstrapServers = site.Cluster.BootstrapServers, ClientId = "surveyor" };
+        await using var local = new BrokerCalls(1, options, new(() => node, node.Listeners[0].Name));
+        await using var remote = new BrokerCalls(1, options with { ClientId = "other" });
+
+        string told = await TellAsync(local);
+        Assert.Contains("\"groups\":10,\"lag\":15", told);
+        Assert.Equal(await TellAsync(remote), told);
+        Assert.Equal(0, node.Disconnect("surveyor"));
+
+        await site.CallAsync("PUT quotas", new { key = "request_percentage", value = 200, user = "ANONYMOUS" });
+        await Wait.UntilAsync(() => Task.FromResult(!node.Image.ClientQuotas.Entities.IsEmpty));
+        Assert.Equal(told, await TellAsync(local));
+        Assert.NotEqual(0, node.Disconnect("surveyor"));
+
+        static async Task<string> TellAsync(BrokerCalls calls)
+        {
+            var survey = new Survey(calls);
+            await survey.UpdateAsync(TimeSpan.Zero);
+            var topic = survey.Find("orders")!;
+            return JsonSerializer.Serialize(new { survey.Gaps, topic, topic.Partitions, groups = survey.Groups.All.OrderBy(group => group.Name) }, ApiCall.Json);
         }
     }
 }

@@ -49,6 +49,9 @@ internal sealed class Tab(IPage page)
         await page.GotoAsync($"{origin}/#/{fragment}");
     }
 
+    /// <summary>Until the next load.</summary>
+    public Task TurnIntoPhoneAsync() => page.SetViewportSizeAsync(PhoneWidth, Height);
+
     /// <summary>Activates a control with the keyboard.</summary>
     public Task PressAsync(string name, AriaRole role = AriaRole.Button) => Front.GetByRole(role, new() { Name = name, Exact = true, Disabled = false }).Last.PressAsync("Enter");
 
@@ -79,6 +82,8 @@ internal sealed class Tab(IPage page)
         {
             await page.SetViewportSizeAsync(width, Height);
             await page.EmulateMediaAsync(new() { ColorScheme = scheme });
+            // Tables follow the width with the next frame.
+            await page.EvaluateAsync("new Promise(done => requestAnimationFrame(() => setTimeout(done)))");
             if (Environment.GetEnvironmentVariable("BARNABAS_SCREENSHOTS") is { Length: > 0 } directory)
             {
                 await page.EvaluateAsync("scrollTo(0, 0)");

@@ -76,6 +76,12 @@ public sealed class ClusterScreenTests(Shop shop)
         await tab.SeeAsync("scans-0 1 2 586 KiB of 1.7 MiB");
         await tab.SeeAsync("Under-replicated 0");
         await tab.InspectAsync("moving");
+        await tab.FollowAsync("Topics");
+        await tab.SeeAsync("scans 1 moving");
+        await tab.LoadAsync(site.Url, "topic?topic=scans&tab=partitions");
+        await tab.SeeAsync("2 copying");
+        await tab.FollowAsync("Cluster");
+        await tab.SeeAsync("Moving");
 
         await SetAsync(ConfigResource.Broker(2), "follower.replication.throttled.rate", "1000000000");
         await tab.MissAsync("Moving");

@@ -23,6 +23,16 @@ public sealed class TopicScreenTests(Shop shop)
     }
 
     [Fact]
+    public async Task A_phone_shows_the_columns_that_do_not_fit_below_their_row()
+    {
+        var tab = await shop.OpenAsync("topic?topic=shop.orders&tab=partitions");
+        await tab.TurnIntoPhoneAsync();
+        await tab.SeeAsync("Replicas 1 First offset 0 End offset 200");
+        await tab.FollowAsync("Configuration");
+        await tab.SeeAsync("Set by server.properties log.retention.ms");
+    }
+
+    [Fact]
     public async Task More_tabs_than_the_browser_has_connections_all_stay_current()
     {
         await shop.Site.Cluster.CreateTopicAsync("watched");

@@ -1,5 +1,5 @@
-import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { Fragment, type ComponentChildren } from "preact";
+import { useEffect, useState } from "preact/hooks";
 import type { Figure } from "./api";
 import { figure } from "./layout";
 import { parameter, setParameters } from "./route";
@@ -31,8 +31,24 @@ export const amount = <T,>(title: string, value: (row: T) => Figure, format = nu
 
 export const actions = <T,>(cell: (row: T) => ComponentChildren): Column<T> => ({ title: "Actions", style: "actions", cell });
 
-/** Leaves a column out on a phone. */
+/** On a phone, moves a column to a line below its row. */
 export const minor = <T,>(column: Column<T>): Column<T> => ({ ...column, style: `${column.style ?? ""} minor` });
+
+const isMinor = <T,>(column: Column<T>) => !!column.style?.includes("minor");
+
+/** As in styles/phone.css. */
+const phone = matchMedia("(width < 700px)");
+
+function usePhone() {
+    const [isPhone, setPhone] = useState(phone.matches);
+    useEffect(() => {
+        const follow = () => setPhone(phone.matches);
+        phone.addEventListener("change", follow);
+        follow();
+        return () => phone.removeEventListener("change", follow);
+    }, []);
+    return isPhone;
+}
 
 const compare = <T,>({ order = () => 0 }: Column<T>, a: T, b: T) => (order(a) < order(b) ? -1 : order(a) > order(b) ? 1 : 0);
 
@@ -51,6 +67,7 @@ interface Props<T> {
 
 export function Table<T>({ label, rows, columns, empty, sort, showsAll, keyOf }: Props<T>) {
     const [shown, setShown] = useState(showsAll ? Infinity : rowsAtOnce);
+    const below = usePhone() ? columns.filter(isMinor) : [];
     if (!rows.length) return <p class="card empty">{parameter("q") ? "Nothing matches your search." : empty}</p>;
 
     const chosen = sort ? parameter("sort") || sort : "";
@@ -81,11 +98,27 @@ export function Table<T>({ label, rows, columns, empty, sort, showsAll, keyOf }:
                     </thead>
                     <tbody>
                         {sorted.slice(0, shown).map((row) => (
-                            <tr key={keyOf?.(row)}>
-                                {columns.map((column) => (
-                                    <td class={column.style}>{column.cell(row)}</td>
-                                ))}
-                            </tr>
+                            <Fragment key={keyOf?.(row)}>
+                                <tr>
+                                    {columns.map((column) => (
+                                        <td class={column.style}>{column.cell(row)}</td>
+                                    ))}
+                                </tr>
+                                {below.length > 0 && (
+                                    <tr class="below">
+                                        <td colSpan={columns.length - below.length}>
+                                            <dl>
+                                                {below.map((column) => (
+                                                    <div>
+                                                        <dt>{column.title}</dt>
+                                                        <dd>{column.cell(row)}</dd>
+                                                    </div>
+                                                ))}
+                                            </dl>
+                                        </td>
+                                    </tr>
+                                )}
+                            </Fragment>
                         ))}
                     </tbody>
                 </table>

@@ -1,6 +1,5 @@
-const numbers = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
-
-export const number = (value: number) => numbers.format(value);
+/** As 1,234.5. Intl.NumberFormat would hold the first page up for 50 ms, while the browser loads its tables. */
+export const number = (value: number) => value.toFixed(1).replace(/\B(?=(\d{3})+\.)|\.0$/g, (match) => (match ? "" : ","));
 
 export const count = (value: number, noun: string) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
 

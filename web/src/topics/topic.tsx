@@ -18,6 +18,7 @@ interface Partition {
     leader: number;
     replicas: number[];
     outOfSync: number[];
+    adding: number[];
     start: Figure;
     end: Figure;
     bytes: Figure;
@@ -77,6 +78,16 @@ export function Topic() {
     );
 }
 
+function outOfSync({ outOfSync, adding }: Partition) {
+    const behind = outOfSync.filter((broker) => !adding.includes(broker));
+    if (!outOfSync.length) return "–";
+    return (
+        <>
+            {behind.length > 0 && <Badge tone="warn">{behind.join(", ")}</Badge>} {adding.length > 0 && <Badge>{adding.join(", ")} copying</Badge>}
+        </>
+    );
+}
+
 function Partitions({ topic, partitions }: { topic: string; partitions: Partition[] }) {
     const grow = (
         <Dialog title="Add partitions" action="Add" submit={({ total }) => change("PUT", url("topic/partitions", { topic }), Number(total))}>
@@ -97,7 +108,7 @@ function Partitions({ topic, partitions }: { topic: string; partitions: Partitio
                     { title: "Partition", order: (row) => row.index, cell: (row) => row.index },
                     { title: "Leader", order: (row) => row.leader, cell: (row) => (row.leader < 0 ? <Badge tone="bad">None</Badge> : row.leader) },
                     text("Replicas", (row) => row.replicas.join(", "), "minor"),
-                    { title: "Out of sync", cell: (row) => (row.outOfSync.length ? <Badge tone="warn">{row.outOfSync.join(", ")}</Badge> : "–") },
+                    { title: "Out of sync", cell: outOfSync },
                     minor(amount("First offset", (row) => row.start)),
                     minor(amount("End offset", (row) => row.end)),
                     minor(amount("Size", (row) => row.bytes, bytes)),

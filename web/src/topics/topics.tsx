@@ -12,6 +12,7 @@ export interface TopicSummary {
     partitions: number;
     replicas: number;
     outOfSync: number;
+    moving: number;
     leaderless: number;
     records: Figure;
     bytes: Figure;
@@ -35,6 +36,8 @@ const health = (topic: TopicSummary) =>
         <Badge tone="bad">{topic.leaderless} offline</Badge>
     ) : topic.outOfSync ? (
         <Badge tone="warn">{topic.outOfSync} out of sync</Badge>
+    ) : topic.moving ? (
+        <Badge>{topic.moving} moving</Badge>
     ) : (
         <Badge tone="good">In sync</Badge>
     );
@@ -78,7 +81,11 @@ export function Topics() {
                             empty="No topics to show yet."
                             columns={[
                                 { title: "Name", style: "prose", order: (topic) => topic.name, cell: (topic) => link("topic", topic.name) },
-                                { title: "Replicas", order: (topic) => (topic.leaderless ? -Infinity : -topic.outOfSync), cell: health },
+                                {
+                                    title: "Replicas",
+                                    order: (topic) => (topic.leaderless ? -Infinity : topic.outOfSync ? -topic.outOfSync : topic.moving ? 0 : 1),
+                                    cell: health,
+                                },
                                 minor(amount("Partitions", (topic) => topic.partitions)),
                                 minor(amount("Records", (topic) => topic.records)),
                                 minor(amount("Size", (topic) => topic.bytes, bytes)),

@@ -1,0 +1,15 @@
+using System.Text.Json.Serialization;
+using Barnabas.WebConsole.Sessions;
+using Barnabas.WebConsole.Topics;
+
+namespace Barnabas.WebConsole.Serving;
+
+/// <summary>
+/// The answers that the first page waits for. Others are described by reflection, which is slow to set up. A constructor with parameters would set it up too,
+/// so these are not records.
+/// </summary>
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(object))]
+[JsonSerializable(typeof(SessionTable.Status))]
+[JsonSerializable(typeof(TopicApi.Listing))]
+internal sealed partial class FirstAnswers : JsonSerializerContext;
