@@ -1,5 +1,8 @@
+using System.Buffers;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text;
+using System.Text.Unicode;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
 
@@ -11,6 +14,9 @@ namespace Barnabas.Storage.Checkpoints;
 public static class CheckpointFile
 {
     private const int Version = 0;
+
+    /// <summary>An int and a long with their signs, two spaces and a line break.</summary>
+    private const int LongestNumbers = 11 + 20 + 3;
 
     /// <summary>Reads <c>topic partition offset</c> entries. Returns none if there is no file, or an empty one as Apache Kafka creates at its start.</summary>
     /// <exception cref="InvalidDataException">The file does not have this format.</exception>
@@ -30,13 +36,24 @@ public static class CheckpointFile
 
     public static void WriteOffsets(IDisk disk, string path, IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets)
     {
-        StringBuilder text = Header(offsets.Count);
-        foreach ((TopicPartition partition, long offset) in offsets)
+        // Pooled, because only a full collection frees a buffer for thousands of partitions.
+        byte[] text = ArrayPool<byte>.Shared.Rent(LongestNumbers + offsets.Sum(static pair => Encoding.UTF8.GetByteCount(pair.Key.Topic) + LongestNumbers));
+        try
         {
-            text.Append(CultureInfo.InvariantCulture, $"{partition.Topic} {partition.Partition} {offset}\n");
-        }
+            int length = Encoding.UTF8.GetBytes(Header(offsets.Count).ToString(), text);
+            foreach ((TopicPartition partition, long offset) in offsets)
+            {
+                length += Utf8.TryWrite(text.AsSpan(length), CultureInfo.InvariantCulture, $"{partition.Topic} {partition.Partition} {offset}\n", out int written)
+                    ? written
+                    : throw new UnreachableException($"The entry of {partition} is longer than reckoned.");
+            }
 
-        disk.ReplaceFile(path, text.ToString());
+            disk.ReplaceFile(path, text.AsSpan(0, length));
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(text);
+        }
     }
 
     internal static List<EpochEntry> ReadEpochs(IDisk disk, string path) =>

@@ -13,6 +13,9 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
 
     private readonly Lock _writing = new();
 
+    /// <summary>Reused, because a list of thousands would be garbage that only a full collection frees.</summary>
+    private readonly List<KeyValuePair<TopicPartition, long>> _offsets = [];
+
     public void Write(string name)
     {
         lock (_writing)
@@ -53,15 +56,15 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
 
     private void Write(LogDirectory directory, string name)
     {
-        var offsets = new List<KeyValuePair<TopicPartition, long>>();
+        _offsets.Clear();
         foreach (PartitionLog log in logs())
         {
-            if (Path.GetDirectoryName(log.DirectoryPath) == directory.DirectoryPath && OffsetOf(log, name) is { } offset)
+            if (Path.GetDirectoryName(log.DirectoryPath.AsSpan()).SequenceEqual(directory.DirectoryPath) && OffsetOf(log, name) is { } offset)
             {
-                offsets.Add(new KeyValuePair<TopicPartition, long>(log.TopicPartition, offset));
+                _offsets.Add(new KeyValuePair<TopicPartition, long>(log.TopicPartition, offset));
             }
         }
 
-        directory.WriteCheckpoint(name, offsets);
+        directory.WriteCheckpoint(name, _offsets);
     }
 }

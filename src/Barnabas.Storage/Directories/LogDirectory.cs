@@ -104,7 +104,9 @@ public sealed class LogDirectory
     internal void WriteCheckpoint(string name, IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets)
     {
         CheckpointFile.WriteOffsets(_context.Disk, Path.Combine(DirectoryPath, name), offsets);
-        _named[name] = [.. offsets.Select(static pair => pair.Key)];
+        HashSet<TopicPartition> named = _named[name] = _named.GetValueOrDefault(name) ?? [];
+        named.Clear();
+        named.UnionWith(offsets.Select(static pair => pair.Key));
     }
 
     /// <summary>Whether a checkpoint on the disk has an entry for a partition.</summary>
