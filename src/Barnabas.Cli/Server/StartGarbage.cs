@@ -12,10 +12,15 @@ internal static class StartGarbage
     /// <summary>Returns the garbage to the system, and makes the rest old. Otherwise the first clients would wait for that.</summary>
     public static void CollectIfLarge()
     {
-        if (GC.GetTotalAllocatedBytes() > LeastAllocatedBytes && GC.GetTotalMemory(forceFullCollection: false) < MostHeapBytes)
+        if (GC.GetTotalAllocatedBytes() < LeastAllocatedBytes)
         {
-            // Survivors age by only one generation at a time.
-            GC.Collect(0);
+            return;
+        }
+
+        // Survivors age by only one generation at a time.
+        GC.Collect(0);
+        if (GC.GetTotalMemory(forceFullCollection: false) < MostHeapBytes)
+        {
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         }
     }
