@@ -11,10 +11,12 @@ namespace Barnabas.ConsoleLoad;
 /// <summary>Ten tabs of Chromium on the topic list of a large cluster: how soon each is usable, and what they cost the broker.</summary>
 internal static class LargeCluster
 {
-    private const int Topics = 5000, Groups = 10_000, Tabs = 10, Visits = 5, SettlingMs = 2000, LongerThanASurveyLivesMs = 5000;
+    public const int Visits = 5, SettlingMs = 2000;
+
+    private const int Topics = 5000, Groups = 10_000, Tabs = 10, LongerThanASurveyLivesMs = 5000;
 
     /// <summary>Milliseconds from the navigation to the first frame that shows a topic's lag.</summary>
-    private const string Usable = """
+    public const string Usable = """
         window.usable = new Promise(function look(done) {
             requestAnimationFrame(() => document.querySelector('td:last-child')?.textContent === '1' ? setTimeout(() => done(performance.now())) : look(done));
         });
@@ -36,37 +38,13 @@ internal static class LargeCluster
         }
         """;
 
-    /// <summary>The slowest list that a user meets: neither the node nor the browser has run the console's code before.</summary>
-    public static async Task MeasureFirstAsync(string executable)
-    {
-        using var playwright = await Playwright.CreateAsync();
-        List<double> filled = [], restarted = [];
-        while (filled.Count < Visits)
-        {
-            using var node = await StartFilledAsync(executable);
-            filled.Add(await VisitInNewBrowserAsync(node));
-            await node.RestartAsync();
-            restarted.Add(await VisitInNewBrowserAsync(node));
-        }
-
-        foreach (var (kind, loads) in new[] { ("just filled", filled), ("restarted", restarted) })
-        {
-            Console.WriteLine($"the first list of a {kind} node in a new browser: median {loads.Percentile(50):F0} ms, from {loads.Min():F0} to {loads.Max():F0} ms");
-        }
-
-        async Task<double> VisitInNewBrowserAsync(NodeProcess node)
-        {
-            await using var browser = await StartBrowserAsync(playwright);
-            return await VisitAsync(await browser.NewContextAsync(), node, SettlingMs);
-        }
-    }
-
     public static async Task MeasureAsync(string executable)
     {
         using var node = await StartFilledAsync(executable);
-        // The garbage of creating the topics would hide what the tabs take. An idle node has reached its usual size after half a minute.
+        // The garbage of creating the topics would hide what the tabs take.
         await node.RestartAsync();
-        await Task.Delay(30_000);
+        await using var producer = new KafkaProducer<string, string>(new() { BootstrapServers = node.BootstrapServers! });
+        await WriteAsync(producer, node, seconds: 30);
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await StartBrowserAsync(playwright);
         var window = await browser.NewContextAsync();
@@ -80,17 +58,23 @@ internal static class LargeCluster
 
         Console.WriteLine($"{Topics} topics, {Groups} groups: the list with lag after {loads[0]:F0} ms the first time, median {loads.Percentile(50):F0} ms");
         Console.WriteLine($"slowest letter in the search box: {await window.Pages[^1].EvaluateAsync<double>(Typing):F0} ms");
-        await using var producer = new KafkaProducer<string, string>(new() { BootstrapServers = node.BootstrapServers! });
-        for (int second = 0; second < 40; second++)
+        peak = Math.Max(peak, await WriteAsync(producer, node, seconds: 60));
+        Console.WriteLine($"{Tabs} tabs, all refreshing: {before:F0} MB before, at most {peak:F0} MB, {node.ResidentMegabytes():F0} MB at the end");
+        await MeasureOnlyTabAsync(window, node);
+    }
+
+    /// <summary>Writes a record each second, because a list that does not change is not sent again. Returns the node's peak memory meanwhile.</summary>
+    private static async Task<double> WriteAsync(KafkaProducer<string, string> producer, NodeProcess node, int seconds)
+    {
+        double peak = 0;
+        for (int second = 0; second < seconds; second++)
         {
-            // A list that does not change would not be sent again.
             await producer.SendAsync(new("topic-1", "key", "value"));
             await Task.Delay(1000);
             peak = Math.Max(peak, node.ResidentMegabytes());
         }
 
-        Console.WriteLine($"{Tabs} tabs, all refreshing: {before:F0} MB before, at most {peak:F0} MB, {node.ResidentMegabytes():F0} MB at the end");
-        await MeasureOnlyTabAsync(window, node);
+        return peak;
     }
 
     /// <summary>With no other tab open, the node has to survey the cluster first.</summary>
@@ -107,7 +91,7 @@ internal static class LargeCluster
     }
 
     /// <summary>Opens a tab, waits, and returns how long the list then takes.</summary>
-    private static async Task<double> VisitAsync(IBrowserContext window, NodeProcess node, int pauseMs)
+    public static async Task<double> VisitAsync(IBrowserContext window, NodeProcess node, int pauseMs)
     {
         var tab = await window.NewPageAsync();
         await tab.AddInitScriptAsync(Usable);
@@ -116,10 +100,10 @@ internal static class LargeCluster
         return await tab.EvaluateAsync<double>("window.usable");
     }
 
-    private static async Task<IBrowser> StartBrowserAsync(IPlaywright playwright) =>
+    public static async Task<IBrowser> StartBrowserAsync(IPlaywright playwright) =>
         await Machine.StartChromiumAsync(playwright) ?? throw new FileNotFoundException("Install chromium.");
 
-    private static async Task<NodeProcess> StartFilledAsync(string executable)
+    public static async Task<NodeProcess> StartFilledAsync(string executable)
     {
         var node = await NodeProcess.StartAsync([executable], Figures.ConsoleOn);
         try

@@ -3,7 +3,7 @@ using Barnabas.ConsoleLoad;
 Dictionary<string, Func<string, Task>> measurements = new()
 {
     ["start"] = StartCost.MeasureAsync,
-    ["first"] = LargeCluster.MeasureFirstAsync,
+    ["first"] = FirstList.MeasureAsync,
     ["lists"] = LargeCluster.MeasureAsync,
     ["search"] = SearchBesideProduce.MeasureAsync,
 };

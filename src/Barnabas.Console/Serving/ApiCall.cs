@@ -20,7 +20,7 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker nod
         RespectRequiredConstructorParameters = true,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         Converters = { new JsonStringEnumConverter(allowIntegerValues: false) },
-        TypeInfoResolver = JsonTypeInfoResolver.Combine(FirstAnswers.Default, new DefaultJsonTypeInfoResolver()),
+        TypeInfoResolver = JsonTypeInfoResolver.Combine(FirstPageJson.Default, new DefaultJsonTypeInfoResolver()),
     };
 
     public Session Session => session;

@@ -12,7 +12,7 @@ namespace Barnabas.WebConsole.Sessions;
 
 /// <summary>
 /// Sends a user's requests to single brokers. Unlike the admin client it never retries, so that a page can show the rest of the cluster while a broker is down.
-/// Thread-safe.
+/// What <paramref name="own"/> can answer needs no connection. Thread-safe.
 /// </summary>
 internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? own = null) : IAsyncDisposable
 {

@@ -6,7 +6,7 @@ namespace Barnabas.WebConsole.Sessions;
 
 /// <summary>
 /// Asks the broker of this process what it holds, without a connection: in half the time, and not on the threads that serve producers. That leaves out who
-/// asks, so it is an option only in a cluster without an authorizer and without quotas. Thread-safe.
+/// asks, so it is an option only without sign-in, authorizer and quotas. Thread-safe.
 /// </summary>
 internal sealed class OwnBroker(Func<KafkaBroker?> node, string listenerName)
 {

@@ -8,7 +8,7 @@ internal sealed class Session : IAsyncDisposable
 {
     private readonly Lazy<AdminClient> _admin;
 
-    public Session(string? user, int nodeId, AdminOptions options, OwnBroker own)
+    public Session(string? user, int nodeId, AdminOptions options, OwnBroker? own = null)
     {
         User = user;
         Began = LastUsed = options.Time.GetUtcNow();

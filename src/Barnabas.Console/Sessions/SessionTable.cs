@@ -1,8 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
+using System.Text.Json.Serialization;
 using Barnabas.Broker;
 using Barnabas.Client.Errors;
-using Barnabas.Client.Security;
 using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
 using Microsoft.AspNetCore.Http;
@@ -60,8 +60,6 @@ internal sealed class SessionTable : IAsyncDisposable
     /// <summary>Browsers share cookies between ports, and one machine may run several nodes, or tunnels to several clusters.</summary>
     private static string CookieOf(HttpContext http, Entrance entrance) => $"barnabas-{entrance.NodeId}-{http.Request.Host.Port}";
 
-    private Session Create(Entrance entrance, string? user, SaslOptions? login) => new(user, entrance.NodeId, entrance.OptionsOf(login, _time), new(_node, entrance.ListenerName));
-
     private bool IsExpired(Session session) => _time.GetUtcNow() - session.LastUsed > LongestIdle || (session.User is not null && _time.GetUtcNow() - session.Began > LongestLife);
 
     private Session? Find(HttpContext http, Entrance entrance)
@@ -69,7 +67,7 @@ internal sealed class SessionTable : IAsyncDisposable
         lock (_gate)
         {
             var session = !entrance.HasLogin
-                ? _sessions.GetValueOrDefault(AnonymousToken) ?? (_sessions[AnonymousToken] = Create(entrance, null, null))
+                ? _sessions.GetValueOrDefault(AnonymousToken) ?? (_sessions[AnonymousToken] = new(null, entrance.NodeId, entrance.OptionsOf(null, _time), new(_node, entrance.ListenerName)))
                 : http.Request.Cookies[CookieOf(http, entrance)] is { Length: > 0 } token ? _sessions.GetValueOrDefault(token) : null;
             session = session is { User: not null } && IsExpired(session) ? null : session;
             session?.LastUsed = _time.GetUtcNow();
@@ -93,6 +91,8 @@ internal sealed class SessionTable : IAsyncDisposable
 
         await CloseAsync(other => other == evicted);
         http.Response.Cookies.Append(CookieOf(http, entrance), token, _cookie);
+        // The page that follows needs it.
+        _ = session.Surveys.CurrentAsync();
         return session;
     }
 
@@ -104,7 +104,7 @@ internal sealed class SessionTable : IAsyncDisposable
         {
             foreach (var login in entrance.LoginsOf(credentials.User, credentials.Password))
             {
-                var session = Create(entrance, credentials.User, login);
+                var session = new Session(credentials.User, entrance.NodeId, entrance.OptionsOf(login, _time));
                 try
                 {
                     await session.Brokers.ConnectAsync();
@@ -162,8 +162,12 @@ internal sealed class SessionTable : IAsyncDisposable
         public int Node { get; set; }
     }
 
-    private sealed record Credentials(string User, string Password)
+    internal sealed class Credentials
     {
-        public override string ToString() => User;
+        [JsonRequired]
+        public string User { get; set; } = "";
+
+        [JsonRequired]
+        public string Password { get; set; } = "";
     }
 }

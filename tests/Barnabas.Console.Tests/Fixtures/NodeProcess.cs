@@ -25,11 +25,12 @@ internal sealed class NodeProcess(ProcessStartInfo start, DirectoryInfo data) : 
         return node;
     }
 
-    /// <summary>Kills the node, and starts another on its data, with other ports.</summary>
-    public Task RestartAsync()
+    /// <summary>Kills the node, and starts another on its data, with other ports and these further settings.</summary>
+    public async Task RestartAsync(params string[] settings)
     {
         Kill();
-        return RunAsync();
+        await File.AppendAllLinesAsync(start.ArgumentList[^1], settings);
+        await RunAsync();
     }
 
     public void Dispose()
@@ -45,7 +46,7 @@ internal sealed class NodeProcess(ProcessStartInfo start, DirectoryInfo data) : 
         while (BootstrapServers is null && await Process.StandardOutput.ReadLineAsync() is { } line)
         {
             ConsoleUrl ??= line.Split("The console is at ").ElementAtOrDefault(1);
-            BootstrapServers = line.Split("Barnabas listens on PLAINTEXT://").ElementAtOrDefault(1);
+            BootstrapServers = line.Split("PLAINTEXT://") is [var words, var address] && words.StartsWith("Barnabas listens on ", StringComparison.Ordinal) ? address : null;
         }
 
         _ = Process.StandardOutput.BaseStream.CopyToAsync(Stream.Null);

@@ -5,11 +5,12 @@ using Barnabas.WebConsole.Topics;
 namespace Barnabas.WebConsole.Serving;
 
 /// <summary>
-/// The answers that the first page waits for. Others are described by reflection, which is slow to set up. A constructor with parameters would set it up too,
-/// so these are not records.
+/// The JSON of the calls that the first page waits for. Other types are described by reflection, which is slow to set up. A constructor with parameters would
+/// set it up too, so these are not records.
 /// </summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(object))]
+[JsonSerializable(typeof(SessionTable.Credentials))]
 [JsonSerializable(typeof(SessionTable.Status))]
 [JsonSerializable(typeof(TopicApi.Listing))]
-internal sealed partial class FirstAnswers : JsonSerializerContext;
+internal sealed partial class FirstPageJson : JsonSerializerContext;
