@@ -1,3 +1,4 @@
+using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -13,7 +14,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, IGroupConfiguratio
     /// <summary>Stores the offsets of existing topics. An error of the group or the member is reported for every partition.</summary>
     public void Commit(Decision decision, ClientOrigin origin, TxnOffsetCommitRequest request, PendingReply<TxnOffsetCommitResponse> reply)
     {
-        var error = Check(request, origin);
+        var error = Check(request, origin, decision.Topics);
         var response = new TxnOffsetCommitResponse();
         foreach (var topic in request.Topics)
         {
@@ -22,7 +23,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, IGroupConfiguratio
             foreach (var partition in topic.Partitions)
             {
                 var outcome = error != ErrorCode.None ? error
-                    : partition.CommittedMetadata?.Length > configuration.Broker.OffsetMetadataMaxBytes ? ErrorCode.OffsetMetadataTooLarge
+                    : IsTooLarge(partition.CommittedMetadata) ? ErrorCode.OffsetMetadataTooLarge
                     : ErrorCode.None;
                 answers.Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = outcome });
                 if (outcome == ErrorCode.None)
@@ -54,7 +55,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, IGroupConfiguratio
         decision.Reply(reply, new() { ErrorCode = ErrorCode.None });
     }
 
-    private ErrorCode Check(TxnOffsetCommitRequest request, ClientOrigin origin)
+    private ErrorCode Check(TxnOffsetCommitRequest request, ClientOrigin origin, ITopicCatalog topics)
     {
         if (groups.Find(request.GroupId) is not { } group)
         {
@@ -62,10 +63,33 @@ internal sealed class TransactionalOffsets(GroupTable groups, IGroupConfiguratio
             return request.GenerationId < 0 ? ErrorCode.None : ErrorCode.IllegalGeneration;
         }
 
-        return group.CheckOffsetCommit(request.MemberId, request.GroupInstanceId, request.GenerationId, isTransactional: true, origin.ApiVersion) switch
+        var error = group.CheckOffsetCommit(request.MemberId, request.GroupInstanceId, request.GenerationId, isTransactional: true, origin.ApiVersion);
+        if (error == ErrorCode.None)
         {
-            ErrorCode.StaleMemberEpoch or ErrorCode.FencedMemberEpoch => ErrorCode.IllegalGeneration,
-            var error => error,
-        };
+            error = CheckPartitions(group, request, topics);
+        }
+
+        return error is ErrorCode.StaleMemberEpoch or ErrorCode.FencedMemberEpoch ? ErrorCode.IllegalGeneration : error;
     }
+
+    /// <summary>A consumer group accepts older member epochs, so this check is what fences a member that has lost a partition.</summary>
+    private ErrorCode CheckPartitions(Group group, TxnOffsetCommitRequest request, ITopicCatalog topics)
+    {
+        foreach (var topic in request.Topics)
+        {
+            var topicId = topics.Find(topic.Name)?.Id ?? Guid.Empty;
+            foreach (var partition in topic.Partitions.Where(partition => !IsTooLarge(partition.CommittedMetadata)))
+            {
+                var error = group.CheckPartitionCommit(request.MemberId, request.GenerationId, topicId, partition.PartitionIndex);
+                if (error != ErrorCode.None)
+                {
+                    return error;
+                }
+            }
+        }
+
+        return ErrorCode.None;
+    }
+
+    private bool IsTooLarge(string? metadata) => metadata?.Length > configuration.Broker.OffsetMetadataMaxBytes;
 }

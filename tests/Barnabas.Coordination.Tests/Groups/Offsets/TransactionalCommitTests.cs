@@ -1,0 +1,86 @@
+using Barnabas.Coordination.Groups.Consumers;
+using Barnabas.Coordination.Tests.Groups.Consumers;
+using Barnabas.Coordination.Tests.Groups.Migration;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+
+namespace Barnabas.Coordination.Tests.Groups.Offsets;
+
+/// <summary>A transaction may only commit offsets for partitions that its member has not lost (KIP-447, KIP-1251).</summary>
+public sealed class TransactionalCommitTests
+{
+    private readonly MigrationBench _bench = new();
+
+    private ConsumerBench Consumers => _bench.Consumers;
+
+    [Fact]
+    public void An_older_epoch_commits_only_the_partitions_that_the_member_has_kept()
+    {
+        int epoch = Consumers.Join("a", "foo").MemberEpoch;
+        Consumers.Join("b", "foo");
+        Consumers.Settle();
+        int kept = PartitionOf("a");
+        int lost = PartitionOf("b");
+        _bench.Bench.TakeRecords();
+
+        Assert.Equal([ErrorCode.IllegalGeneration], Commit("a", epoch, lost));
+        Assert.Equal([ErrorCode.IllegalGeneration, ErrorCode.IllegalGeneration], Commit("a", epoch, kept, lost));
+        Assert.Empty(_bench.Bench.TakeRecords());
+        Assert.Equal([ErrorCode.None], Commit("a", epoch, kept));
+        Assert.Single(_bench.Bench.TakeRecords());
+    }
+
+    [Fact]
+    public void An_older_epoch_cannot_commit_a_partition_that_the_member_lost_and_got_back()
+    {
+        int epoch = Consumers.Join("a", "foo").MemberEpoch;
+        Consumers.Join("b", "foo");
+        Consumers.Settle();
+        int lost = PartitionOf("b");
+        Consumers.Leave("b");
+        Consumers.Settle();
+
+        Assert.Equal([ErrorCode.IllegalGeneration], Commit("a", epoch, lost));
+        Assert.Equal([ErrorCode.None], Commit("a", Consumers.Group.FindMember("a")!.Epoch, lost));
+    }
+
+    [Fact]
+    public void A_classic_member_of_a_consumer_group_is_fenced_in_the_same_way()
+    {
+        JoinGroupResponse first = _bench.GatherClassic([("foo", [0, 1, 2, 3, 4, 5])], "foo");
+        Consumers.Join("b", "foo");
+        _bench.Sync(_bench.Join(first.MemberId, "foo"));
+        Consumers.Settle();
+
+        Assert.Equal([ErrorCode.IllegalGeneration], Commit(first.MemberId, first.GenerationId, PartitionOf("b")));
+        Assert.Equal([ErrorCode.None], Commit(first.MemberId, first.GenerationId, PartitionOf(first.MemberId)));
+    }
+
+    [Fact]
+    public void A_producer_that_names_no_member_commits_any_partition()
+    {
+        Consumers.Join("a", "foo");
+
+        Assert.Equal([ErrorCode.None], Commit("", -1, 0));
+    }
+
+    private int PartitionOf(string memberId)
+    {
+        ConsumerMember member = Consumers.Group.FindMember(memberId)!;
+        return member.Assigned[ConsumerBench.Foo].Keys.First();
+    }
+
+    private ErrorCode[] Commit(string memberId, int epoch, params int[] partitions)
+    {
+        TxnOffsetCommitRequest request = new()
+        {
+            GroupId = ConsumerBench.GroupId,
+            ProducerId = 7,
+            MemberId = memberId,
+            GenerationId = epoch,
+            Topics = [new() { Name = "foo", Partitions = [.. partitions.Select(index => new TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition { PartitionIndex = index })] }],
+        };
+        var response = _bench.Bench.Ask<TxnOffsetCommitResponse>((shard, decision, reply) => shard.TransactionalOffsets.Commit(decision, new(5, "client", "host"), request, reply));
+        return [.. response.Topics.Single().Partitions.Select(partition => partition.ErrorCode)];
+    }
+}
