@@ -12,10 +12,10 @@ internal abstract class Threads
     /// <summary>Where completions go if the code that awaits them must not continue on the runtime's thread pool; null if it may.</summary>
     public virtual Action<Action>? Completions => null;
 
-    /// <summary>Runs short work soon, but not within this call.</summary>
+    /// <summary>Runs short work soon, but not within this call. The work must catch its exceptions: one that escapes stops the process.</summary>
     public abstract void Post(Action work);
 
-    /// <summary>Returns a queue for work that may wait for a disk.</summary>
+    /// <summary>Returns a queue for work that may wait for a disk. The work must catch its exceptions: one that escapes stops the process.</summary>
     /// <param name="name">The name of its threads in debuggers and <c>top</c>.</param>
     /// <param name="limit">How many threads there may be. Called for each piece of work, so that the limit can change.</param>
     public abstract Action<Action> Pool(string name, Func<int> limit);

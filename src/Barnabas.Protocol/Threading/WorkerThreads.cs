@@ -17,6 +17,9 @@ internal sealed class WorkerThreads(string name, Func<int> limit)
     private int _threads;
     private int _idle;
 
+    /// <summary>Starts a thread. Tests replace it with one that fails.</summary>
+    public Action<Thread> Start { get; init; } = static thread => thread.UnsafeStart();
+
     private int Limit => Math.Max(limit(), 1);
 
     /// <summary>Queues work for one of the threads.</summary>
@@ -39,7 +42,15 @@ internal sealed class WorkerThreads(string name, Func<int> limit)
             _threads++;
         }
 
-        new Thread(Work) { IsBackground = true, Name = name }.UnsafeStart();
+        try
+        {
+            Start(new Thread(Work) { IsBackground = true, Name = name });
+        }
+        catch (Exception failure) when (failure is OutOfMemoryException or ThreadStartException)
+        {
+            // The process is at its limit of threads. The work is queued and the thread is counted, so one from the pool has to stand in.
+            ThreadPool.UnsafeQueueUserWorkItem(static threads => threads.Work(), this, preferLocal: false);
+        }
     }
 
     private void Work()
