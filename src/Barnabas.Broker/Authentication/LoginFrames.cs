@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
@@ -25,7 +26,7 @@ internal static class LoginFrames
         var reader = new MessageReader(frame);
         var header = new RequestHeader();
         header.Decode(ref reader, HeaderVersions.OfRequest(KeyOf(frame.Span)!.Value, version));
-        return (header, TRequest.Decode(frame[reader.Position..], version));
+        return (header, RequestBody.Decode<TRequest>(frame[reader.Position..], version));
     }
 
     public static MessageWriter Encode(RequestHeader request, IResponse response)
@@ -39,7 +40,7 @@ internal static class LoginFrames
     /// <summary>A frame without Kafka's header, as it follows a handshake of version 0.</summary>
     public static MessageWriter Bare(ReadOnlySpan<byte> message)
     {
-        var writer = new MessageWriter();
+        var writer = new MessageWriter { LongStrings = LongStrings.Shorten };
         writer.WriteInt32(0);
         writer.WriteRaw(message);
         return writer;

@@ -114,7 +114,7 @@ internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<
 
     private static byte[] Encode(RequestContext context, IResponse response)
     {
-        using MessageWriter writer = new();
+        using MessageWriter writer = new() { LongStrings = LongStrings.Shorten };
         ResponseHeader header = new() { CorrelationId = context.CorrelationId };
         header.Encode(writer, HeaderVersions.OfResponse(context.ApiKey, context.ApiVersion));
         response.Encode(writer, context.ApiVersion);

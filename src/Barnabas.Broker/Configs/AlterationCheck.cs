@@ -8,6 +8,7 @@ using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Configs;
 
@@ -77,7 +78,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         var values = alteration.Replaces ? ConfigurationsImage.NoValues : dynamic.Of(alteration.Resource);
         foreach (var change in alteration.Changes)
         {
-            var error = Apply(change, ref values);
+            var error = Apply(change with { Name = StringLimit.Resolve(change.Name, values.Keys) }, ref values);
             if (error.IsFailure)
             {
                 return error;

@@ -102,10 +102,10 @@ public sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<Metadat
         ConfigResourceType.BrokerLogger => FindBrokerLogger(name),
         ConfigResourceType.ClientMetrics => name.Length == 0
             ? Failed(ErrorCode.InvalidRequest, "Client metrics subscription name must not be empty")
-            : (ApiError.None, ClientMetricsConfigs.Describe(image().Configurations.Of(new(type, name)))),
+            : (ApiError.None, ClientMetricsConfigs.Describe(image().Configurations.Of(image().Configurations.Resolve(type, name)))),
         _ => name.Length == 0
             ? Failed(ErrorCode.InvalidRequest, "Group name must not be empty")
-            : (ApiError.None, GroupConfiguration.Describe(image().Configurations.Of(new(type, name)), configuration())),
+            : (ApiError.None, GroupConfiguration.Describe(image().Configurations.Of(image().Configurations.Resolve(type, name)), configuration())),
     };
 
     private (ApiError Error, IEnumerable<ConfigEntry> Entries) FindTopic(string name)

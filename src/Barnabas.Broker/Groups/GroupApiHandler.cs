@@ -22,7 +22,7 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
 
     public async ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
-        var request = TRequest.Decode(body.ToArray(), context.ApiVersion);
+        var request = RequestBody.Decode<TRequest>(body.ToArray(), context.ApiVersion);
         context.ReleaseBody();
         return (context.Authorizer is null ? null : Authorize(context, request)) ?? await AnswerAsync(context, request).ConfigureAwait(false);
     }

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Configs;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.History;
@@ -168,6 +169,7 @@ internal sealed class BrokerParts
             metadata.Subscribe(current);
             var addresses = new AddressQuotas(options.Threads, options.Logging.CreateLogger<AddressQuotas>());
             metadata.Subscribe(addresses);
+            metadata.Subscribe(new LongSettingWarnings(options.Logging.CreateLogger<LongSettingWarnings>()));
             var monitor = new NodeMonitor(options, links, identity, history, partitions, metadata);
             undo.Push(monitor.DisposeAsync);
             var replication = new ReplicationParts(options, links, identity.NodeId, partitions, logs, metadata, current, monitor, new Random(random.Next()));

@@ -108,7 +108,7 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
             return;
         }
 
-        var writer = new MessageWriter();
+        var writer = new MessageWriter { LongStrings = LongStrings.Shorten };
         writer.WriteInt32(0);
         writer.WriteInt32(context.CorrelationId);
         if (HeaderVersions.OfResponse(context.ApiKey, context.ApiVersion) >= 1)
@@ -160,7 +160,7 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
             {
                 var bytes = reader.ReadRaw(length).Span;
                 clientId = client.LastClientId is { } last && last.Length == length && Ascii.Equals(bytes, last) ? last : Encoding.UTF8.GetString(bytes);
-                client.LastClientId = clientId;
+                client.LastClientId = StringLimit.IsExceededBy(clientId) ? throw ProtocolException.StringTooLong("ClientId", Encoding.UTF8.GetByteCount(clientId)) : clientId;
             }
         }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Images;
 
@@ -12,4 +13,8 @@ public sealed record ConfigurationsImage(ImmutableDictionary<ConfigResource, Imm
     public ImmutableSortedDictionary<string, string> Of(ConfigResource resource) => Resources.GetValueOrDefault(resource, NoValues);
 
     public ImmutableSortedDictionary<string, string> OfTopic(string topic) => Of(ConfigResource.Topic(topic));
+
+    /// <summary>Returns the resource that a request means. Earlier releases stored names that a request can only give in their shortened form.</summary>
+    internal ConfigResource Resolve(ConfigResourceType type, string name) =>
+        new(type, StringLimit.Resolve(name, Resources.Keys.Where(resource => resource.Type == type).Select(static resource => resource.Name)));
 }

@@ -23,7 +23,18 @@ public static class MetadataRecordCodec
         writer.WriteUnsignedVarint(FrameVersion);
         writer.WriteUnsignedVarint((uint)record.Message.Type);
         writer.WriteUnsignedVarint((uint)record.Version);
-        record.Message.Encode(writer, record.Version);
+
+        // The controller refuses new strings above the limit. Those of earlier releases go into snapshots, and into the records that remove them.
+        LongStrings before = writer.LongStrings;
+        writer.LongStrings = LongStrings.Keep;
+        try
+        {
+            record.Message.Encode(writer, record.Version);
+        }
+        finally
+        {
+            writer.LongStrings = before;
+        }
     }
 
     /// <summary>Decodes a record. Its byte fields are slices of <paramref name="value"/>.</summary>

@@ -1,4 +1,4 @@
-using System.Text;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Records;
 
@@ -7,5 +7,5 @@ internal static class RecordText
 {
     public const string TooLong = "A name must not be longer than 32767 bytes.";
 
-    public static bool IsTooLong(string? text) => text is not null && Encoding.UTF8.GetByteCount(text) > short.MaxValue;
+    public static bool IsTooLong(string? text) => StringLimit.IsExceededBy(text);
 }

@@ -422,6 +422,10 @@ internal sealed class BrokerLink : IAsyncDisposable
         {
             return RequestFrame.Encode(request, version, _options.ClientId, sizeHint);
         }
+        catch (ProtocolException e) when (e.Failure == ProtocolFailure.LengthTooLarge)
+        {
+            throw _options.Failure(ErrorCode.InvalidRequest, $"The {request.ApiKey} request was not sent: {e.Message}", e);
+        }
         catch (ProtocolException e)
         {
             throw _options.Failure(

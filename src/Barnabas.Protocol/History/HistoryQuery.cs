@@ -27,7 +27,7 @@ internal sealed record HistoryQuery(HistoryKind Kind, string Name, int Partition
             return null;
         }
 
-        var reader = new MessageReader(found.Data);
+        var reader = new MessageReader(found.Data) { RefusesLongStrings = true };
         return new((HistoryKind)reader.ReadInt8(), reader.ReadString(flexible: true, nameof(Name)), reader.ReadInt32()) { IsLocal = reader.ReadBoolean() };
     }
 

@@ -40,7 +40,7 @@ internal sealed record HistoryReport(ErrorCode Error, IReadOnlyList<HistoryEvent
 
     public DescribeClusterResponse ToResponse()
     {
-        using var writer = new MessageWriter();
+        using var writer = new MessageWriter { LongStrings = LongStrings.Shorten };
         writer.WriteInt16((short)Error);
         writer.WriteArrayLength(Events.Count, flexible: true);
         foreach (var happened in Events)

@@ -35,6 +35,9 @@ public ref struct MessageReader
 
     public readonly int Remaining => _span.Length - _position;
 
+    /// <summary>Set for requests. Stored records and responses are read whole, because earlier releases wrote strings above the <see cref="StringLimit"/>.</summary>
+    internal bool RefusesLongStrings { get; init; }
+
     public bool ReadBoolean() => Take(1)[0] != 0;
 
     public sbyte ReadInt8() => (sbyte)Take(1)[0];
@@ -80,13 +83,13 @@ public ref struct MessageReader
     public string ReadString(bool flexible, string field)
     {
         int length = ReadStringLength(flexible, field);
-        return length >= 0 ? Encoding.UTF8.GetString(Take(length)) : ThrowNull<string>(field);
+        return length >= 0 ? TakeString(length, field) : ThrowNull<string>(field);
     }
 
     public string? ReadNullableString(bool flexible, string field)
     {
         int length = ReadStringLength(flexible, field);
-        return length >= 0 ? Encoding.UTF8.GetString(Take(length)) : null;
+        return length >= 0 ? TakeString(length, field) : null;
     }
 
     public ReadOnlyMemory<byte> ReadBytes(bool flexible, string field)
@@ -296,6 +299,15 @@ public ref struct MessageReader
 
         _position = start + count;
         return _span.Slice(start, count);
+    }
+
+    private string TakeString(int length, string field)
+    {
+        // The second check is for malformed UTF-8, which takes up to three times its size when it is written again.
+        string? text = RefusesLongStrings && length > StringLimit.MaxBytes ? null : Encoding.UTF8.GetString(Take(length));
+        return text is null || (RefusesLongStrings && StringLimit.IsExceededBy(text))
+            ? throw ProtocolException.StringTooLong(field, text is null ? length : Encoding.UTF8.GetByteCount(text), _position)
+            : text;
     }
 
     private ReadOnlyMemory<byte> TakeMemory(int count)

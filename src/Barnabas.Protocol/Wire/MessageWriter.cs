@@ -36,6 +36,8 @@ public sealed class MessageWriter : IDisposable
     /// <summary>The number of bytes written plus the sizes of all splices.</summary>
     public long TotalLength => _position + _splicedBytes;
 
+    internal LongStrings LongStrings { get; set; }
+
     /// <summary>Empties the writer but keeps its buffer.</summary>
     public void Reset()
     {
@@ -388,9 +390,10 @@ public sealed class MessageWriter : IDisposable
         }
 
         int size = Encoding.UTF8.GetByteCount(value);
-        if (size > short.MaxValue && !flexible)
+        if (size > StringLimit.MaxBytes && !(flexible && LongStrings == LongStrings.Keep))
         {
-            ProtocolException.ThrowLengthTooLarge(field, size);
+            value = LongStrings == LongStrings.Shorten ? StringLimit.Shorten(value) : throw ProtocolException.StringTooLong(field, size);
+            size = Encoding.UTF8.GetByteCount(value);
         }
 
         if (flexible)

@@ -52,9 +52,9 @@ public sealed class ProtocolException : Exception
         $"{field} is null, which this version has no form for.",
         field);
 
-    [DoesNotReturn]
-    internal static void ThrowLengthTooLarge(string field, long length) => throw new ProtocolException(
+    internal static ProtocolException StringTooLong(string field, int length, int position = -1) => new(
         ProtocolFailure.LengthTooLarge,
-        $"{field} is {length} bytes long, more than its length field can say.",
-        field);
+        $"{field} is {length} bytes long in UTF-8, but Kafka allows at most {StringLimit.MaxBytes} bytes in a string.",
+        field,
+        position);
 }

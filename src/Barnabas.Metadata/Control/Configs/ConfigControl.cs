@@ -4,6 +4,7 @@ using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.MetadataRecords;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Control.Configs;
 
@@ -19,7 +20,7 @@ internal sealed class ConfigControl(IConfigValidator validator)
         HashSet<ConfigResource> duplicates = Duplicates(request.Resources.Select(r => new ConfigResource((ConfigResourceType)r.ResourceType, r.ResourceName)));
         foreach (IncrementalAlterConfigsRequest.AlterConfigsResource item in request.Resources)
         {
-            var resource = new ConfigResource((ConfigResourceType)item.ResourceType, item.ResourceName);
+            ConfigResource resource = image.Configurations.Resolve((ConfigResourceType)item.ResourceType, item.ResourceName);
             ApiError error = Preprocess(resource, duplicates, item.Configs.Select(c => c.Name));
             if (!error.IsFailure)
             {
@@ -52,7 +53,7 @@ internal sealed class ConfigControl(IConfigValidator validator)
         HashSet<ConfigResource> duplicates = Duplicates(request.Resources.Select(r => new ConfigResource((ConfigResourceType)r.ResourceType, r.ResourceName)));
         foreach (AlterConfigsRequest.AlterConfigsResource item in request.Resources)
         {
-            var resource = new ConfigResource((ConfigResourceType)item.ResourceType, item.ResourceName);
+            ConfigResource resource = image.Configurations.Resolve((ConfigResourceType)item.ResourceType, item.ResourceName);
             ApiError error = Preprocess(resource, duplicates, item.Configs.Select(c => c.Name));
             if (!error.IsFailure)
             {
@@ -82,8 +83,9 @@ internal sealed class ConfigControl(IConfigValidator validator)
         ImmutableSortedDictionary<string, string> before = image.Configurations.Of(resource);
         ImmutableSortedDictionary<string, string> after = before;
         var changed = new List<VersionedRecord>();
-        foreach (ConfigChange change in changes)
+        foreach (ConfigChange requested in changes)
         {
+            ConfigChange change = requested with { Name = StringLimit.Resolve(requested.Name, before.Keys) };
             string? current = before.GetValueOrDefault(change.Name);
             string? value;
             switch (change.Operation)
@@ -202,6 +204,25 @@ internal sealed class ConfigControl(IConfigValidator validator)
         return list.Length == 0 ? ApiError.None : new ApiError(ErrorCode.InvalidRequest, $"Null value not supported for : {list}");
     }
 
+    /// <summary>Looks only at what is being set, so that a long string of an earlier release can be deleted and does not block other changes.</summary>
+    private static ApiError RefuseLongStrings(List<VersionedRecord> changed)
+    {
+        foreach (ConfigRecord record in changed.Select(static record => (ConfigRecord)record.Message).Where(static record => record.Value is not null))
+        {
+            if (RecordText.IsTooLong(record.ResourceName) || RecordText.IsTooLong(record.Name))
+            {
+                return new ApiError(ErrorCode.InvalidConfig, RecordText.TooLong);
+            }
+
+            if (RecordText.IsTooLong(record.Value))
+            {
+                return new ApiError(ErrorCode.InvalidConfig, $"The value of {record.Name} would be longer than {StringLimit.MaxBytes} bytes. Set a shorter value, or delete it.");
+            }
+        }
+
+        return ApiError.None;
+    }
+
     private static string EditList(string? current, ConfigChange change)
     {
         List<string> parts = [.. (current ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)];
@@ -251,6 +272,11 @@ internal sealed class ConfigControl(IConfigValidator validator)
         List<VersionedRecord> changed,
         bool isNew)
     {
+        if (RefuseLongStrings(changed) is { IsFailure: true } tooLong)
+        {
+            return tooLong;
+        }
+
         if (image.Features.IsElrEnabled && resource.Type == ConfigResourceType.Broker)
         {
             ConfigRecord? minIsr = changed.Select(r => (ConfigRecord)r.Message).FirstOrDefault(r => r.Name == MinInSyncReplicas);

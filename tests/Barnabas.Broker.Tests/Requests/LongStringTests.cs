@@ -1,0 +1,112 @@
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Producing;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
+using Barnabas.Testing;
+
+namespace Barnabas.Broker.Tests.Requests;
+
+/// <summary>Apache Kafka reads no string above 32,767 bytes, so none may get into a request, a response or a log.</summary>
+public sealed class LongStringTests
+{
+    private const string Throttled = "leader.replication.throttled.replicas";
+
+    private static readonly string Long = new('x', 40_000);
+    private static readonly ConfigResource Orders = ConfigResource.Topic("orders");
+
+    [Fact]
+    public async Task Request_with_a_long_string_closes_its_connection()
+    {
+        await using var broker = await EmbeddedBroker.StartAsync();
+        (IRequest Request, short Version)[] requests =
+        [
+            (new JoinGroupRequest { GroupId = "billing", ProtocolType = Long }, 7),
+            (new ConsumerGroupHeartbeatRequest { GroupId = "billing", RackId = Long }, 1),
+            (new InitProducerIdRequest { TransactionalId = Long }, 4),
+            (new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = 4, Configs = [new() { Name = Long, Value = "1" }] }] }, 1),
+        ];
+        foreach (var (request, version) in requests)
+        {
+            await using var connection = await broker.ConnectAsync();
+            var frame = new MessageWriter { LongStrings = LongStrings.Keep };
+            frame.WriteInt32(0);
+            new RequestHeader { RequestApiKey = (short)request.ApiKey, RequestApiVersion = version }.Encode(frame, HeaderVersions.OfRequest(request.ApiKey, version));
+            request.Encode(frame, version);
+            await Assert.ThrowsAnyAsync<IOException>(async () => await connection.SendAsync(frame));
+        }
+    }
+
+    [Fact]
+    public async Task Client_id_that_grows_when_its_malformed_bytes_are_replaced_closes_its_connection()
+    {
+        await using var broker = await EmbeddedBroker.StartAsync();
+        await using var connection = await broker.ConnectAsync();
+        var frame = new MessageWriter();
+        frame.WriteInt32(0);
+        frame.WriteInt16((short)ApiKey.ApiVersions);
+        frame.WriteInt16(0);
+        frame.WriteInt32(0);
+        frame.WriteInt16(20_000);
+        frame.WriteRaw([.. Enumerable.Repeat((byte)0xFF, 20_000)]);
+
+        await Assert.ThrowsAnyAsync<IOException>(async () => await connection.SendAsync(frame));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Error_message_that_repeats_long_input_is_shortened(short version)
+    {
+        await using var broker = await EmbeddedBroker.StartAsync();
+        await broker.CreateTopicAsync("orders");
+
+        var response = await broker.CallAsync(
+            new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = 2, ResourceName = "orders", Configs = [new() { Name = "retention.ms", Value = Long[..32_767] }] }] }, version);
+
+        Assert.Equal(ErrorCode.InvalidConfig, response.Responses[0].ErrorCode);
+        Assert.Matches(@"^Invalid value x{1,200}\.\.\.\d+-bytes-.{1,250}retention\.ms", response.Responses[0].ErrorMessage);
+    }
+
+    [Fact]
+    public async Task List_cannot_grow_beyond_the_limit()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("orders", 1, (Throttled, Replicas(0)));
+
+        var error = await AlterAsync(kafka, new(Throttled, Replicas(3000), ConfigOperation.Append));
+
+        Assert.Equal(ErrorCode.InvalidConfig, error?.Code);
+        Assert.Contains($"The value of {Throttled} would be longer than 32767 bytes", error!.Message);
+        Assert.Equal(Replicas(0), kafka.Broker.Image.Configurations.OfTopic("orders")[Throttled]);
+
+        static string Replicas(int first) => string.Join(',', Enumerable.Range(first, 3000).Select(static partition => $"{partition}:1"));
+    }
+
+    [Fact]
+    public async Task Our_clients_say_which_string_is_too_long()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("orders");
+        using var bound = new CancellationTokenSource(TimeSpan.FromSeconds(30), TimeProvider.System);
+        await using var producer = kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = Long });
+        await using var consumer = kafka.CreateConsumer<string, string>(new ConsumerOptions { GroupId = Long });
+        consumer.Subscribe(["orders"]);
+
+        KafkaException?[] errors =
+        [
+            await AlterAsync(kafka, ConfigAlteration.Set(Throttled, Long)),
+            await Assert.ThrowsAnyAsync<KafkaException>(async () => await producer.InitTransactionsAsync(bound.Token)),
+            await Assert.ThrowsAnyAsync<KafkaException>(async () => await consumer.PollAsync(TimeSpan.FromSeconds(30), bound.Token)),
+        ];
+
+        Assert.All(errors, static error => Assert.Contains("is 40000 bytes long in UTF-8, but Kafka allows at most 32767 bytes", error?.Message));
+    }
+
+    private static async Task<KafkaException?> AlterAsync(KafkaCluster kafka, ConfigAlteration alteration) =>
+        (await kafka.Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> { [Orders] = [alteration] }))[Orders].Error;
+}
