@@ -1,3 +1,4 @@
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
 
@@ -58,9 +59,10 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         segments[keep - 1].TruncateTo(offset, state.Context.Now);
         state.LogEndOffset = offset;
         SettleAfterTruncation(offset, Math.Min(state.LogStartOffset, offset));
+        RestoreProducers(offset);
+
+        // Last, because it fails on a full disk, and a second attempt finds nothing left to truncate.
         SaveEpochs();
-        ProducerRestoration.Restore(state.Producers, state.Snapshots, state.Segments.All, state.LogStartOffset, offset, state.Context);
-        state.PublishFirstUnstableOffset();
         StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
     }
 
@@ -81,9 +83,28 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         state.LogEndOffset = offset;
         SettleAfterTruncation(offset, offset);
         state.Epochs.Clear();
-        SaveEpochs();
         state.PublishFirstUnstableOffset();
+        SaveEpochs();
         StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
+    }
+
+    private void RestoreProducers(long end)
+    {
+        // Neither snapshots nor batches say which markers are replicated: a replay would make all its transactions unstable again, and a snapshot none.
+        (long Marker, long First)[] unreplicated = state.Producers.UnreplicatedBelow(end);
+        try
+        {
+            ProducerRestoration.Restore(state.Producers, state.Snapshots, state.Segments.All, state.LogStartOffset, end, state.Context);
+        }
+        catch (IOException exception) when (exception.IsPassing())
+        {
+            // Wrap the failure, so that the log goes offline instead of serving with half of its producers.
+            throw new IOException($"The producers of {state.TopicPartition} could not be restored after a truncation: {exception.Message}", exception);
+        }
+
+        state.Producers.SetUnreplicated(unreplicated);
+        state.Producers.OnHighWatermark(state.HighWatermark);
+        state.PublishFirstUnstableOffset();
     }
 
     /// <summary>

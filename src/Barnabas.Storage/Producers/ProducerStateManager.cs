@@ -16,8 +16,8 @@ internal sealed class ProducerStateManager
     /// <summary>Open transactions by first offset.</summary>
     private readonly SortedList<long, long> _ongoing = [];
 
-    /// <summary>Ended transactions whose marker is at or above the high watermark, from first offset to marker offset.</summary>
-    private readonly SortedList<long, long> _unreplicated = [];
+    /// <summary>Ended transactions whose marker is at or above the high watermark, as marker offsets by first offset. A replay may add millions.</summary>
+    private readonly PriorityQueue<long, long> _unreplicated = new();
 
     public IReadOnlyDictionary<long, ProducerStateEntry> Producers => _producers;
 
@@ -27,15 +27,13 @@ internal sealed class ProducerStateManager
     /// <summary>The offset up to which batches were applied.</summary>
     public long MapEndOffset { get; private set; }
 
-    public bool HasUnreplicatedTransactions => _unreplicated.Count > 0;
-
     /// <summary>The first offset of a transaction that is open or ended above the high watermark, or -1 if there is none.</summary>
     public long FirstUnstableOffset
     {
         get
         {
             long ongoing = _ongoing.Count == 0 ? long.MaxValue : _ongoing.Keys[0];
-            long unreplicated = _unreplicated.Count == 0 ? long.MaxValue : _unreplicated.Keys[0];
+            long unreplicated = _unreplicated.TryPeek(out _, out long oldest) ? oldest : long.MaxValue;
             long first = Math.Min(ongoing, unreplicated);
             return first == long.MaxValue ? -1 : first;
         }
@@ -145,10 +143,20 @@ internal sealed class ProducerStateManager
     /// <summary>Transactions that ended below the high watermark are no longer unstable.</summary>
     public void OnHighWatermark(long highWatermark)
     {
-        while (_unreplicated.Count > 0 && _unreplicated.Values[0] < highWatermark)
+        while (_unreplicated.TryPeek(out long marker, out _) && marker < highWatermark)
         {
-            _unreplicated.RemoveAt(0);
+            _unreplicated.Dequeue();
         }
+    }
+
+    /// <summary>Returns the ended transactions that are still unstable and whose marker is below an offset.</summary>
+    public (long Marker, long First)[] UnreplicatedBelow(long offset) => [.. _unreplicated.UnorderedItems.Where(ended => ended.Element < offset)];
+
+    public void SetUnreplicated((long Marker, long First)[] transactions)
+    {
+        _unreplicated.Clear();
+        _unreplicated.TrimExcess();
+        _unreplicated.EnqueueRange(transactions);
     }
 
     /// <summary>Drops the transactions that are entirely below the log start.</summary>
@@ -260,7 +268,7 @@ internal sealed class ProducerStateManager
 
         // The last stable offset after this transaction: the start of the first one that is still open, or the offset after the marker.
         long stable = _ongoing.Count == 0 ? header.NextOffset : _ongoing.Keys[0];
-        _unreplicated[first] = header.BaseOffset;
+        _unreplicated.Enqueue(header.BaseOffset, first);
         if (marker.IsCommit)
         {
             return false;
