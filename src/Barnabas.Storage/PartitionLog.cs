@@ -276,6 +276,7 @@ public sealed class PartitionLog
         lock (_state.AppendLock)
         {
             _state.Role = new LogRole(IsLeader: false, leaderEpoch);
+            _truncation.DropEmptyEpochs();
         }
     }
 
@@ -303,7 +304,7 @@ public sealed class PartitionLog
     /// <summary>Like <see cref="TruncateTo(long)"/>, but only while the log follows the leader of that epoch.</summary>
     internal ErrorCode TruncateTo(long offset, int? leaderEpoch) => Relocation.WhileStill(() =>
         !Follows(leaderEpoch) ? ErrorCode.NotLeaderOrFollower
-        : offset >= _state.LogEndOffset ? ErrorCode.None
+        : offset >= _state.LogEndOffset ? _truncation.DropEmptyEpochs()
         : offset < _state.Segments.First.BaseOffset ? _state.Change(() => _truncation.StartOver(offset))
         : _state.Change(() => _truncation.Truncate(offset)));
 

@@ -59,6 +59,9 @@ internal static partial class StorageLog
     [LoggerMessage(14, LogLevel.Warning, "{File} cannot be read and is treated as empty: {Message}")]
     public static partial void CorruptCheckpoint(ILogger logger, string file, string message);
 
+    [LoggerMessage(25, LogLevel.Warning, "The leader epochs of {Partition} did not match its records and were repaired (removed: {Removed}; added: {Added}). Check with kafka-replica-verification that its replicas agree")]
+    public static partial void RepairedEpochs(ILogger logger, string partition, string removed, string added);
+
     [LoggerMessage(15, LogLevel.Information, "Deleted directory {Directory}")]
     public static partial void DeletedDirectory(ILogger logger, string directory);
 

@@ -23,7 +23,7 @@ public static class CheckpointFile
     public static Dictionary<TopicPartition, long> ReadOffsets(IDisk disk, string path)
     {
         var offsets = new Dictionary<TopicPartition, long>();
-        if (disk.FileExists(path) && disk.FileLength(path) > 0)
+        if (disk.FileExists(path))
         {
             foreach (string[] fields in Read(disk, path, 3))
             {
@@ -56,6 +56,7 @@ public static class CheckpointFile
         }
     }
 
+    /// <summary>Returns no entries for an empty file, which Apache Kafka leaves for a follower of an empty partition.</summary>
     internal static List<EpochEntry> ReadEpochs(IDisk disk, string path) =>
         [.. Read(disk, path, 2).Select(fields => new EpochEntry(Number<int>(fields[0], path), Number<long>(fields[1], path)))];
 
@@ -76,6 +77,11 @@ public static class CheckpointFile
     private static IEnumerable<string[]> Read(IDisk disk, string path, int width)
     {
         string[] lines = disk.ReadText(path).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        if (lines.Length == 0)
+        {
+            yield break;
+        }
+
         if (lines.Length < 2 || Number<int>(lines[0], path) != Version || Number<int>(lines[1], path) != lines.Length - 2)
         {
             throw new InvalidDataException($"{path} is not a complete checkpoint of version {Version}.");

@@ -85,12 +85,13 @@ public sealed class LeaderEpochCache
         }
 
         int keep = entries.Length;
-        while (keep > 0 && (entries[keep - 1].Epoch >= epoch || entries[keep - 1].StartOffset >= startOffset))
+        while (keep > 0 && (entries[keep - 1].Epoch > epoch || entries[keep - 1].StartOffset >= startOffset))
         {
             keep--;
         }
 
-        _entries = [.. entries.AsSpan(0, keep), new EpochEntry(epoch, startOffset)];
+        // If the epoch goes on after a later one that stayed empty, it keeps its start.
+        _entries = keep > 0 && entries[keep - 1].Epoch == epoch ? entries[..keep] : [.. entries.AsSpan(0, keep), new EpochEntry(epoch, startOffset)];
     }
 
     /// <summary>
@@ -116,8 +117,7 @@ public sealed class LeaderEpochCache
         }
     }
 
-    /// <summary>Has the same epochs as another log from now on.</summary>
-    internal void TakeOver(LeaderEpochCache other) => _entries = other._entries;
+    internal void Replace(IEnumerable<EpochEntry> entries) => _entries = [.. entries];
 
     internal void Clear() => _entries = [];
 

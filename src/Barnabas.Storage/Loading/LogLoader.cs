@@ -45,7 +45,7 @@ internal sealed class LogLoader
         var identity = new PartitionIdentity(_disk, _options.Directory, _options.Names, names.Contains(PartitionMetadataFile.FileName));
         if (names.Contains(LeaderEpochCache.FileName))
         {
-            LoadEpochs();
+            EpochLoading.Read(_epochs, _options);
         }
 
         _snapshots.Scan(names);
@@ -57,9 +57,13 @@ internal sealed class LogLoader
 
         long end = SettleEnd();
         long start = Math.Max(_options.LogStartOffset, _segments[0].BaseOffset);
-        _epochs.TruncateFromEnd(end);
-        _epochs.TruncateFromStart(start);
-        LoadProducers(start, end);
+        var segments = new SegmentSet([.. _segments]);
+        if (EpochLoading.Settle(_epochs, _options, segments, start, end))
+        {
+            WhereThereIsSpace(() => SaveEpochs(end));
+        }
+
+        LoadProducers(segments, start, end);
 
         TimeSpan duration = _context.Time.GetElapsedTime(started);
         RecoveryReport? report = null;
@@ -76,7 +80,7 @@ internal sealed class LogLoader
 
         bool asClosed = _options.HadCleanShutdown && _recovered == 0;
         long recoveryPoint = asClosed ? end : Math.Min(_options.RecoveryPoint, end);
-        return new LoadedLog(new SegmentSet([.. _segments]), start, end, recoveryPoint, asClosed, identity, _epochs, _producers, _snapshots, report);
+        return new LoadedLog(segments, start, end, recoveryPoint, asClosed, identity, _epochs, _producers, _snapshots, report);
     }
 
     /// <summary>Returns the names of the files in the partition directory. Creates the directory if it does not exist.</summary>
@@ -98,18 +102,6 @@ internal sealed class LogLoader
 
         string[] names = _disk.Files(_options.Directory);
         return Leftovers.Settle(_context.OpenFiles, _options.Directory, names) ? _disk.Files(_options.Directory) : names;
-    }
-
-    private void LoadEpochs()
-    {
-        try
-        {
-            _epochs.Load();
-        }
-        catch (InvalidDataException exception)
-        {
-            StorageLog.CorruptCheckpoint(_context.Logger, LeaderEpochCache.FileName, exception.Message);
-        }
     }
 
     private void OpenSegments(string[] names)
@@ -165,10 +157,15 @@ internal sealed class LogLoader
 
                 // Sync now, because a later start does not check segments below the recovery point.
                 segment.Sync(indexes: true);
-                _epochs.Save(long.MaxValue);
-                _disk.SyncDirectory(_options.Directory);
+                SaveEpochs(long.MaxValue);
             }
         }
+    }
+
+    private void SaveEpochs(long end)
+    {
+        _epochs.Save(end);
+        _disk.SyncDirectory(_options.Directory);
     }
 
     /// <summary>Index of the segment that holds the recovery point.</summary>
@@ -375,12 +372,12 @@ internal sealed class LogLoader
     private void RestoreProducersAt(int segment) =>
         RestoreProducers(Math.Max(_options.LogStartOffset, _segments[0].BaseOffset), _segments[segment].BaseOffset);
 
-    private void LoadProducers(long start, long end)
+    private void LoadProducers(SegmentSet segments, long start, long end)
     {
         // Delete the snapshots beyond the end first. One of them, which belongs to lost records, would otherwise be
         // taken for the snapshot at the end of the log.
         _snapshots.DeleteOutside(start, end);
-        _snapshots.DeleteStray(new SegmentSet([.. _segments]));
+        _snapshots.DeleteStray(segments);
 
         // A log that was closed cleanly and has no snapshot dates from before producer ids existed, so it has no producer state.
         if (_options.HadCleanShutdown && _recovered == 0 && _snapshots.IsEmpty)

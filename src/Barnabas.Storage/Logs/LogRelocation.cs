@@ -60,7 +60,7 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher
                     state.LogEndOffset = original.LogEndOffset;
                 }
 
-                state.Epochs.TakeOver(original.Epochs);
+                state.Epochs.Replace(original.Epochs.Entries);
                 state.Config = original.Config;
                 state.Role = original.Role;
                 state.CleanedUpTo = original.CleanedUpTo;

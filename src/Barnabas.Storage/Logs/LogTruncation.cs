@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
@@ -44,6 +45,13 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         }
 
         flusher.OnNamesChanged();
+    }
+
+    /// <summary>Drops an epoch in which this replica led but wrote nothing. The next records may be of an earlier epoch. Cannot fail.</summary>
+    public ErrorCode DropEmptyEpochs()
+    {
+        state.Epochs.TruncateFromEnd(state.LogEndOffset);
+        return ErrorCode.None;
     }
 
     public void Truncate(long offset)

@@ -188,14 +188,16 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         try
         {
             ReadOnlySpan<byte> bytes = batches.Span;
-            AssignEpochs(bytes, out long maxTimestamp);
             LogSegment active = state.Segments.Active;
-            if (active.ShouldRoll(bytes.Length, maxTimestamp, lastOffset, state.Context.Now, config))
+            if (active.ShouldRoll(bytes.Length, MaxTimestampOf(bytes), lastOffset, state.Context.Now, config))
             {
                 active = RollAt(baseOffset);
             }
 
             int size = active.Append(bytes, config.IndexIntervalBytes);
+
+            // Only now, so that a failed write leaves no epochs without records.
+            AssignEpochs(bytes);
 
             // Publish the end offset before the size, because readers read them in the opposite order.
             state.LogEndOffset = lastOffset + 1;
@@ -212,15 +214,22 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         return new AppendResult { BaseOffset = baseOffset, LastOffset = lastOffset, LogStartOffset = state.LogStartOffset, SizeInBytes = batches.Length };
     }
 
-    private void AssignEpochs(ReadOnlySpan<byte> batches, out long maxTimestamp)
+    private static long MaxTimestampOf(ReadOnlySpan<byte> batches)
     {
-        maxTimestamp = -1;
-        while (!batches.IsEmpty)
+        long maxTimestamp = -1;
+        for (; BatchFrame.TryParse(batches, out BatchFrame frame); batches = batches[(int)frame.Size..])
         {
-            var header = new RecordBatchHeader(batches);
-            state.Epochs.Assign(header.PartitionLeaderEpoch, header.BaseOffset);
-            maxTimestamp = Math.Max(maxTimestamp, header.MaxTimestamp);
-            batches = batches[header.SizeInBytes..];
+            maxTimestamp = Math.Max(maxTimestamp, frame.MaxTimestamp);
+        }
+
+        return maxTimestamp;
+    }
+
+    private void AssignEpochs(ReadOnlySpan<byte> batches)
+    {
+        for (; BatchFrame.TryParse(batches, out BatchFrame frame); batches = batches[(int)frame.Size..])
+        {
+            state.Epochs.Assign(frame.LeaderEpoch, frame.BaseOffset);
         }
     }
 

@@ -13,13 +13,14 @@ internal readonly struct BatchFrame
     private const int MinLegacyLength = 14;
     private const long NoTimestamp = -1;
 
-    private BatchFrame(long baseOffset, long lastOffset, long size, long maxTimestamp, sbyte magic)
+    private BatchFrame(long baseOffset, long lastOffset, long size, long maxTimestamp, sbyte magic, int leaderEpoch = -1)
     {
         BaseOffset = baseOffset;
         LastOffset = lastOffset;
         Size = size;
         MaxTimestamp = maxTimestamp;
         Magic = magic;
+        LeaderEpoch = leaderEpoch;
     }
 
     /// <summary>For a compressed v0 or v1 message set, this is the last offset too, because the first one is only inside the compressed data.</summary>
@@ -35,6 +36,9 @@ internal readonly struct BatchFrame
 
     public sbyte Magic { get; }
 
+    /// <summary>-1 in formats 0 and 1, and in batches that compaction has converted from them.</summary>
+    public int LeaderEpoch { get; }
+
     /// <summary>Returns false if the bytes cannot be the start of a batch, or if they are too few to tell.</summary>
     public static bool TryParse(ReadOnlySpan<byte> bytes, out BatchFrame frame)
     {
@@ -49,7 +53,7 @@ internal readonly struct BatchFrame
         switch (header.Magic)
         {
             case 2 when bytes.Length >= RecordBatchHeader.Size && size >= RecordBatchHeader.Size && header.LastOffsetDelta >= 0:
-                frame = new BatchFrame(header.BaseOffset, header.LastOffset, size, header.MaxTimestamp, 2);
+                frame = new BatchFrame(header.BaseOffset, header.LastOffset, size, header.MaxTimestamp, 2, header.PartitionLeaderEpoch);
                 return true;
             case 1 when bytes.Length >= LegacyTimestampOffset + sizeof(long) && header.BatchLength >= MinLegacyLength + sizeof(long):
                 frame = new BatchFrame(header.BaseOffset, header.BaseOffset, size, BinaryPrimitives.ReadInt64BigEndian(bytes[LegacyTimestampOffset..]), 1);

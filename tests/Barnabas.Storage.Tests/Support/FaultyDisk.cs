@@ -43,6 +43,9 @@ internal sealed class FaultyDisk : IDisk
 
     public int NowOpen => Volatile.Read(ref _nowOpen);
 
+    /// <summary>How many times a file was opened.</summary>
+    public int Opened { get; private set; }
+
     public int MostOpen => Volatile.Read(ref _mostOpen);
 
     /// <summary>Of files and of directories.</summary>
@@ -55,6 +58,7 @@ internal sealed class FaultyDisk : IDisk
 
     public IDiskFile Open(string path, bool create)
     {
+        Opened++;
         if (NowOpen >= MayBeOpen)
         {
             throw new IOException("Too many open files", TooManyFiles);
