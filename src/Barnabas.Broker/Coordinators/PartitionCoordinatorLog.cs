@@ -30,6 +30,15 @@ internal sealed class PartitionCoordinatorLog(Partition partition) : ICoordinato
 
     public bool MayWaitForDisk => partition.Log.MayWaitToAppend(MostBytesOfADecision);
 
+    public int MaxBatchBytes
+    {
+        get
+        {
+            var config = partition.Log.Config;
+            return Math.Min(config.MaxMessageBytes, config.SegmentBytes);
+        }
+    }
+
     public CoordinatorAppend Append(Memory<byte> batch, int leaderEpoch) => Append(batch, leaderEpoch, AppendOrigin.Coordinator);
 
     public CoordinatorAppend AppendEpochEnd(Memory<byte> marker, int leaderEpoch) => Append(marker, leaderEpoch, AppendOrigin.EpochEnd);

@@ -15,6 +15,9 @@ internal static partial class CoordinatorLog
     [LoggerMessage(Level = LogLevel.Error, Message = "The coordinator of {Partition} cannot be loaded in epoch {Epoch}; its groups are without one")]
     public static partial void LoadFailed(ILogger logger, Exception failure, string partition, int epoch);
 
+    [LoggerMessage(Level = LogLevel.Critical, Message = "The coordinator of {Partition} failed to start in epoch {Epoch} and is offline. Elect another leader or restart this broker")]
+    public static partial void StartFailed(ILogger logger, string partition, int epoch);
+
     [LoggerMessage(Level = LogLevel.Debug, Message = "Unloaded the coordinator of {Partition}, of epoch {Epoch}")]
     public static partial void Unloaded(ILogger logger, string partition, int epoch);
 

@@ -23,6 +23,12 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
 
     public ITopicCatalog Topics { get; } = topics;
 
+    /// <summary>Milliseconds of a monotonic clock, for timeouts. Meaningless to another shard, so it is never recorded.</summary>
+    internal long ElapsedMs { get; init; } = nowMs;
+
+    /// <summary>The size of the largest batch that the partition accepts.</summary>
+    internal int MaxBatchBytes { get; init; } = int.MaxValue;
+
     public IReadOnlyList<CoordinatorRecord> Records => _records;
 
     public IReadOnlyList<TimerChange> Timers => _timers;
@@ -64,7 +70,7 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
     public void OnCommitted(Action<Decision> next) => _committed.Add(next);
 
     /// <summary>
-    /// Continues with a new decision if the records could not be appended, or if the partition was lost before they were committed.
+    /// Continues with a new decision if the event threw, if the records could not be appended, or if the partition was lost before they were committed.
     /// </summary>
     public void OnFailed(Action<Decision, ErrorCode> next) => _failed.Add(next);
 

@@ -27,6 +27,9 @@ public interface ICoordinatorLog
     /// <summary>Whether the next append is likely to wait for the disk, so that it belongs on a thread that has no connections to serve.</summary>
     bool MayWaitForDisk => false;
 
+    /// <summary>The size of the largest batch that can be appended now (<c>max.message.bytes</c>).</summary>
+    int MaxBatchBytes => int.MaxValue;
+
     /// <summary>Reads whole batches from an offset on: about <paramref name="maxBytes"/>, but at least one batch.</summary>
     CoordinatorRead Read(long offset, int maxBytes);
 

@@ -13,6 +13,9 @@ namespace Barnabas.Coordination.Runtime;
 internal sealed class ShardLoop<TShard>
     where TShard : class, ICoordinatorShard
 {
+    /// <summary>The delay until a timer fires again after its handler has thrown.</summary>
+    private const int TimerRetryMs = 1000;
+
     private readonly TShard _shard;
     private readonly ICoordinatorLog _log;
     private readonly CoordinatorRecordCodec _codec;
@@ -30,6 +33,7 @@ internal sealed class ShardLoop<TShard>
     private volatile int _epoch;
     private IDisposable? _commitWatch;
     private ITopicCatalog _topics;
+    private bool _isUndoing;
 
     public ShardLoop(
         int epoch,
@@ -161,7 +165,13 @@ internal sealed class ShardLoop<TShard>
         _topics = _latestTopics();
         _commitWatch = _log.OnCommitted(OnCommitted);
         _state = ShardState.Active;
-        Run(_shard.OnLoaded);
+        if (!Run(_shard.OnLoaded))
+        {
+            // Without its timers the shard would serve requests, but never end a session or a transaction.
+            CoordinatorLog.StartFailed(_logger, _log.Name, _epoch);
+            GoOffline();
+        }
+
         _early.OnLoadEnded();
     }
 
@@ -200,7 +210,7 @@ internal sealed class ShardLoop<TShard>
             return true;
         }
 
-        var decision = new Decision(_clock.NowMs, _topics);
+        var decision = new Decision(_clock.NowMs, _topics) { ElapsedMs = _clock.ElapsedMs, MaxBatchBytes = _log.MaxBatchBytes };
         try
         {
             @event(decision);
@@ -208,11 +218,27 @@ internal sealed class ShardLoop<TShard>
         catch (Exception failure)
         {
             CoordinatorLog.EventFailed(_logger, failure, _log.Name);
+            Undo(decision);
             return false;
         }
 
         CarryOut(decision);
         return true;
+    }
+
+    /// <summary>Treats a decision that an exception cut short like a failed append, so that the shard takes back what it has noted.</summary>
+    private void Undo(Decision decision)
+    {
+        // A continuation that registers itself again and then throws would recurse without end.
+        if (_isUndoing)
+        {
+            _replies.Refuse(decision, ErrorCode.UnknownServerError);
+            return;
+        }
+
+        _isUndoing = true;
+        _replies.Fail(decision, ErrorCode.UnknownServerError);
+        _isUndoing = false;
     }
 
     private void CarryOut(Decision decision)
@@ -291,6 +317,7 @@ internal sealed class ShardLoop<TShard>
     {
         _state = ShardState.Failed;
         _replies.Abandon();
+        _early.OnLoadEnded();
         Dispose();
     }
 
@@ -340,7 +367,14 @@ internal sealed class ShardLoop<TShard>
         return _ending.IsCancellationRequested ? -1 : committed;
     }
 
-    private void Fire(TimerKey due) => Run(decision => _shard.OnTimer(due, decision));
+    /// <summary>A periodic timer is set again by its handler, so an exception there would otherwise end it for good.</summary>
+    private void Fire(TimerKey due)
+    {
+        if (!Run(decision => _shard.OnTimer(due, decision)))
+        {
+            Run(decision => decision.SetTimer(due, TimerRetryMs));
+        }
+    }
 
     private void Tick()
     {

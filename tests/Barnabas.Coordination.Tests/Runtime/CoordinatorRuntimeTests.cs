@@ -340,4 +340,17 @@ public sealed class CoordinatorRuntimeTests
         Assert.Equal(1600, log.EndOffset);
         await runtime.StopAsync();
     }
+
+    [Fact]
+    public void A_decision_knows_the_size_limit_of_the_log_and_the_monotonic_time()
+    {
+        var bench = Loaded();
+        bench.Log.MaxBatchBytes = 1234;
+        bench.Time.Advance(TimeSpan.FromMilliseconds(50));
+        Decision? seen = null;
+
+        bench.Decide(decision => seen = decision);
+
+        Assert.Equal((1234, 50L), (seen!.MaxBatchBytes, seen.ElapsedMs));
+    }
 }

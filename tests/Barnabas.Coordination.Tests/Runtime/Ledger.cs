@@ -22,6 +22,8 @@ internal sealed class Ledger : ICoordinatorShard
     /// <summary>Fails in its own way where it is to answer those who wait.</summary>
     public bool FailsWhenUnloaded { get; set; }
 
+    public bool FailsWhenLoaded { get; set; }
+
     public static CoordinatorRecord Record(string text) =>
         new(ConsumerGroupMetadataKey.RecordType, new ConsumerGroupMetadataKey { GroupId = text }, new ConsumerGroupMetadataValue { Epoch = 1 }, 0);
 
@@ -51,6 +53,10 @@ internal sealed class Ledger : ICoordinatorShard
     {
         Events.Add("loaded");
         TopicsWhenLoaded = decision.Topics;
+        if (FailsWhenLoaded)
+        {
+            throw new InvalidOperationException("loaded");
+        }
     }
 
     public void OnUnloaded(Decision decision)

@@ -27,6 +27,8 @@ internal sealed class ScriptedLog : ICoordinatorLog
 
     public bool MayWaitForDisk { get; set; }
 
+    public int MaxBatchBytes { get; set; } = int.MaxValue;
+
     /// <summary>Reads fail with this.</summary>
     public ErrorCode ReadError { get; set; }
 

@@ -1,5 +1,6 @@
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Coordination.Tests.Support;
@@ -59,6 +60,12 @@ public class ShardBench<TShard>
     /// <summary>Background work waits for <see cref="RunBackground"/>; otherwise it is done right after the event that asked for it.</summary>
     public bool HoldsBackground { get; set; }
 
+    /// <summary>How far the wall clock that the shard sees has been set forward. Timers are not affected.</summary>
+    public long WallClockStepMs { get; set; }
+
+    /// <summary>Larger batches are refused, as by <c>max.message.bytes</c>.</summary>
+    public int MaxBatchBytes { get; set; } = int.MaxValue;
+
     public bool HasBackground => _background.Count > 0;
 
     /// <summary>A request: gives back who waits for its answer.</summary>
@@ -105,6 +112,9 @@ public class ShardBench<TShard>
         var difference = Topics.Since(before);
         Run(decision => Shard.OnCatalog(difference, decision));
     }
+
+    /// <summary>New topics that the shard is not told about, as when it is down or loading.</summary>
+    public void ChangeTopicsUnnoticed(Func<FakeTopicCatalog, FakeTopicCatalog> change) => Topics = change(Topics);
 
     /// <summary>The next decision that has records cannot append them.</summary>
     public void FailNextAppend(ErrorCode error) => _nextAppend = error;
@@ -195,12 +205,12 @@ public class ShardBench<TShard>
     /// <summary>One event, carried out as the runtime does.</summary>
     public void Run(Action<Decision> @event)
     {
-        var decision = new Decision(NowMs, Topics);
+        var decision = new Decision(NowMs + WallClockStepMs, Topics) { ElapsedMs = NowMs, MaxBatchBytes = MaxBatchBytes };
         @event(decision);
         var error = ErrorCode.None;
         if (decision.RecordCount > 0)
         {
-            error = _nextAppend;
+            error = IsTooLarge(decision) ? AppendErrors.ToClient(ErrorCode.MessageTooLarge) : _nextAppend;
             _nextAppend = ErrorCode.None;
         }
 
@@ -223,7 +233,7 @@ public class ShardBench<TShard>
 
         foreach (var timer in decision.Timers)
         {
-            Set(timer);
+            Set(timer with { DeadlineMs = timer.DeadlineMs - WallClockStepMs });
         }
 
         foreach (var work in decision.Background)
@@ -241,6 +251,17 @@ public class ShardBench<TShard>
         {
             RunBackground();
         }
+    }
+
+    private bool IsTooLarge(Decision decision)
+    {
+        if (MaxBatchBytes == int.MaxValue)
+        {
+            return false;
+        }
+
+        using var writer = new CoordinatorBatchWriter(_codec, CompressionCodec.None);
+        return writer.Write(decision).Length > MaxBatchBytes;
     }
 
     private void Fail(Decision decision, ErrorCode error)
