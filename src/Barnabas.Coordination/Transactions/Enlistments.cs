@@ -91,7 +91,7 @@ internal sealed class Enlistments(TransactionTable transactions, TransactionSwee
             Version = request.Version,
         };
         transactions.Record(decision, next);
-        sweep.OnOngoing(decision);
+        sweep.OnOngoing(decision, next);
         return next;
     }
 }

@@ -10,17 +10,17 @@ namespace Barnabas.Coordination.Transactions;
 /// </summary>
 internal sealed class TransactionSweep(TransactionTable transactions, TransactionEndings endings, Func<TransactionSettings> settings)
 {
-    /// <summary>Keeps the batch of a decision well below the largest size of a message.</summary>
-    private const int MostBytesAtOnce = 256 * 1024;
+    /// <summary>When each ongoing transaction began: as recorded, and by the monotonic clock that its timeout runs on.</summary>
+    private readonly Dictionary<string, (long RecordedMs, long ElapsedMs)> _starts = new(StringComparer.Ordinal);
 
     private bool _looksForTimeouts;
     private bool _looksForExpired;
 
     public void OnLoaded(Decision decision)
     {
-        if (transactions.All.Any(static transaction => transaction.Status == TransactionStatus.Ongoing))
+        foreach (var ongoing in transactions.All.Where(static transaction => transaction.Status == TransactionStatus.Ongoing))
         {
-            OnOngoing(decision);
+            OnOngoing(decision, ongoing);
         }
 
         if (transactions.All.Count > 0)
@@ -29,9 +29,10 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
         }
     }
 
-    /// <summary>Called when a transaction begins.</summary>
-    public void OnOngoing(Decision decision)
+    /// <summary>Called when a transaction begins, grows or is loaded.</summary>
+    public void OnOngoing(Decision decision, Transaction ongoing)
     {
+        NoteStart(ongoing, decision);
         if (!_looksForTimeouts)
         {
             _looksForTimeouts = true;
@@ -65,7 +66,12 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
     {
         _looksForTimeouts = false;
         var ongoing = transactions.All.Where(static transaction => transaction.Status == TransactionStatus.Ongoing).ToList();
-        var late = OneBatchOf(ongoing.Where(transaction => IsLate(transaction, decision.NowMs)), out bool hasMore);
+        foreach (string ended in _starts.Keys.Where(id => transactions.Find(id) is not { Status: TransactionStatus.Ongoing }).ToList())
+        {
+            _starts.Remove(ended);
+        }
+
+        var late = OneBatchOf(ongoing.Where(transaction => IsLate(transaction, decision)), decision, out bool hasMore);
 
         // As in Kafka, a producer can ask for its new epoch after a time-out only with transaction.version 2.
         int aborted = late.Count(transaction => endings.TryAbort(decision, transaction, fences: settings().Version < Transaction.VersionWithEpochs));
@@ -81,7 +87,7 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
     private void ForgetUnused(Decision decision)
     {
         _looksForExpired = false;
-        var unused = OneBatchOf(transactions.All.Where(transaction => IsUnused(transaction, decision.NowMs)), out bool hasMore);
+        var unused = OneBatchOf(transactions.All.Where(transaction => IsUnused(transaction, decision.NowMs)), decision, out bool hasMore);
         foreach (var transaction in unused)
         {
             decision.Append(new(TransactionRecordTypes.Log, new TransactionLogKey { TransactionalId = transaction.Id }, null, 0));
@@ -94,28 +100,31 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
     }
 
     /// <summary>Takes as many transactions as have room in one batch, but at least one.</summary>
-    private static List<Transaction> OneBatchOf(IEnumerable<Transaction> due, out bool hasMore)
+    private static List<Transaction> OneBatchOf(IEnumerable<Transaction> due, Decision decision, out bool hasMore)
     {
-        List<Transaction> batch = [];
-        long bytes = 0;
-        hasMore = false;
-        foreach (var transaction in due)
-        {
-            // An upper bound: the fixed fields, the id in UTF-8, and each partition in a topic of its own.
-            bytes += 128 + (3 * transaction.Id.Length) + transaction.Partitions.Sum(static partition => partition.Topic.Length + 10L);
-            hasMore = bytes > MostBytesAtOnce && batch.Count > 0;
-            if (hasMore)
-            {
-                break;
-            }
-
-            batch.Add(transaction);
-        }
-
+        // An upper bound: the fixed fields, the id in UTF-8, and each partition in a topic of its own.
+        BatchBudget budget = new(decision);
+        List<Transaction> batch =
+            [.. due.TakeWhile(transaction => budget.TryTake(128 + (3 * transaction.Id.Length) + transaction.Partitions.Sum(static partition => partition.Topic.Length + 10L)))];
+        hasMore = budget.IsFull;
         return batch;
     }
 
-    private static bool IsLate(Transaction ongoing, long nowMs) => ongoing.TimeoutMs != Transaction.NoTimeout && ongoing.StartedMs + ongoing.TimeoutMs < nowMs;
+    private bool IsLate(Transaction ongoing, Decision decision) =>
+        ongoing.TimeoutMs != Transaction.NoTimeout && NoteStart(ongoing, decision) + ongoing.TimeoutMs < decision.ElapsedMs;
+
+    /// <summary>
+    /// Returns a transaction's start by the monotonic clock. The wall clock is read only once for each transaction, to learn the age of one that was loaded.
+    /// </summary>
+    private long NoteStart(Transaction ongoing, Decision decision)
+    {
+        if (!_starts.TryGetValue(ongoing.Id, out var start) || start.RecordedMs != ongoing.StartedMs)
+        {
+            _starts[ongoing.Id] = start = (ongoing.StartedMs, decision.ElapsedMs - Math.Max(decision.NowMs - ongoing.StartedMs, 0));
+        }
+
+        return start.ElapsedMs;
+    }
 
     private bool IsUnused(Transaction transaction, long nowMs) =>
         transaction is { IsEnding: false, Status: not TransactionStatus.Ongoing } && transaction.UpdatedMs + (long)settings().ExpirationMs < nowMs;
