@@ -43,25 +43,28 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         request.Topics = existing;
         var origin = OriginOf(context);
         var answer = await groups.AskLoadedAsync<OffsetCommitResponse>(request.GroupId, (shard, decision, reply) => shard.Offsets.Commit(decision, origin, request, reply)).ConfigureAwait(false);
+
+        // The coordinator got the topics' ids in every version, but the response has them only if the request had.
+        bool byId = context.ApiVersion >= FirstVersionWithTopicIds;
         if (answer.Response is { } committed)
         {
             foreach (var topic in committed.Topics)
             {
-                PartitionsOf(response, topic.Name, topic.TopicId).AddRange(topic.Partitions);
+                PartitionsOf(response, topic.Name, byId ? topic.TopicId : Guid.Empty).AddRange(topic.Partitions);
             }
         }
         else
         {
             foreach (var topic in existing)
             {
-                Refuse(response, topic, topic.Partitions, answer.Error);
+                Refuse(response, byId ? topic : new() { Name = topic.Name }, topic.Partitions, answer.Error);
             }
         }
 
         return response;
     }
 
-    /// <summary>Returns the existing topics and partitions that the client may read, with the topic names filled in. The others get an error in the response.</summary>
+    /// <summary>Returns the existing topics and partitions that the client may read, with names and ids filled in. The others get an error in the response.</summary>
     private static List<OffsetCommitRequestTopic> Existing(RequestContext context, List<OffsetCommitRequestTopic> asked, MetadataImage current, OffsetCommitResponse response)
     {
         bool byId = context.ApiVersion >= FirstVersionWithTopicIds;
@@ -93,7 +96,7 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
 
             if (there.Count > 0)
             {
-                existing.Add(new() { Name = known.Name, TopicId = topic.TopicId, Partitions = there });
+                existing.Add(new() { Name = known.Name, TopicId = known.Id, Partitions = there });
             }
         }
 

@@ -58,7 +58,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
             questions,
             static question => question.Group.GroupId,
             static question => question.IsAllowed,
-            (shard, decision, some, reply) => decision.Reply(reply, [.. some.Select(question => shard.Offsets.Fetch(question.Group, requireStable))]),
+            (shard, decision, some, reply) => decision.Reply(reply, [.. some.Select(question => shard.Offsets.Fetch(question.Group, requireStable, TopicIdOf))]),
             static answers => answers,
             static (_, error) => new() { ErrorCode = OfClients(error) }).ConfigureAwait(false);
         for (int i = 0; i < answers.Count; i++)
@@ -68,6 +68,9 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
 
         return answers;
     }
+
+    /// <summary>Commits take their ids from the image too. The coordinator's catalog follows it a moment later.</summary>
+    private Guid TopicIdOf(string name) => image().Topics.Find(name)?.Id ?? Guid.Empty;
 
     /// <summary>Takes the topics that the coordinator need not hear of out of the request.</summary>
     private Question Screen(RequestContext context, OffsetFetchRequestGroup group)

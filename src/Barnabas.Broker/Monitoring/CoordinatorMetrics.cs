@@ -66,7 +66,7 @@ internal sealed class CoordinatorMetrics(GroupCoordinator groups, TransactionCoo
         ConcurrentQueue<long> openForMs = [];
         Task ofGroups = groups.AskAllAsync<object>((shard, decision, reply) =>
         {
-            shards.Enqueue(([.. shard.Groups.All.Select(GroupSample.Of)], [.. GroupLag.PositionsOf(shard)]));
+            shards.Enqueue(([.. shard.Groups.All.Select(GroupSample.Of)], [.. GroupLag.PositionsOf(shard, decision.Topics)]));
             decision.Reply(reply, this);
         });
         Task ofTransactions = transactions.AskAllAsync<object>((shard, decision, reply) =>

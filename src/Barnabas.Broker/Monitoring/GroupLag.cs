@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Barnabas.Broker.Partitions;
+using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -12,10 +13,8 @@ namespace Barnabas.Broker.Monitoring;
 internal sealed class GroupLag(PartitionTable partitions, PeerQuestions peers, Func<MetadataImage> image)
 {
     /// <summary>Copies the committed offsets of a shard. Runs on the shard's loop.</summary>
-    public static IEnumerable<Position> PositionsOf(GroupShard shard) =>
-        from id in shard.Offsets.Committed.Groups
-        from topic in shard.Offsets.Committed.Of(id)
-        select new Position(id, topic.Key, [.. Enumerable.Range(0, topic.Value.Count).Select(i => (topic.Value.Partitions[i], topic.Value.Offsets[i].Offset))]);
+    public static IEnumerable<Position> PositionsOf(GroupShard shard, ITopicCatalog topics) =>
+        shard.Offsets.Current(topics).Select(static current => new Position(current.Group, current.Topic, current.Offsets));
 
     /// <summary>Returns the lag by group and topic, largest first. A sum with an unknown part is left out, because it would look like good news.</summary>
     public async Task<Measurement<long>[]> MeasureAsync(IReadOnlyList<Position> positions)

@@ -51,13 +51,13 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
         };
         var committed = known.Topics.Count == 0
             ? []
-            : await CommitAsync(context, known).ConfigureAwait(false);
+            : await CommitAsync(context, known, name => current.Topics.Find(name)!.Id).ConfigureAwait(false);
         var response = Answer(request, partition => unknown.Contains(partition) ? ErrorCode.UnknownTopicOrPartition : committed.GetValueOrDefault(partition));
         response.Topics.AddRange(Answer(forbidden, static _ => ErrorCode.TopicAuthorizationFailed).Topics);
         return response;
     }
 
-    private async Task<Dictionary<(string Topic, int Index), ErrorCode>> CommitAsync(RequestContext context, TxnOffsetCommitRequest request)
+    private async Task<Dictionary<(string Topic, int Index), ErrorCode>> CommitAsync(RequestContext context, TxnOffsetCommitRequest request, Func<string, Guid> topicIdOf)
     {
         var error = request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId : await EnlistAsync(context.ApiVersion, request).ConfigureAwait(false);
         TxnOffsetCommitResponse? response = null;
@@ -65,7 +65,7 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
         {
             var origin = OriginOf(context);
             var answer = await groups.AskAsync<TxnOffsetCommitResponse>(
-                request.GroupId, (shard, decision, reply) => shard.TransactionalOffsets.Commit(decision, origin, request, reply)).ConfigureAwait(false);
+                request.GroupId, (shard, decision, reply) => shard.TransactionalOffsets.Commit(decision, origin, request, topicIdOf, reply)).ConfigureAwait(false);
             (response, error) = (answer.Response, answer.Error);
         }
 

@@ -21,7 +21,7 @@ public sealed class GroupShard : ICoordinatorShard
         Classic = new(Groups, configuration, random, logger);
         Consumers = new(Groups, configuration, random, logger, Classic);
         Offsets = new(Groups, configuration, static id => new ClassicGroup(id), logger);
-        TransactionalOffsets = new(Groups, configuration);
+        TransactionalOffsets = new(Groups, Offsets.Deleted, configuration);
         Administration = new(Groups, Offsets, Classic, logger);
     }
 

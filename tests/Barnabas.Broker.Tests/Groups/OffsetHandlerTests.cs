@@ -151,6 +151,24 @@ public sealed class OffsetHandlerTests
         Assert.Equal(ErrorCode.InvalidGroupId, (await broker.CallAsync(new OffsetDeleteRequest { GroupId = "" }, 0)).ErrorCode);
     }
 
+    [Fact]
+    public async Task Tombstones_are_split_at_the_brokers_size_limit()
+    {
+        await using var broker = await EmbeddedBroker.StartAsync(("message.max.bytes", "1000"));
+        string group = new('g', 400);
+        await broker.CreateTopicAsync("t", 4);
+        await broker.PrepareAsync(group);
+        for (int partition = 0; partition < 4; partition++)
+        {
+            Assert.Equal(ErrorCode.None, await broker.CommitAsync(group, "t", partition, 5));
+        }
+
+        var response = await broker.CallAsync(new DeleteGroupsRequest { GroupsNames = [group] }, 2);
+
+        Assert.Equal(ErrorCode.None, response.Results.Single().ErrorCode);
+        Assert.Equal(-1, await broker.CommittedAsync(group, "t", 0));
+    }
+
     [Fact(Timeout = 60_000)]
     public async Task Offsets_of_a_topic_go_with_it()
     {

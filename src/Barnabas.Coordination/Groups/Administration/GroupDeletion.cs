@@ -33,6 +33,13 @@ internal sealed partial class GroupDeletion(
             }
         }
 
+        if (decision.Records.Count == 0)
+        {
+            // Unlike a continuation, a reply times out if the high watermark is stuck.
+            Reply(decision);
+            return;
+        }
+
         decision.OnCommitted(next => OnCommitted(deleted, next));
         decision.OnFailed((next, error) => OnFailed(deleted, error, next));
     }
@@ -47,13 +54,7 @@ internal sealed partial class GroupDeletion(
             return true;
         }
 
-        if (!offsets.TryDeleteAll(id, batch))
-        {
-            return false;
-        }
-
-        batch.AppendEnd(group!);
-        return true;
+        return offsets.TryDeleteAll(id, batch) && batch.TryAppendEnd(group!);
     }
 
     private void OnCommitted(List<string> deleted, Decision decision)

@@ -15,11 +15,14 @@ namespace Barnabas.Coordination.Groups.Offsets;
 /// </summary>
 public sealed class GroupOffsets
 {
+    private const short FirstCommitVersionWithTopicIds = 10;
+
     private readonly GroupTable _groups;
     private readonly IGroupConfiguration _configuration;
     private readonly Func<string, Group> _newSimpleGroup;
     private readonly OffsetTable _committed = new();
     private readonly PendingOffsets _pending = new();
+    private readonly DeletedTopics _deleted;
     private readonly OffsetSweep _sweep;
 
     /// <param name="groups">The shard's groups.</param>
@@ -33,7 +36,8 @@ public sealed class GroupOffsets
         _groups = groups;
         _configuration = configuration;
         _newSimpleGroup = newSimpleGroup;
-        _sweep = new(groups, _committed, _pending, configuration, logger);
+        _deleted = new(_committed, _pending);
+        _sweep = new(groups, _committed, _pending, _deleted, configuration, logger);
     }
 
     /// <summary>The number of offsets, not counting those of open transactions.</summary>
@@ -43,9 +47,11 @@ public sealed class GroupOffsets
 
     internal PendingOffsets Pending => _pending;
 
+    internal DeletedTopics Deleted => _deleted;
+
     /// <summary>
     /// <c>OffsetCommit</c>. Topics are given by name and must exist; an empty topic id is filled in from the catalog. An error of the group or the
-    /// member is reported for every partition. A partition whose metadata is too large fails alone.
+    /// member is reported for every partition. A partition whose metadata is too large, or whose topic has just been deleted, fails alone.
     /// </summary>
     public void Commit(Decision decision, ClientOrigin origin, OffsetCommitRequest request, PendingReply<OffsetCommitResponse> reply)
     {
@@ -59,13 +65,15 @@ public sealed class GroupOffsets
 
         if (error != ErrorCode.None)
         {
-            decision.Reply(reply, Answer(request, _ => error));
+            decision.Reply(reply, Answer(request, (_, _) => error));
             return;
         }
 
-        var response = Answer(request, partition => IsTooLarge(partition.CommittedMetadata) ? ErrorCode.OffsetMetadataTooLarge : ErrorCode.None);
+        var unknown = origin.ApiVersion >= FirstCommitVersionWithTopicIds ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition;
+        var response = Answer(
+            request, (topic, partition) => IsDeleted(topic) ? unknown : IsTooLarge(partition.CommittedMetadata) ? ErrorCode.OffsetMetadataTooLarge : ErrorCode.None);
         long expireTimestampMs = ExpireTimestamp(request.RetentionTimeMs, decision.NowMs);
-        foreach (var topic in request.Topics)
+        foreach (var topic in request.Topics.Where(topic => !IsDeleted(topic)))
         {
             var topicId = TopicId(topic, decision.Topics);
             foreach (var partition in topic.Partitions.Where(partition => !IsTooLarge(partition.CommittedMetadata)))
@@ -88,13 +96,14 @@ public sealed class GroupOffsets
 
     /// <summary>
     /// <c>OffsetFetch</c> for one group: returns the requested topics, given by name and also by id if it is not empty, or everything that the group
-    /// has. A missing offset is -1. With <paramref name="requireStable"/>, an offset that an open transaction may change is an error.
+    /// has. A missing offset is -1, and so is one of an earlier topic of the same name. With <paramref name="requireStable"/>, an offset that an open
+    /// transaction may change is an error.
     /// </summary>
     public void Fetch(Decision decision, OffsetFetchRequestGroup request, bool requireStable, PendingReply<OffsetFetchResponseGroup> reply) =>
-        decision.Reply(reply, Fetch(request, requireStable));
+        decision.Reply(reply, Fetch(request, requireStable, name => decision.Topics.Find(name)?.Id ?? Guid.Empty));
 
-    /// <summary>The same, as part of a reply about several groups.</summary>
-    internal OffsetFetchResponseGroup Fetch(OffsetFetchRequestGroup request, bool requireStable)
+    /// <summary>The same, as part of a reply about several groups. <paramref name="topicIdOf"/> returns an empty id for an unknown name.</summary>
+    internal OffsetFetchResponseGroup Fetch(OffsetFetchRequestGroup request, bool requireStable, Func<string, Guid> topicIdOf)
     {
         var error = _groups.Find(request.GroupId)?.CheckOffsetFetch(request.MemberId, request.MemberEpoch) ?? ErrorCode.None;
         OffsetFetchResponseGroup response = new() { GroupId = request.GroupId, ErrorCode = error };
@@ -107,14 +116,17 @@ public sealed class GroupOffsets
         {
             foreach (var topic in named)
             {
-                response.Topics.Add(FetchNamed(request.GroupId, topic, requireStable));
+                response.Topics.Add(FetchNamed(request.GroupId, topic, topic.TopicId != Guid.Empty ? topic.TopicId : topicIdOf(topic.Name), requireStable));
             }
         }
         else
         {
             foreach (var (topic, partitions) in _committed.Of(request.GroupId))
             {
-                response.Topics.Add(FetchAll(request.GroupId, topic, partitions, requireStable));
+                if (FetchAll(request.GroupId, topic, topicIdOf(topic), partitions, requireStable) is { Partitions.Count: > 0 } found)
+                {
+                    response.Topics.Add(found);
+                }
             }
         }
 
@@ -122,37 +134,8 @@ public sealed class GroupOffsets
     }
 
     /// <summary><c>OffsetDelete</c>. Offsets of topics that a member subscribes to are kept.</summary>
-    public void Delete(Decision decision, OffsetDeleteRequest request, PendingReply<OffsetDeleteResponse> reply)
-    {
-        var group = _groups.Find(request.GroupId);
-        var error = group?.CheckOffsetDelete() ?? ErrorCode.GroupIdNotFound;
-        if (error != ErrorCode.None)
-        {
-            decision.Reply(reply, new OffsetDeleteResponse { ErrorCode = error });
-            return;
-        }
-
-        OffsetDeleteResponse response = new();
-        foreach (var topic in request.Topics)
-        {
-            bool isSubscribed = group!.IsSubscribedTo(topic.Name);
-            OffsetDeleteResponse.OffsetDeleteResponseTopic answer = new() { Name = topic.Name };
-            foreach (var partition in topic.Partitions)
-            {
-                OffsetKey key = new(request.GroupId, topic.Name, partition.PartitionIndex);
-                if (!isSubscribed && (_committed.Contains(key) || _pending.Contains(key)))
-                {
-                    decision.Append(OffsetRecords.Tombstone(key));
-                }
-
-                answer.Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = isSubscribed ? ErrorCode.GroupSubscribedToTopic : ErrorCode.None });
-            }
-
-            response.Topics.Add(answer);
-        }
-
-        decision.Reply(reply, response);
-    }
+    public void Delete(Decision decision, OffsetDeleteRequest request, PendingReply<OffsetDeleteResponse> reply) =>
+        new OffsetDeletion(_groups, key => _committed.Contains(key) || _pending.Contains(key), request, reply).Continue(decision);
 
     /// <summary>Appends tombstones for everything that a group has committed, including in open transactions.</summary>
     /// <returns>Whether that was everything. If not, the batch is full.</returns>
@@ -171,6 +154,18 @@ public sealed class GroupOffsets
 
         return _pending.Of(groupId).All(key => _committed.Contains(key) || batch.TryAppend(key));
     }
+
+    /// <summary>Copies the offsets that a fetch would return, by group and topic.</summary>
+    internal IEnumerable<(string Group, string Topic, (int Partition, long Offset)[] Offsets)> Current(ITopicCatalog topics) =>
+        from id in _committed.Groups
+        from topic in _committed.Of(id)
+        let topicId = topics.Find(topic.Key)?.Id ?? Guid.Empty
+        let offsets = Enumerable.Range(0, topic.Value.Count)
+            .Where(i => IsCurrent(topic.Key, topicId, topic.Value.Offsets[i]))
+            .Select(i => (topic.Value.Partitions[i], topic.Value.Offsets[i].Offset))
+            .ToArray()
+        where offsets.Length > 0
+        select (id, topic.Key, offsets);
 
     public bool TryGet(OffsetKey key, out CommittedOffset offset) => _committed.TryGet(key, out offset);
 
@@ -192,6 +187,7 @@ public sealed class GroupOffsets
         }
 
         var committed = CommittedOffset.FromRecord(value, offset);
+        _deleted.LastRecordOffset = offset;
         EnsureGroup(of.Group);
         if (producerId < 0)
         {
@@ -258,6 +254,11 @@ public sealed class GroupOffsets
 
     private bool IsTooLarge(string? metadata) => metadata is not null && metadata.Length > _configuration.Broker.OffsetMetadataMaxBytes;
 
+    private bool IsDeleted(OffsetCommitRequest.OffsetCommitRequestTopic topic) => _deleted.Contains(topic.Name, topic.TopicId);
+
+    /// <summary>Whether an offset counts for the topic that has this name and id now.</summary>
+    private bool IsCurrent(string topic, Guid topicId, in CommittedOffset offset) => offset.IsOf(topicId) && !_deleted.Owns(topic, offset);
+
     private static Guid TopicId(OffsetCommitRequest.OffsetCommitRequestTopic topic, ITopicCatalog topics) =>
         topic.TopicId != Guid.Empty ? topic.TopicId : topics.Find(topic.Name)?.Id ?? Guid.Empty;
 
@@ -271,7 +272,8 @@ public sealed class GroupOffsets
         return retentionTimeMs > long.MaxValue - nowMs ? long.MaxValue : nowMs + retentionTimeMs;
     }
 
-    private static OffsetCommitResponse Answer(OffsetCommitRequest request, Func<OffsetCommitRequest.OffsetCommitRequestPartition, ErrorCode> error) => new()
+    private static OffsetCommitResponse Answer(
+        OffsetCommitRequest request, Func<OffsetCommitRequest.OffsetCommitRequestTopic, OffsetCommitRequest.OffsetCommitRequestPartition, ErrorCode> error) => new()
     {
         Topics = request.Topics.ConvertAll(topic => new OffsetCommitResponse.OffsetCommitResponseTopic
         {
@@ -280,12 +282,12 @@ public sealed class GroupOffsets
             Partitions = topic.Partitions.ConvertAll(partition => new OffsetCommitResponse.OffsetCommitResponsePartition
             {
                 PartitionIndex = partition.PartitionIndex,
-                ErrorCode = error(partition),
+                ErrorCode = error(topic, partition),
             }),
         }),
     };
 
-    private OffsetFetchResponse.OffsetFetchResponseTopics FetchNamed(string group, OffsetFetchRequest.OffsetFetchRequestTopics topic, bool requireStable)
+    private OffsetFetchResponse.OffsetFetchResponseTopics FetchNamed(string group, OffsetFetchRequest.OffsetFetchRequestTopics topic, Guid topicId, bool requireStable)
     {
         OffsetFetchResponse.OffsetFetchResponseTopics response = new() { Name = topic.Name, TopicId = topic.TopicId };
         foreach (int partition in topic.PartitionIndexes)
@@ -293,20 +295,27 @@ public sealed class GroupOffsets
             OffsetKey key = new(group, topic.Name, partition);
             response.Partitions.Add(
                 requireStable && _pending.Contains(key) ? Unstable(partition)
-                : _committed.TryGet(key, out var offset) && offset.IsOf(topic.TopicId) ? Found(partition, offset)
+                : _committed.TryGet(key, out var offset) && IsCurrent(topic.Name, topicId, offset) ? Found(partition, offset)
                 : Missing(partition));
         }
 
         return response;
     }
 
-    private OffsetFetchResponse.OffsetFetchResponseTopics FetchAll(string group, string topic, PartitionOffsets partitions, bool requireStable)
+    private OffsetFetchResponse.OffsetFetchResponseTopics FetchAll(string group, string topic, Guid topicId, PartitionOffsets partitions, bool requireStable)
     {
         OffsetFetchResponse.OffsetFetchResponseTopics response = new() { Name = topic };
         for (int i = 0; i < partitions.Count; i++)
         {
             int partition = partitions.Partitions[i];
-            response.Partitions.Add(requireStable && _pending.Contains(new(group, topic, partition)) ? Unstable(partition) : Found(partition, partitions.Offsets[i]));
+            if (requireStable && _pending.Contains(new(group, topic, partition)))
+            {
+                response.Partitions.Add(Unstable(partition));
+            }
+            else if (IsCurrent(topic, topicId, partitions.Offsets[i]))
+            {
+                response.Partitions.Add(Found(partition, partitions.Offsets[i]));
+            }
         }
 
         return response;

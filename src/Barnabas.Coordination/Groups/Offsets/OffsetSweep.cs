@@ -7,11 +7,12 @@ namespace Barnabas.Coordination.Groups.Offsets;
 
 /// <summary>
 /// Removes what is no longer needed. Every <c>offsets.retention.check.interval.ms</c> it removes expired offsets and the groups that have none left;
-/// when a topic is deleted, it removes its offsets. The records of a decision form one batch, so a large sweep continues in the next decision.
+/// the offsets of a deleted topic go at once, or at one of these checks if the deletion was missed. A large sweep continues in the next decision.
 /// Partitions are removed last to first, which is cheapest for <see cref="PartitionOffsets"/>. Owned by the shard's loop; the remaining work is not
 /// recorded.
 /// </summary>
-internal sealed partial class OffsetSweep(GroupTable groups, OffsetTable committed, PendingOffsets pending, IGroupConfiguration configuration, ILogger logger)
+internal sealed partial class OffsetSweep(
+    GroupTable groups, OffsetTable committed, PendingOffsets pending, DeletedTopics deleted, IGroupConfiguration configuration, ILogger logger)
 {
     private const int RetryMs = 1000;
 
@@ -21,15 +22,21 @@ internal sealed partial class OffsetSweep(GroupTable groups, OffsetTable committ
     /// <summary>The groups that the current search for expired offsets has yet to visit.</summary>
     private readonly Queue<string> _groups = new();
 
-    private readonly Queue<CatalogTopic> _deletedTopics = new();
+    /// <summary>The names under which offsets of deleted topics have yet to be removed.</summary>
+    private readonly Queue<string> _deletedTopics = new();
 
-    public void OnLoaded(Decision decision) => decision.SetTimer(Expiry, configuration.Broker.OffsetsRetentionCheckIntervalMs);
+    public void OnLoaded(Decision decision)
+    {
+        LookForDeletedTopics(decision);
+        decision.SetTimer(Expiry, configuration.Broker.OffsetsRetentionCheckIntervalMs);
+    }
 
     public void OnCatalog(CatalogChange change, Decision decision)
     {
+        deleted.OnCatalog(change, decision);
         foreach (var topic in change.Deleted)
         {
-            _deletedTopics.Enqueue(topic);
+            _deletedTopics.Enqueue(topic.Name);
         }
 
         SweepDeletedTopics(decision);
@@ -47,16 +54,29 @@ internal sealed partial class OffsetSweep(GroupTable groups, OffsetTable committ
         }
     }
 
+    private void LookForDeletedTopics(Decision decision)
+    {
+        foreach (string topic in deleted.Review(decision).Except(_deletedTopics).ToList())
+        {
+            _deletedTopics.Enqueue(topic);
+        }
+
+        if (_deletedTopics.Count > 0)
+        {
+            decision.SetTimer(Deletion, 0);
+        }
+    }
+
     private void SweepDeletedTopics(Decision decision)
     {
         TombstoneBatch batch = new(decision);
-        List<CatalogTopic> done = [];
-        while (!batch.IsFull && _deletedTopics.TryPeek(out var topic))
+        List<string> done = [];
+        while (!batch.IsFull && _deletedTopics.TryPeek(out string? topic))
         {
             if (AppendDeleted(topic, batch))
             {
                 _deletedTopics.Dequeue();
-                committed.Forget(topic.Name);
+                committed.Forget(topic);
                 done.Add(topic);
             }
         }
@@ -78,31 +98,36 @@ internal sealed partial class OffsetSweep(GroupTable groups, OffsetTable committ
         }
     }
 
-    private bool AppendDeleted(CatalogTopic topic, TombstoneBatch batch)
+    private bool AppendDeleted(string topic, TombstoneBatch batch)
     {
         foreach (string group in committed.Groups)
         {
-            if (!committed.Of(group).TryGetValue(topic.Name, out var partitions))
+            if (!committed.Of(group).TryGetValue(topic, out var partitions))
             {
                 continue;
             }
 
             for (int i = partitions.Count - 1; i >= 0; i--)
             {
-                if (partitions.Offsets[i].IsOf(topic.Id) && !batch.TryAppend(new(group, topic.Name, partitions.Partitions[i])))
+                OffsetKey key = new(group, topic, partitions.Partitions[i]);
+                if (deleted.Owns(topic, partitions.Offsets[i]) && !IsPendingForNewTopic(key) && !batch.TryAppend(key))
                 {
                     return false;
                 }
             }
         }
 
-        return pending.OfTopic(topic.Name, topic.Id).All(key => committed.Contains(key) || batch.TryAppend(key));
+        return pending.OfTopic(topic).All(key => committed.Contains(key) || IsPendingForNewTopic(key) || batch.TryAppend(key));
     }
+
+    /// <summary>A tombstone also discards the offsets of open transactions, so such a partition waits for the next check.</summary>
+    private bool IsPendingForNewTopic(OffsetKey key) => pending.Of(key).Any(offset => !deleted.Owns(key.Topic, offset));
 
     private void SweepExpired(Decision decision)
     {
         if (_groups.Count == 0)
         {
+            LookForDeletedTopics(decision);
             foreach (var group in groups.All)
             {
                 _groups.Enqueue(group.Id);
@@ -152,12 +177,7 @@ internal sealed partial class OffsetSweep(GroupTable groups, OffsetTable committ
             }
         }
 
-        if (isEmpty && group.IsDisposable && !pending.ContainsGroup(group.Id))
-        {
-            batch.AppendEnd(group);
-        }
-
-        return true;
+        return !isEmpty || !group.IsDisposable || pending.ContainsGroup(group.Id) || batch.TryAppendEnd(group);
     }
 
     private bool IsExpired(Group group, string topic, in CommittedOffset offset, long nowMs)

@@ -20,10 +20,10 @@ internal sealed class PendingOffsets
 
     public IReadOnlyCollection<OffsetKey> Of(string group) => _byGroup.TryGetValue(group, out var keys) ? keys : [];
 
-    public IEnumerable<OffsetKey> OfTopic(string topic, Guid topicId) =>
-        from pending in _offsets
-        where pending.Key.Topic == topic && pending.Value.Values.Any(offset => offset.IsOf(topicId))
-        select pending.Key;
+    public IEnumerable<OffsetKey> OfTopic(string topic) => _offsets.Keys.Where(key => key.Topic == topic);
+
+    /// <summary>The offsets that open transactions hold for a partition.</summary>
+    public IEnumerable<CommittedOffset> Of(in OffsetKey key) => _offsets.TryGetValue(key, out var producers) ? producers.Values : [];
 
     public void Put(long producerId, in OffsetKey key, in CommittedOffset offset)
     {

@@ -1,40 +1,56 @@
+using System.Text;
 using Barnabas.Coordination.Runtime;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Coordination.Groups.Offsets;
 
 /// <summary>
-/// The tombstones of one decision. They are appended as one batch, which is kept small enough to be accepted in any case; later decisions write the
+/// The tombstones of one decision. They are appended as one batch, which is kept within the partition's size limit; later decisions write the
 /// rest. Owned by the shard's loop, for one event.
 /// </summary>
 internal sealed class TombstoneBatch(Decision decision)
 {
-    /// <summary>An approximate limit, far below the largest batch that a partition accepts.</summary>
-    private const int MaxBytes = 256 * 1024;
-
+    /// <summary>An upper bound for a tombstone's bytes apart from the strings of its key.</summary>
     private const int RecordOverheadBytes = 32;
 
-    private int _bytes;
+    private readonly BatchBudget _budget = new(decision);
 
     public Decision Decision { get; } = decision;
 
-    public bool IsFull => _bytes >= MaxBytes;
+    public bool IsFull => _budget.IsFull;
 
     public bool TryAppend(in OffsetKey key)
     {
-        if (IsFull)
+        if (!_budget.TryTake(Encoding.UTF8.GetByteCount(key.Group) + Encoding.UTF8.GetByteCount(key.Topic) + RecordOverheadBytes))
         {
             return false;
         }
 
-        _bytes += key.Group.Length + key.Topic.Length + RecordOverheadBytes;
         Decision.Append(OffsetRecords.Tombstone(key));
         return true;
     }
 
-    public void AppendEnd(Group group)
+    /// <summary>Appends the tombstones that end a group: all of them or none.</summary>
+    public bool TryAppendEnd(Group group)
     {
-        int before = Decision.Records.Count;
-        group.AppendTombstones(Decision);
-        _bytes += (Decision.Records.Count - before) * (group.Id.Length + RecordOverheadBytes);
+        Decision end = new(Decision.NowMs, Decision.Topics);
+        group.AppendTombstones(end);
+        using MessageWriter keys = new();
+        foreach (var record in end.Records)
+        {
+            GroupRecordTypes.Codec.EncodeKey(record, keys);
+        }
+
+        if (!_budget.TryTake(keys.Position + (end.Records.Count * RecordOverheadBytes)))
+        {
+            return false;
+        }
+
+        foreach (var record in end.Records)
+        {
+            Decision.Append(record);
+        }
+
+        return true;
     }
 }

@@ -1,4 +1,3 @@
-using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -9,20 +8,25 @@ namespace Barnabas.Coordination.Groups.Offsets;
 /// Stores offsets as part of a producer's transaction (<c>TxnOffsetCommit</c>), and ends such transactions. The offsets count when the transaction has committed. Owned by
 /// the shard's loop.
 /// </summary>
-internal sealed class TransactionalOffsets(GroupTable groups, IGroupConfiguration configuration)
+internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics deleted, IGroupConfiguration configuration)
 {
     /// <summary>Stores the offsets of existing topics. An error of the group or the member is reported for every partition.</summary>
-    public void Commit(Decision decision, ClientOrigin origin, TxnOffsetCommitRequest request, PendingReply<TxnOffsetCommitResponse> reply)
+    public void Commit(Decision decision, ClientOrigin origin, TxnOffsetCommitRequest request, PendingReply<TxnOffsetCommitResponse> reply) =>
+        Commit(decision, origin, request, name => decision.Topics.Find(name)?.Id ?? Guid.Empty, reply);
+
+    /// <summary>The same, with the ids that the topics had when the request arrived. The shard's catalog may be older or newer than that.</summary>
+    public void Commit(Decision decision, ClientOrigin origin, TxnOffsetCommitRequest request, Func<string, Guid> topicIdOf, PendingReply<TxnOffsetCommitResponse> reply)
     {
-        var error = Check(request, origin, decision.Topics);
+        var error = Check(request, origin, topicIdOf);
         var response = new TxnOffsetCommitResponse();
         foreach (var topic in request.Topics)
         {
-            var topicId = decision.Topics.Find(topic.Name)?.Id ?? Guid.Empty;
+            var topicId = topicIdOf(topic.Name);
             var answers = new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic { Name = topic.Name };
             foreach (var partition in topic.Partitions)
             {
                 var outcome = error != ErrorCode.None ? error
+                    : deleted.Contains(topic.Name, topicId) ? ErrorCode.UnknownTopicOrPartition
                     : IsTooLarge(partition.CommittedMetadata) ? ErrorCode.OffsetMetadataTooLarge
                     : ErrorCode.None;
                 answers.Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = outcome });
@@ -55,7 +59,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, IGroupConfiguratio
         decision.Reply(reply, new() { ErrorCode = ErrorCode.None });
     }
 
-    private ErrorCode Check(TxnOffsetCommitRequest request, ClientOrigin origin, ITopicCatalog topics)
+    private ErrorCode Check(TxnOffsetCommitRequest request, ClientOrigin origin, Func<string, Guid> topicIdOf)
     {
         if (groups.Find(request.GroupId) is not { } group)
         {
@@ -66,18 +70,18 @@ internal sealed class TransactionalOffsets(GroupTable groups, IGroupConfiguratio
         var error = group.CheckOffsetCommit(request.MemberId, request.GroupInstanceId, request.GenerationId, isTransactional: true, origin.ApiVersion);
         if (error == ErrorCode.None)
         {
-            error = CheckPartitions(group, request, topics);
+            error = CheckPartitions(group, request, topicIdOf);
         }
 
         return error is ErrorCode.StaleMemberEpoch or ErrorCode.FencedMemberEpoch ? ErrorCode.IllegalGeneration : error;
     }
 
     /// <summary>A consumer group accepts older member epochs, so this check is what fences a member that has lost a partition.</summary>
-    private ErrorCode CheckPartitions(Group group, TxnOffsetCommitRequest request, ITopicCatalog topics)
+    private ErrorCode CheckPartitions(Group group, TxnOffsetCommitRequest request, Func<string, Guid> topicIdOf)
     {
         foreach (var topic in request.Topics)
         {
-            var topicId = topics.Find(topic.Name)?.Id ?? Guid.Empty;
+            var topicId = topicIdOf(topic.Name);
             foreach (var partition in topic.Partitions.Where(partition => !IsTooLarge(partition.CommittedMetadata)))
             {
                 var error = group.CheckPartitionCommit(request.MemberId, request.GenerationId, topicId, partition.PartitionIndex);

@@ -1,6 +1,7 @@
 using Barnabas.Coordination.Groups.Consumers;
 using Barnabas.Coordination.Tests.Groups.Consumers;
 using Barnabas.Coordination.Tests.Groups.Migration;
+using Barnabas.Coordination.Tests.Support;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
@@ -62,6 +63,19 @@ public sealed class TransactionalCommitTests
         Consumers.Join("a", "foo");
 
         Assert.Equal([ErrorCode.None], Commit("", -1, 0));
+    }
+
+    [Fact]
+    public void A_commit_that_the_deletion_of_its_topic_has_overtaken_is_refused()
+    {
+        TxnOffsetCommitRequest request = new() { GroupId = "g", ProducerId = 7, Topics = [new() { Name = "foo", Partitions = [new()] }] };
+        _bench.Bench.ChangeTopics(topics => topics.With("foo", 6, FakeTopicCatalog.IdOf("new")));
+
+        var response = _bench.Bench.Ask<TxnOffsetCommitResponse>(
+            (shard, decision, reply) => shard.TransactionalOffsets.Commit(decision, new(5, "client", "host"), request, _ => ConsumerBench.Foo, reply));
+
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, response.Topics.Single().Partitions.Single().ErrorCode);
+        Assert.Empty(_bench.Bench.Log);
     }
 
     private int PartitionOf(string memberId)
