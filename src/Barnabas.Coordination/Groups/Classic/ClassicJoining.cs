@@ -61,7 +61,7 @@ internal sealed class ClassicJoining(
 
     private void Join(ClassicGroup group, JoinAttempt join, Decision decision)
     {
-        if (!Accepts(group, join.MemberId))
+        if (!Accepts(group, join))
         {
             TurnAway(group, join, decision);
         }
@@ -85,10 +85,11 @@ internal sealed class ClassicJoining(
 
     /// <summary>
     /// Whether <c>group.max.size</c> allows the member. During a rebalance only members that have rejoined count, so if a group has become too large,
-    /// the last ones to rejoin are left out.
+    /// the last ones to rejoin are left out. A static member that returns takes its predecessor's place.
     /// </summary>
-    private bool Accepts(ClassicGroup group, string memberId)
+    private bool Accepts(ClassicGroup group, JoinAttempt join)
     {
+        string memberId = join is { MemberId: "", InstanceId: { } instance } ? group.MemberIdOfInstance(instance) ?? "" : join.MemberId;
         int largest = configuration.Broker.MaxSize;
         return group.State switch
         {

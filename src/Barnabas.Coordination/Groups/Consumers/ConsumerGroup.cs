@@ -139,12 +139,12 @@ public sealed class ConsumerGroup(string id) : Group(id)
 
     public override void AppendTombstones(Decision decision) => AppendTombstones(decision, static memberId => memberId);
 
-    /// <summary>The assignor that most members ask for, or null if none does.</summary>
+    /// <summary>The assignor that most members ask for, or null if none does. The names break a tie, so that only a change of votes changes it.</summary>
     internal string? PreferredAssignor(ConsumerMember? old, ConsumerMember? member)
     {
         string? preferred = null;
         int most = 0;
-        foreach (string name in _assignors.Keys.Append(member?.ServerAssignor).OfType<string>().Distinct(StringComparer.Ordinal))
+        foreach (string name in _assignors.Keys.Append(member?.ServerAssignor).OfType<string>().Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal))
         {
             int count = _assignors.GetValueOrDefault(name) - (old?.ServerAssignor == name ? 1 : 0) + (member?.ServerAssignor == name ? 1 : 0);
             if (count > most)
@@ -234,6 +234,11 @@ public sealed class ConsumerGroup(string id) : Group(id)
         Count(old, -1);
         Count(member, 1);
         _owners.Replace(old, member);
+        if (old is not null && old.InstanceId != member.InstanceId)
+        {
+            ReleaseInstance(old);
+        }
+
         if (member.InstanceId is not null)
         {
             _staticMembers[member.InstanceId] = member.Id;
@@ -252,12 +257,16 @@ public sealed class ConsumerGroup(string id) : Group(id)
         AwaitedJoins.Remove(memberId);
         Count(old, -1);
         _owners.Replace(old, null);
-        if (old.InstanceId is not null && _staticMembers.GetValueOrDefault(old.InstanceId) == memberId)
-        {
-            _staticMembers.Remove(old.InstanceId);
-        }
-
+        ReleaseInstance(old);
         _state = null;
+    }
+
+    private void ReleaseInstance(ConsumerMember member)
+    {
+        if (member.InstanceId is not null && _staticMembers.GetValueOrDefault(member.InstanceId) == member.Id)
+        {
+            _staticMembers.Remove(member.InstanceId);
+        }
     }
 
     private static ErrorCode WrongEpoch(ConsumerMember member) => member.IsClassic ? ErrorCode.IllegalGeneration : ErrorCode.StaleMemberEpoch;

@@ -44,6 +44,22 @@ internal sealed class ConsumerRebalance(
             : Reconcile(decision, group, updated, group.AssignmentEpoch, LastTargetOf(group, updated), step.HasOtherSubscription, owned);
     }
 
+    /// <summary>
+    /// Brings the group's epoch and target assignment up to date without moving any member, and returns the epoch of the target. This is for heartbeats of
+    /// classic members, which may be the only ones left.
+    /// </summary>
+    public int UpdateGroup(Decision decision, ConsumerGroup group, ConsumerMember member)
+    {
+        bool refreshes = group.NeedsMetadataRefresh(decision.NowMs);
+        if (!refreshes && group.AssignmentEpoch >= group.Epoch)
+        {
+            return group.AssignmentEpoch;
+        }
+
+        Step step = refreshes ? RefreshMetadata(decision, group, member, member, needsEpoch: false) : new(group.Epoch, group.SubscriptionType, false);
+        return UpdateTarget(decision, group, step, member, member).Epoch;
+    }
+
     /// <summary>Gives a member that must revoke partitions its rebalance time-out to do so.</summary>
     public static void SetRevocationTimer(Decision decision, string groupId, ConsumerMember member)
     {
@@ -68,11 +84,14 @@ internal sealed class ConsumerRebalance(
         bool hasOtherTopics = !updated.HasTopicsOf(old);
         RegexChange regex = regexes.Update(decision, origin, group, old, updated);
         bool hasOtherSubscription = hasOtherTopics || regex != RegexChange.None;
-        bool needsEpoch = hasOtherTopics || regex == RegexChange.Resolved;
+        bool needsEpoch = hasOtherTopics || regex == RegexChange.Resolved || ChangesAssignor(group, old, updated);
         return needsEpoch || group.NeedsMetadataRefresh(decision.NowMs)
             ? RefreshMetadata(decision, group, old, updated, needsEpoch) with { HasOtherSubscription = hasOtherSubscription }
             : new(group.Epoch, group.SubscriptionType, hasOtherSubscription);
     }
+
+    private bool ChangesAssignor(ConsumerGroup group, ConsumerMember old, ConsumerMember updated) =>
+        old.ServerAssignor != updated.ServerAssignor && AssignorOf(group.PreferredAssignor(null, null)) != AssignorOf(group.PreferredAssignor(old, updated));
 
     private Step RefreshMetadata(Decision decision, ConsumerGroup group, ConsumerMember old, ConsumerMember updated, bool needsEpoch)
     {
@@ -92,7 +111,10 @@ internal sealed class ConsumerRebalance(
     private (int Epoch, Assignment Target) UpdateTarget(Decision decision, ConsumerGroup group, Step step, ConsumerMember old, ConsumerMember updated)
     {
         int intervalMs = configuration.Consumer(group.Id).AssignmentIntervalMs;
-        bool isDue = group.AssignmentTimestampMs == 0 || intervalMs == 0 || decision.NowMs >= group.AssignmentTimestampMs + intervalMs;
+
+        // A negative age means that the wall clock was set back, which must not suspend assignments.
+        long ageMs = decision.NowMs - group.AssignmentTimestampMs;
+        bool isDue = group.AssignmentTimestampMs == 0 || ageMs < 0 || ageMs >= intervalMs;
         if (group.AssignmentEpoch >= step.Epoch || !isDue)
         {
             return (group.AssignmentEpoch, LastTargetOf(group, updated));

@@ -11,7 +11,7 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// </summary>
 internal sealed class ConsumerReport(Decision decision, ClientOrigin origin, ConsumerGroupHeartbeatRequest request, ConsumerGroup group, string memberId)
 {
-    private readonly ConsumerMember? _known = request.InstanceId is null ? group.FindMember(memberId) : group.FindStaticMember(request.InstanceId);
+    private readonly ConsumerMember? _known = (request.InstanceId is null ? null : group.FindStaticMember(request.InstanceId)) ?? group.FindMember(memberId);
 
     /// <summary>The partitions that the member reports to own, or null if it does not report any.</summary>
     public Assignment? Owned { get; } = request.TopicPartitions is { } owned
@@ -23,12 +23,12 @@ internal sealed class ConsumerReport(Decision decision, ClientOrigin origin, Con
 
     private bool Joins => request.MemberEpoch == HeartbeatRules.JoinEpoch;
 
-    /// <summary>Whether a static member returns under another id.</summary>
-    private bool Replaces => Joins && request.InstanceId is not null && _known is not null;
+    /// <summary>Whether a static member takes over from its predecessor. An active member that joins under its own id merely rejoins.</summary>
+    private bool Replaces => Joins && request.InstanceId is not null && _known is not null && (_known.Id != memberId || IsReleased(_known));
 
     public Refusal? Check(int largestGroup)
     {
-        if (group.Members.Count >= largestGroup && (request.MemberId.Length == 0 || group.FindMember(request.MemberId) is null))
+        if (group.Members.Count >= largestGroup && _known is null)
         {
             return new(ErrorCode.GroupMaxSizeReached, $"Group {group.Id} has {largestGroup} members already.");
         }
@@ -69,13 +69,13 @@ internal sealed class ConsumerReport(Decision decision, ClientOrigin origin, Con
         return _known ?? new(memberId);
     }
 
-    /// <summary>Applies the request to a member. Fields that the request leaves out keep their values.</summary>
+    /// <summary>Applies the request to a member. Fields that the request leaves out keep their values, but a join without an assignor asks for none.</summary>
     public ConsumerMember Update(ConsumerMember member) => member with
     {
         InstanceId = request.InstanceId ?? member.InstanceId,
         RackId = request.RackId ?? member.RackId,
         RebalanceTimeoutMs = request.RebalanceTimeoutMs == -1 ? member.RebalanceTimeoutMs : request.RebalanceTimeoutMs,
-        ServerAssignor = request.ServerAssignor ?? member.ServerAssignor,
+        ServerAssignor = request.ServerAssignor ?? (Joins ? null : member.ServerAssignor),
         SubscribedTopics = request.SubscribedTopicNames is { } names ? ConsumerRecords.TopicNames(names) : member.SubscribedTopics,
         SubscribedRegex = request.SubscribedTopicRegex ?? member.SubscribedRegex,
         ClientId = origin.ClientId,
@@ -83,10 +83,12 @@ internal sealed class ConsumerReport(Decision decision, ClientOrigin origin, Con
         Classic = null,
     };
 
-    /// <summary>Checks a join. An instance can be taken over if its member has left temporarily or still speaks the classic protocol.</summary>
+    /// <summary>An instance can be taken over if its member has left temporarily or still speaks the classic protocol.</summary>
+    private static bool IsReleased(ConsumerMember member) => member.Epoch == ConsumerMember.LeftForNowEpoch || member.IsClassic;
+
     private Refusal? CheckJoin() =>
-        Replaces && _known!.Epoch != ConsumerMember.LeftForNowEpoch && !_known.IsClassic
-            ? new(ErrorCode.UnreleasedInstanceId, $"Instance {request.InstanceId} of group {group.Id} is still member {_known.Id}.")
+        Replaces && !IsReleased(_known!)
+            ? new(ErrorCode.UnreleasedInstanceId, $"Instance {request.InstanceId} of group {group.Id} is still member {_known!.Id}.")
             : null;
 
     private Refusal? CheckMember() =>

@@ -95,11 +95,14 @@ internal sealed class RegexResolution(GroupTable groups, IGroupConfiguration con
         (long resolvedMs, long version) = group.ResolvedRegexes.Count == 0
             ? (0, 0)
             : (group.ResolvedRegexes.Values.Max(static resolved => resolved.TimestampMs), group.ResolvedRegexes.Values.Min(static resolved => resolved.Version));
-        return nowMs > resolvedMs + ShortestIntervalMs
+
+        // A timestamp from the future means that the wall clock was set back, which must not suspend the resolution.
+        long ageMs = nowMs < resolvedMs ? long.MaxValue : nowMs - resolvedMs;
+        return ageMs > ShortestIntervalMs
             && (isNew
                 || regexes != group.ResolvedRegexes.Count
                 || version < _newTopicsOffset
-                || nowMs > resolvedMs + configuration.Broker.RegexRefreshIntervalMs);
+                || ageMs > configuration.Broker.RegexRefreshIntervalMs);
     }
 
     private void Resolve(Decision decision, string groupId, string[] regexes, Func<string, bool>? mayDescribe)
@@ -138,7 +141,8 @@ internal sealed class RegexResolution(GroupTable groups, IGroupConfiguration con
         bool isChanged = false;
         foreach ((string regex, ResolvedRegularExpression next) in wanted)
         {
-            isChanged |= !group.ResolvedRegexes.GetValueOrDefault(regex, ResolvedRegularExpression.None).Topics.AsSpan().SequenceEqual(next.Topics.AsSpan());
+            // The first result counts even if it is empty: the member has given up its old topics, and the epoch was put off until now.
+            isChanged |= !group.ResolvedRegexes.TryGetValue(regex, out ResolvedRegularExpression? last) || !last.Topics.AsSpan().SequenceEqual(next.Topics.AsSpan());
             decision.Append(ConsumerRecords.Regex(groupId, regex, next));
         }
 

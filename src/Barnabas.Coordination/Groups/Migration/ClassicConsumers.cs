@@ -88,7 +88,7 @@ internal sealed class ClassicConsumers(
         if (error == ErrorCode.None)
         {
             SetSessionTimer(decision, group, member!);
-            bool hasNews = member!.Epoch < group.AssignmentEpoch
+            bool hasNews = member!.Epoch < rebalance.UpdateGroup(decision, group, member)
                 || member.State == MemberState.UnrevokedPartitions
                 || (member.State == MemberState.UnreleasedPartitions && !group.WaitsForPartitions(member));
             if (hasNews)
@@ -173,6 +173,7 @@ internal sealed class ClassicConsumers(
         if (group.AwaitedJoins.Add(member.Id))
         {
             decision.SetTimer(new(GroupTimer.ConsumerJoin, group.Id, member.Id), member.RebalanceTimeoutMs);
+            decision.OnFailed((_, _) => group.AwaitedJoins.Remove(member.Id));
         }
     }
 

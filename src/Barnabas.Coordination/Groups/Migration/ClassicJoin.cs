@@ -53,7 +53,7 @@ internal sealed class ClassicJoin
             return ErrorCode.InvalidSessionTimeout;
         }
 
-        if (_group.Members.Count >= settings.ConsumerMaxSize && _group.FindMember(MemberId) is null)
+        if (_group.Members.Count >= settings.ConsumerMaxSize && _known is null && _group.FindMember(MemberId) is null)
         {
             return ErrorCode.GroupMaxSizeReached;
         }

@@ -77,4 +77,13 @@ public sealed class GroupSizeTests
         Assert.Equal((ErrorCode.None, ErrorCode.None), (first.Response().ErrorCode, second.Response().ErrorCode));
         Assert.Equal(2, _bench.Classic.Members.Count);
     }
+
+    [Fact]
+    public void Static_member_returns_to_a_full_group()
+    {
+        _bench.Stable("one", "two");
+
+        Assert.Equal(ErrorCode.None, _bench.JoinWithoutId("two").Response().ErrorCode);
+        Assert.Equal(ErrorCode.GroupMaxSizeReached, _bench.JoinWithoutId("three").Response().ErrorCode);
+    }
 }

@@ -154,4 +154,33 @@ public sealed class RegexSubscriptionTests
         Assert.Equal(6, Assert.Single(member.TargetAssignment.TopicPartitions).Partitions.Count);
         Assert.Equal(ErrorCode.GroupIdNotFound, _consumers.Bench.Shard.Consumers.Describe("other", _consumers.Bench.Topics).ErrorCode);
     }
+
+    [Fact]
+    public void A_new_expression_that_matches_nothing_frees_the_partitions_of_its_member()
+    {
+        _consumers.JoinByRegex("a", "foo");
+        _consumers.JoinByRegex("b", "foo");
+        _consumers.Settle();
+        _consumers.Bench.Advance(10_001);
+
+        _consumers.Send(new() { MemberId = "a", MemberEpoch = _consumers.Group.FindMember("a")!.Epoch, SubscribedTopicRegex = "typo.*" });
+        _consumers.Settle();
+
+        Assert.Equal(6, _consumers.Group.FindMember("b")!.Assigned[ConsumerBench.Foo].Count);
+    }
+
+    [Fact]
+    public void A_wall_clock_that_was_set_back_delays_neither_expressions_nor_assignments()
+    {
+        _consumers.Configuration.ConsumerDefault = new() { AssignmentIntervalMs = 1000 };
+        _consumers.JoinByRegex("a", "foo");
+        _consumers.Settle();
+        _consumers.Bench.WallClockStepMs = -3_600_000;
+
+        _consumers.JoinByRegex("b", "bar");
+        _consumers.Bench.Advance(1000);
+        _consumers.Settle();
+
+        Assert.Equal(3, _consumers.Group.FindMember("b")!.Assigned[ConsumerBench.Bar].Count);
+    }
 }

@@ -83,4 +83,57 @@ public sealed class StaticMemberTests
         Assert.Equal(ErrorCode.None, group.CheckPartitionCommit("c", 0, ConsumerBench.Foo, 3));
         Assert.Equal(ErrorCode.UnknownMemberId, group.CheckOffsetCommit("a", "one", 2, false, 9));
     }
+
+    [Fact]
+    public void A_known_instance_needs_no_room_in_a_full_group()
+    {
+        _consumers.Configuration.Broker = new() { ConsumerMaxSize = 1 };
+        _consumers.JoinStatic("a", "one", "foo");
+        _consumers.Leave("a", "one", forNow: true);
+
+        Assert.Equal(ErrorCode.GroupMaxSizeReached, _consumers.JoinStatic("b", "two", "foo").ErrorCode);
+        Assert.Equal("c in 2: foo[0,1,2,3,4,5]", ConsumerBench.Text(_consumers.JoinStatic("c", "one", "foo")));
+    }
+
+    [Fact]
+    public void A_member_that_missed_its_response_joins_again_under_the_same_id()
+    {
+        string first = ConsumerBench.Text(_consumers.JoinStatic("a", "one", "foo"));
+
+        Assert.Equal(first, ConsumerBench.Text(_consumers.JoinStatic("a", "one", "foo")));
+        _consumers.CheckReplay();
+    }
+
+    [Fact]
+    public void A_member_that_changes_its_instance_id_releases_the_old_one()
+    {
+        _consumers.JoinStatic("a", "one", "foo");
+
+        Assert.Equal("a in 2: foo[0,1,2,3,4,5]", ConsumerBench.Text(_consumers.JoinStatic("a", "two", "foo")));
+        Assert.Equal(["two"], _consumers.Group.StaticMembers.Keys);
+        Assert.Equal(ErrorCode.None, _consumers.JoinStatic("b", "one", "foo").ErrorCode);
+        Assert.Equal(["a", "b"], _consumers.Group.Members.Keys.Order());
+        _consumers.CheckReplay();
+    }
+
+    [Theory]
+    [InlineData(null, "range", 1)]
+    [InlineData("range", "uniform", 1)]
+    [InlineData("range", null, 1)]
+    [InlineData(null, "uniform", 0)]
+    public void A_member_that_comes_back_with_another_assignor_makes_a_new_epoch(string? before, string? after, int newEpochs)
+    {
+        int epoch = JoinWith("a", before);
+        _consumers.Leave("a", "one", forNow: true);
+
+        Assert.Equal(epoch + newEpochs, JoinWith("b", after));
+        Assert.Equal(epoch + newEpochs, _consumers.Group.AssignmentEpoch);
+
+        int JoinWith(string memberId, string? assignor)
+        {
+            var request = ConsumerBench.JoinRequest(memberId, "foo");
+            (request.InstanceId, request.ServerAssignor) = ("one", assignor);
+            return _consumers.Send(request).MemberEpoch;
+        }
+    }
 }
