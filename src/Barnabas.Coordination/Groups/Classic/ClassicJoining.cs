@@ -305,6 +305,7 @@ internal sealed class ClassicJoining(
         random.NextBytes(bytes);
         bytes[6] = (byte)((bytes[6] & 0x0F) | 0x40);
         bytes[8] = (byte)((bytes[8] & 0x3F) | 0x80);
-        return $"{name}-{new Guid(bytes, bigEndian: true)}";
+        string suffix = $"-{new Guid(bytes, bigEndian: true)}";
+        return WireText.Shorten(name, suffix.Length) + suffix;
     }
 }

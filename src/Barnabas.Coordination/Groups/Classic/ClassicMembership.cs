@@ -164,7 +164,7 @@ public sealed class ClassicMembership
                     GroupId = groupId,
                     GroupState = nameof(ClassicGroupState.Dead),
                     ErrorCode = ErrorCode.GroupIdNotFound,
-                    ErrorMessage = _groups.Find(groupId) is null ? $"Group {groupId} not found." : $"Group {groupId} is not a classic group.",
+                    ErrorMessage = WireText.Shorten(_groups.Find(groupId) is null ? $"Group {groupId} not found." : $"Group {groupId} is not a classic group."),
                 };
         }
 

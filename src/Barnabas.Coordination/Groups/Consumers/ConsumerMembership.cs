@@ -53,7 +53,7 @@ public sealed class ConsumerMembership
         if (refusal is { } told)
         {
             _logger.Refused(request.GroupId, request.MemberId, told.Error, told.Message);
-            decision.Reply(reply, new() { ErrorCode = told.Error, ErrorMessage = told.Message });
+            decision.Reply(reply, new() { ErrorCode = told.Error, ErrorMessage = WireText.Shorten(told.Message) });
         }
     }
 
@@ -128,8 +128,8 @@ public sealed class ConsumerMembership
     public ConsumerGroupDescribeResponse.DescribedGroup Describe(string groupId, ITopicCatalog topics) => _groups.Find(groupId) switch
     {
         ConsumerGroup group => ConsumerGroupDescription.Of(group, topics, _configuration.Broker.ConsumerAssignors[0]),
-        null => new() { GroupId = groupId, ErrorCode = ErrorCode.GroupIdNotFound, ErrorMessage = $"There is no group {groupId}." },
-        _ => new() { GroupId = groupId, ErrorCode = ErrorCode.GroupIdNotFound, ErrorMessage = $"Group {groupId} is not a consumer group." },
+        null => new() { GroupId = groupId, ErrorCode = ErrorCode.GroupIdNotFound, ErrorMessage = WireText.Shorten($"There is no group {groupId}.") },
+        _ => new() { GroupId = groupId, ErrorCode = ErrorCode.GroupIdNotFound, ErrorMessage = WireText.Shorten($"Group {groupId} is not a consumer group.") },
     };
 
     private Refusal? Report(Decision decision, ClientOrigin origin, ConsumerGroupHeartbeatRequest request, PendingReply<ConsumerGroupHeartbeatResponse> reply)
