@@ -10,8 +10,14 @@ public abstract class Group(string id)
 
     public abstract GroupType Type { get; }
 
-    /// <summary>The type as <c>ListGroups</c> shows it: classic or consumer.</summary>
-    public string TypeName => Type == GroupType.Classic ? "classic" : "consumer";
+    /// <summary>The type as <c>ListGroups</c> shows it.</summary>
+    public string TypeName => Type switch
+    {
+        GroupType.Classic => "classic",
+        GroupType.Share => "share",
+        GroupType.Streams => "streams",
+        _ => "consumer",
+    };
 
     /// <summary>The state as <c>ListGroups</c> shows it, for example Stable.</summary>
     public abstract string StateName { get; }

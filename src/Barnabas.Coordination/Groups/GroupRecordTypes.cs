@@ -1,10 +1,11 @@
+using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.GroupRecords;
 
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>
-/// The types of records in <c>__consumer_offsets</c> that a group shard handles. Those of share and streams groups are not supported yet.
+/// The types of records in <c>__consumer_offsets</c> that a group shard handles. Of share and Streams groups it reads only the keys.
 /// </summary>
 public static class GroupRecordTypes
 {
@@ -20,5 +21,6 @@ public static class GroupRecordTypes
         CoordinatorRecordType.Of<ConsumerGroupTargetAssignmentMemberKey, ConsumerGroupTargetAssignmentMemberValue>(ConsumerGroupTargetAssignmentMemberKey.RecordType),
         CoordinatorRecordType.Of<ConsumerGroupCurrentMemberAssignmentKey, ConsumerGroupCurrentMemberAssignmentValue>(ConsumerGroupCurrentMemberAssignmentKey.RecordType),
         CoordinatorRecordType.Of<ConsumerGroupRegularExpressionKey, ConsumerGroupRegularExpressionValue>(ConsumerGroupRegularExpressionKey.RecordType),
+        .. ForeignRecords.Types,
     ]);
 }

@@ -2,6 +2,7 @@ using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Administration;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Consumers;
+using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.GroupRecords;
@@ -16,6 +17,8 @@ namespace Barnabas.Coordination.Groups;
 /// </summary>
 public sealed class GroupShard : ICoordinatorShard
 {
+    private readonly ForeignGroups _foreign;
+
     public GroupShard(IGroupConfiguration configuration, Random random, ILogger logger)
     {
         Classic = new(Groups, configuration, random, logger);
@@ -23,6 +26,7 @@ public sealed class GroupShard : ICoordinatorShard
         Offsets = new(Groups, configuration, static id => new ClassicGroup(id), logger);
         TransactionalOffsets = new(Groups, Offsets.Deleted, configuration);
         Administration = new(Groups, Offsets, Classic, logger);
+        _foreign = new(Groups, configuration);
     }
 
     public GroupTable Groups { get; } = new();
@@ -108,6 +112,9 @@ public sealed class GroupShard : ICoordinatorShard
                 }
 
                 break;
+            case var other when ForeignRecords.KeyOf(other) is { } key:
+                _foreign.Replay(key, record.IsTombstone);
+                break;
             default:
                 throw new InvalidOperationException($"A record of type {record.Type} at offset {offset} belongs to no module of the group coordinator.");
         }
@@ -120,6 +127,7 @@ public sealed class GroupShard : ICoordinatorShard
         Classic.OnLoaded(decision);
         Consumers.OnLoaded(decision);
         Offsets.OnLoaded(decision);
+        _foreign.OnLoaded(decision);
     }
 
     public void OnUnloaded(Decision decision) => Classic.OnUnloaded(decision);
@@ -136,6 +144,9 @@ public sealed class GroupShard : ICoordinatorShard
                 break;
             case GroupTimer.Expiry:
                 Offsets.OnTimer(timer, decision);
+                break;
+            case GroupTimer.ForeignSessions:
+                _foreign.OnTimer(timer);
                 break;
             default:
                 throw new InvalidOperationException($"A timer of kind {timer.Kind} belongs to no module of the group coordinator.");

@@ -29,4 +29,7 @@ public static class GroupTimer
 
     /// <summary>The next search for expired offsets and groups.</summary>
     public const int Expiry = 9;
+
+    /// <summary>The end of the sessions that the members of a share or Streams group had with Apache Kafka, by group.</summary>
+    internal const int ForeignSessions = 10;
 }

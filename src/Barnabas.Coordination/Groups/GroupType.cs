@@ -5,4 +5,10 @@ public enum GroupType
 {
     Classic,
     Consumer,
+
+    /// <summary>A share group (KIP-932) that Apache Kafka has recorded. Its members are not served.</summary>
+    Share,
+
+    /// <summary>A Streams group (KIP-1071) that Apache Kafka has recorded. Its members are not served.</summary>
+    Streams,
 }

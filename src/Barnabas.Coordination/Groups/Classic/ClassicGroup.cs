@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.GroupRecords;
@@ -77,6 +78,11 @@ public sealed class ClassicGroup : Group
 
     /// <summary>The group as last recorded, or null if it exists only because of its offsets.</summary>
     public GroupMetadataValue? Recorded { get; internal set; }
+
+    /// <summary>
+    /// A share or Streams group whose records are still in the log, because an earlier release created this group under the same id without ending it.
+    /// </summary>
+    internal ForeignGroup? Shadowed { get; set; }
 
     /// <summary>The previous state. A rebalance that starts from <see cref="ClassicGroupState.Empty"/> is an initial one.</summary>
     internal ClassicGroupState PreviousState { get; private set; } = ClassicGroupState.Dead;
@@ -200,7 +206,13 @@ public sealed class ClassicGroup : Group
         return IsOfConsumers && _topics is not null && State == ClassicGroupState.Stable ? commitTimestampMs : null;
     }
 
-    public override void AppendTombstones(Decision decision) => decision.Append(ClassicGroupRecords.Tombstone(Id));
+    public override void AppendTombstones(Decision decision)
+    {
+        decision.Append(ClassicGroupRecords.Tombstone(Id));
+
+        // Not sooner: Apache Kafka fails on the tombstones of one type while the id belongs to a group of another.
+        Shadowed?.AppendTombstones(decision);
+    }
 
     public override void OnOffsetCommit(string memberId, Decision decision)
     {

@@ -33,7 +33,7 @@ internal sealed class ClassicJoining(
     private void JoinNewGroup(JoinAttempt join, Decision decision)
     {
         Group? former = groups.Find(join.GroupId);
-        if (former is { IsEmpty: false })
+        if (former is { IsEmpty: false } or { Type: GroupType.Share })
         {
             join.Refuse(decision, ErrorCode.InconsistentGroupProtocol, "");
             return;

@@ -1,3 +1,4 @@
+using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.GroupRecords;
@@ -103,7 +104,11 @@ public sealed class ClassicMembership
         Group? group = _newGroups.Take(key.Group) ?? _groups.Find(key.Group);
         if (value is null)
         {
-            if (group is ClassicGroup)
+            if (group is ClassicGroup { Shadowed: { } shadowed })
+            {
+                _groups.Put(shadowed);
+            }
+            else if (group is ClassicGroup)
             {
                 _groups.Remove(key.Group);
             }
@@ -115,7 +120,9 @@ public sealed class ClassicMembership
         }
         else
         {
-            _groups.Put(ClassicGroupRecords.Restore(key.Group, value));
+            ClassicGroup restored = ClassicGroupRecords.Restore(key.Group, value);
+            restored.Shadowed = group as ForeignGroup ?? (group as ClassicGroup)?.Shadowed;
+            _groups.Put(restored);
         }
     }
 

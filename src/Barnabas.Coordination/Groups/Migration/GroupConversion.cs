@@ -2,6 +2,7 @@ using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Consumers;
 using Barnabas.Coordination.Groups.Consumers.Hashing;
+using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
@@ -25,6 +26,11 @@ internal sealed class GroupConversion(IGroupConfiguration configuration, Classic
         if (group is not null)
         {
             return null;
+        }
+
+        if (found is ForeignGroup)
+        {
+            return new(ErrorCode.GroupIdNotFound, $"Group {id} is a {found.TypeName} group, not a consumer group. Use another group.id, or delete the group first.");
         }
 
         if (!joins)
