@@ -1,7 +1,7 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Protocol.Records;
+using Barnabas.Storage.Logs;
 
 namespace Barnabas.Broker.Replication;
 
@@ -58,9 +58,8 @@ internal static class FollowerLog
     private static long? FirstOffsetBefore(Partition partition, ReadOnlyMemory<byte> records, long leaderStart)
     {
         long end = partition.Log.LogEndOffset;
-        var batches = new RecordBatchEnumerator(records.Span);
-        return Math.Max(partition.Log.LogStartOffset, leaderStart) >= end && batches.MoveNext() && batches.Current.BaseOffset < end && batches.Current.LastOffset >= end
-            ? batches.Current.BaseOffset
+        return Math.Max(partition.Log.LogStartOffset, leaderStart) >= end && FetchedBatches.OffsetsOfFirst(records) is var (first, last) && first < end && last >= end
+            ? first
             : null;
     }
 

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using Barnabas.Protocol.Records;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Segments;
 
@@ -8,8 +6,6 @@ namespace Barnabas.Storage.Loading;
 /// <summary>Reads the batches of a segment file in order, in large sequential reads. For one pass by one thread.</summary>
 internal ref struct SegmentScanner(IDiskFile file, long position, long end, ScanBuffer buffer)
 {
-    private const int LegacyCrcOffset = 12;
-
     private long _bufferStart = position;
     private int _buffered;
     private long _next = position;
@@ -61,11 +57,7 @@ internal ref struct SegmentScanner(IDiskFile file, long position, long end, Scan
     /// <summary>Whether the CRC of the current batch is correct. If not, <see cref="Fault"/> is set.</summary>
     public bool CheckBatch()
     {
-        ReadOnlySpan<byte> batch = Batch.Span;
-        bool valid = Frame.Magic == RecordBatchHeader.CurrentMagic
-            ? RecordBatchValidator.HasValidCrc(batch)
-            : BinaryPrimitives.ReadUInt32BigEndian(batch[LegacyCrcOffset..]) == Crc32.Compute(batch[RecordBatchHeader.MagicOffset..]);
-        if (valid)
+        if (Frame.HasValidCrc(Batch.Span))
         {
             return true;
         }

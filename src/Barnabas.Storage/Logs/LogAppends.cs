@@ -15,6 +15,8 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// </summary>
     private const int LockPatienceMs = 5;
 
+    private readonly FollowerWriter _follower = new(state, writer);
+
     /// <summary>Appends, and flushes if that is due.</summary>
     public AppendResult AsLeader(Memory<byte> batches, int leaderEpoch, AppendOrigin origin)
     {
@@ -35,7 +37,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// <param name="leaderEpoch">The epoch of that leader, or null if the log has no roles.</param>
     public AppendResult AsFollower(ReadOnlyMemory<byte> batches, int? leaderEpoch = null)
     {
-        RecordBatchFault fault = RecordBatchValidator.CheckAll(batches.Span, out int validBytes);
+        RecordBatchFault fault = FetchedBatches.Check(batches.Span, out int validBytes);
         if (fault is not (RecordBatchFault.None or RecordBatchFault.Incomplete))
         {
             return AppendResult.Failed(fault.ToErrorCode(), $"The leader sent an invalid batch at byte {validBytes}: {fault}.");
@@ -54,7 +56,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
                 return OutdatedRole();
             }
 
-            result = writer.AppendAtGivenOffsets(batches[..validBytes]);
+            result = _follower.Append(batches[..validBytes]);
         }
 
         return Flushed(WithFlushDue(result));

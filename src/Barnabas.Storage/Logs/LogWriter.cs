@@ -52,28 +52,31 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
 
         long baseOffset = state.LogEndOffset;
         long lastOffset = Stamp(batches.Span, baseOffset, leaderEpoch, logAppendTime);
-        return Write(batches, baseOffset, lastOffset);
+        return WriteAsLeader(batches, baseOffset, lastOffset);
     }
 
-    public AppendResult AppendAtGivenOffsets(ReadOnlyMemory<byte> batches)
+    /// <summary>Appends the batches of a Raft leader with one write.</summary>
+    public AppendResult AppendAtGivenOffsets(ReadOnlyMemory<byte> batches) =>
+        TryCheckOffsets(batches.Span, out long first, out long last, out AppendResult refusal) ? WriteAsLeader(batches, first, last) : refusal;
+
+    /// <summary>Returns false if the offsets of the batches do not rise from the log end offset on.</summary>
+    public bool TryCheckOffsets(ReadOnlySpan<byte> batches, out long first, out long last, out AppendResult refusal)
     {
-        long next = state.LogEndOffset;
-        long first = -1;
-        var walk = new RecordBatchEnumerator(batches.Span);
-        while (walk.MoveNext())
+        (first, last, refusal) = (-1, state.LogEndOffset - 1, default);
+        for (; BatchFrame.TryParse(batches, out BatchFrame frame); batches = batches[(int)frame.Size..])
         {
-            RecordBatchHeader header = walk.Current;
-            if (header.BaseOffset < next)
+            if (frame.BaseOffset <= last)
             {
-                return AppendResult.Failed(
-                    ErrorCode.OffsetOutOfRange, $"Unexpected offset in append to {state.TopicPartition}: {header.BaseOffset} is less than the next offset {next}.");
+                refusal = AppendResult.Failed(
+                    ErrorCode.OffsetOutOfRange, $"Unexpected offset in append to {state.TopicPartition}: {frame.BaseOffset} is less than the next offset {last + 1}.");
+                return false;
             }
 
-            first = first < 0 ? header.BaseOffset : first;
-            next = header.NextOffset;
+            first = first < 0 ? frame.BaseOffset : first;
+            last = frame.LastOffset;
         }
 
-        return Write(batches, first, next - 1);
+        return true;
     }
 
     public LogSegment RollAt(long offset)
@@ -170,8 +173,13 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         ? AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log directory of {state.TopicPartition} is offline.")
         : AppendResult.Failed(ErrorCode.NotLeaderOrFollower, $"{state.TopicPartition} has been deleted, or the broker is stopping.");
 
-    /// <summary>Writes checked and stamped batches. Under the append lock.</summary>
-    private AppendResult Write(ReadOnlyMemory<byte> batches, long baseOffset, long lastOffset)
+    private AppendResult WriteAsLeader(ReadOnlyMemory<byte> batches, long baseOffset, long lastOffset) =>
+        state.Config.SegmentBytes is var limit && batches.Length > limit && state.IsWritable
+            ? AppendResult.Failed(ErrorCode.RecordListTooLarge, $"The record batches have {batches.Length} bytes, which exceeds the segment size of {limit}.")
+            : Write(batches, baseOffset, lastOffset);
+
+    /// <summary>Writes checked and stamped batches into one segment. If that has to be a new one, it starts at <paramref name="baseOffset"/>.</summary>
+    public AppendResult Write(ReadOnlyMemory<byte> batches, long baseOffset, long lastOffset)
     {
         if (!state.IsWritable)
         {
@@ -179,12 +187,6 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         }
 
         LogConfig config = state.Config;
-        if (batches.Length > config.SegmentBytes)
-        {
-            return AppendResult.Failed(
-                ErrorCode.RecordListTooLarge, $"The record batches have {batches.Length} bytes, which exceeds the segment size of {config.SegmentBytes}.");
-        }
-
         try
         {
             ReadOnlySpan<byte> bytes = batches.Span;
@@ -229,6 +231,12 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
     {
         for (; BatchFrame.TryParse(batches, out BatchFrame frame); batches = batches[(int)frame.Size..])
         {
+            if (frame.IsLegacy)
+            {
+                // The topic went back to a format without epochs, so no earlier epoch has a known end. The leader has forgotten them too.
+                state.Epochs.Clear();
+            }
+
             state.Epochs.Assign(frame.LeaderEpoch, frame.BaseOffset);
         }
     }
@@ -237,8 +245,11 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
     {
         while (!batches.IsEmpty)
         {
+            // Size and magic are in the same place in all formats.
             var header = new RecordBatchHeader(batches.Span);
-            if (header.HasProducerId && state.Producers.Apply(batches[..header.SizeInBytes], out AbortedTransaction aborted, state.Context.Now))
+            if (header.Magic == RecordBatchHeader.CurrentMagic
+                && header.HasProducerId
+                && state.Producers.Apply(batches[..header.SizeInBytes], out AbortedTransaction aborted, state.Context.Now))
             {
                 active.TransactionIndex.Append(aborted);
             }

@@ -1,7 +1,8 @@
 using System.Buffers;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.Records;
 using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Logs;
+using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Moving;
 
@@ -28,11 +29,15 @@ internal static class LogCopy
             }
 
             ReadOnlyMemory<byte> batches = memory!.Memory[..length];
-            long first = new RecordBatchHeader(batches.Span).BaseOffset;
-            if (first < to.LogEndOffset)
+            if (to.LogEndOffset <= from.LogStartOffset && FetchedBatches.OffsetsOfFirst(batches) is var (first, _) && first < to.LogEndOffset)
             {
                 // DeleteRecords can leave the start of a log within a batch. The copy has to begin with the whole batch.
                 error = to.TruncateFullyAndStartAt(first);
+            }
+            else if (BatchFrame.TryParse(batches.Span, out BatchFrame frame) && frame.BaseOffset < to.LogEndOffset)
+            {
+                // The copy ends inside a batch of the original. The records before that batch stay.
+                error = to.TruncateTo(frame.BaseOffset);
             }
 
             AppendResult appended = error == ErrorCode.None ? to.AppendAsFollower(batches) : AppendResult.Failed(error, "");
@@ -64,7 +69,9 @@ internal static class LogCopy
             }
 
             EpochEndOffset own = to.OffsetForLeaderEpoch(shared.Epoch);
-            error = to.TruncateTo(own.Epoch < 0 ? shared.EndOffset : Math.Min(own.EndOffset, shared.EndOffset));
+
+            // The original may have lost the epoch since it was asked for its latest one. Then ask again.
+            error = shared.EndOffset < 0 ? ErrorCode.None : to.TruncateTo(own.Epoch < 0 ? shared.EndOffset : Math.Min(own.EndOffset, shared.EndOffset));
         }
         while (error == ErrorCode.None);
         return error;

@@ -1,4 +1,3 @@
-using Barnabas.Protocol.Records;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Storage.Segments;
@@ -119,26 +118,25 @@ internal sealed class LogSegment
             throw;
         }
 
-        while (!batches.IsEmpty)
+        while (BatchFrame.TryParse(batches, out BatchFrame frame))
         {
-            var header = new RecordBatchHeader(batches);
             if (position == 0)
             {
-                _firstBatchTimestamp = header.MaxTimestamp;
+                _firstBatchTimestamp = frame.MaxTimestamp;
             }
 
-            if (header.MaxTimestamp > MaxTimestamp.Timestamp)
+            if (frame.MaxTimestamp > MaxTimestamp.Timestamp)
             {
-                SetMaxTimestamp(header.MaxTimestamp, header.LastOffset);
+                SetMaxTimestamp(frame.MaxTimestamp, frame.LastOffset);
             }
 
             if (_bytesSinceIndexEntry > indexIntervalBytes)
             {
-                AddIndexEntry(header.LastOffset, position);
+                AddIndexEntry(frame.LastOffset, position);
                 _bytesSinceIndexEntry = 0;
             }
 
-            int size = header.SizeInBytes;
+            int size = (int)frame.Size;
             _bytesSinceIndexEntry += size;
             position += size;
             batches = batches[size..];

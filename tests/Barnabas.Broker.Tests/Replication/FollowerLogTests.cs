@@ -2,6 +2,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Records.Legacy;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 
@@ -51,6 +52,18 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
+    public void Follower_that_starts_over_within_a_compressed_message_of_an_old_format_copies_the_whole_message()
+    {
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        FollowerLog.AlignStart(_partition, followed, leaderStart: 11);
+        byte[] message = LegacyConverter.DownConvert(Batch(10, 3, CompressionCodec.Gzip), magic: 1, fetchOffset: 0, maxBytes: 1000);
+
+        Assert.Equal(ErrorCode.None, FollowerLog.Take(_partition, followed, new() { HighWatermark = 13, LogStartOffset = 11, Records = new(message) }));
+
+        Assert.Equal((10, 11, 13), (_partition.Log.FirstSegmentBaseOffset, _partition.Log.LogStartOffset, _partition.Log.LogEndOffset));
+    }
+
+    [Fact]
     public async Task Record_that_was_truncated_between_two_terms_as_leader_is_not_acknowledged()
     {
         _partition.Lead(Epoch + 1, inSyncReplicas: 1);
@@ -79,9 +92,9 @@ public sealed class FollowerLogTests : IDisposable
         Assert.Equal((0, 3), (_partition.Log.LogStartOffset, _partition.Log.LogEndOffset));
     }
 
-    private static byte[] Batch(long baseOffset, int count)
+    private static byte[] Batch(long baseOffset, int count, CompressionCodec codec = CompressionCodec.None)
     {
-        using var batch = new RecordBatchBuilder(new() { BaseOffset = baseOffset, PartitionLeaderEpoch = Epoch });
+        using var batch = new RecordBatchBuilder(new() { BaseOffset = baseOffset, PartitionLeaderEpoch = Epoch, Codec = codec });
         for (int i = 0; i < count; i++)
         {
             batch.Append(1, null, new byte[5]);
