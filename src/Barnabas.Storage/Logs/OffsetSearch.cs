@@ -53,22 +53,82 @@ internal static class OffsetSearch
 
     private static (long Offset, long Timestamp)? Latest(LogState log, SegmentSet segments)
     {
-        LogSegment? latest = null;
-        long largest = TimeIndex.NoTimestamp;
+        long start = log.LogStartOffset;
+        var candidates = new List<(LogSegment Segment, long Timestamp)>();
 
         // Take the lock, because an append publishes its timestamp before its records.
         lock (log.AppendLock)
         {
-            foreach (LogSegment segment in segments.All)
+            foreach (LogSegment segment in segments.All[Math.Max(segments.Floor(start), 0)..])
             {
-                if (segment.MaxTimestamp.Timestamp > largest)
-                {
-                    (latest, largest) = (segment, segment.MaxTimestamp.Timestamp);
-                }
+                candidates.Add((segment, segment.MaxTimestamp.Timestamp));
             }
         }
 
-        return latest is null ? null : InSegment(latest, log.Context.Batches, largest, log.LogStartOffset, log.LogEndOffset);
+        // A segment's largest timestamp is only an upper bound, because DeleteRecords or compaction may have removed that record.
+        (long Offset, long Timestamp)? best = null;
+        foreach ((LogSegment segment, long bound) in candidates.OrderByDescending(static candidate => candidate.Timestamp))
+        {
+            if (bound <= TimeIndex.NoTimestamp || bound < best?.Timestamp || (bound == best?.Timestamp && segment.BaseOffset > best.Value.Offset))
+            {
+                break;
+            }
+
+            var found = InSegment(segment, log.Context.Batches, bound, start, log.LogEndOffset);
+            if (found is null && LargestRemaining(segment, log.Context.Batches, start) is > TimeIndex.NoTimestamp and long remaining)
+            {
+                found = InSegment(segment, log.Context.Batches, remaining, start, log.LogEndOffset);
+            }
+
+            if (found is var (offset, timestamp) && (best is null || timestamp > best.Value.Timestamp || (timestamp == best.Value.Timestamp && offset < best.Value.Offset)))
+            {
+                best = found;
+            }
+        }
+
+        return best;
+    }
+
+    /// <summary>Returns the largest timestamp of the records from an offset on. Reads all headers from there, but only the records of the first batch.</summary>
+    private static long LargestRemaining(LogSegment segment, BatchOpener opener, long startOffset)
+    {
+        long largest = TimeIndex.NoTimestamp;
+        if (!segment.Log.TryAcquire(out IDiskFile file))
+        {
+            return largest;
+        }
+
+        try
+        {
+            Span<byte> buffer = stackalloc byte[HeaderBuffer];
+            var reader = new BatchFrameReader(file, segment.OffsetIndex.Lookup(startOffset).Position, segment.Size, buffer);
+            for (bool isFirst = true; reader.MoveNext();)
+            {
+                BatchFrame frame = reader.Current;
+                if (frame.LastOffset >= startOffset && !frame.IsEmpty)
+                {
+                    largest = Math.Max(largest, isFirst ? LargestInBatch(segment.Log.Path, file, opener, reader.Position, frame, startOffset) : frame.MaxTimestamp);
+                    isFirst = false;
+                }
+            }
+
+            return largest;
+        }
+        finally
+        {
+            segment.Log.Release();
+        }
+    }
+
+    private static long LargestInBatch(string path, IDiskFile file, BatchOpener opener, long position, BatchFrame frame, long startOffset)
+    {
+        long largest = TimeIndex.NoTimestamp;
+        InBatch(path, file, opener, position, frame, (offset, timestamp) =>
+        {
+            largest = offset >= startOffset ? Math.Max(largest, timestamp) : largest;
+            return false;
+        });
+        return largest;
     }
 
     private static (long Offset, long Timestamp)? InSegment(LogSegment segment, BatchOpener opener, long timestamp, long startOffset, long endOffset)
@@ -84,12 +144,13 @@ internal static class OffsetSearch
             int position = segment.OffsetIndex.Lookup(Math.Max(indexed, startOffset)).Position;
             Span<byte> buffer = stackalloc byte[HeaderBuffer];
             var reader = new BatchFrameReader(file, position, segment.Size, buffer);
+            Func<long, long, bool> isWanted = (offset, time) => time >= timestamp && offset >= startOffset;
             while (reader.MoveNext())
             {
                 BatchFrame frame = reader.Current;
                 if (frame.MaxTimestamp >= timestamp
                     && frame.LastOffset >= startOffset
-                    && InBatch(segment.Log.Path, file, opener, reader.Position, frame, timestamp, startOffset) is { } found)
+                    && InBatch(segment.Log.Path, file, opener, reader.Position, frame, isWanted) is { } found)
                 {
                     return found.Offset < endOffset ? found : null;
                 }
@@ -104,21 +165,20 @@ internal static class OffsetSearch
         }
     }
 
+    /// <summary>Returns the first record whose offset and timestamp are wanted.</summary>
     private static (long Offset, long Timestamp)? InBatch(
-        string path, IDiskFile file, BatchOpener opener, long position, BatchFrame frame, long timestamp, long startOffset)
+        string path, IDiskFile file, BatchOpener opener, long position, BatchFrame frame, Func<long, long, bool> isWanted)
     {
         int size = (int)frame.Size;
         byte[] bytes = ArrayPool<byte>.Shared.Rent(size);
         try
         {
-            if (file.Read(bytes.AsSpan(0, size), position) < size || (frame.Magic == RecordBatchHeader.CurrentMagic && !RecordBatchValidator.HasValidCrc(bytes.AsSpan(0, size))))
+            if (file.Read(bytes.AsSpan(0, size), position) < size || !frame.HasValidCrc(bytes.AsSpan(0, size)))
             {
                 throw new InvalidRecordsException($"{path} has a damaged batch at position {position}.", ErrorCode.CorruptMessage);
             }
 
-            return frame.Magic == RecordBatchHeader.CurrentMagic
-                ? InRecords(bytes.AsMemory(0, size), opener, timestamp, startOffset)
-                : InLegacyMessages(bytes.AsMemory(0, size), timestamp, startOffset);
+            return frame.IsLegacy ? InLegacyMessages(bytes.AsMemory(0, size), isWanted) : InRecords(bytes.AsMemory(0, size), opener, isWanted);
         }
         finally
         {
@@ -126,12 +186,12 @@ internal static class OffsetSearch
         }
     }
 
-    private static (long Offset, long Timestamp)? InRecords(ReadOnlyMemory<byte> batch, BatchOpener opener, long timestamp, long startOffset)
+    private static (long Offset, long Timestamp)? InRecords(ReadOnlyMemory<byte> batch, BatchOpener opener, Func<long, long, bool> isWanted)
     {
         using BatchOpener.OpenBatch records = opener.Open(batch);
         foreach (Record record in records)
         {
-            if (record.Timestamp >= timestamp && record.Offset >= startOffset)
+            if (isWanted(record.Offset, record.Timestamp))
             {
                 return (record.Offset, record.Timestamp);
             }
@@ -140,12 +200,12 @@ internal static class OffsetSearch
         return null;
     }
 
-    private static (long Offset, long Timestamp)? InLegacyMessages(ReadOnlyMemory<byte> messages, long timestamp, long startOffset)
+    private static (long Offset, long Timestamp)? InLegacyMessages(ReadOnlyMemory<byte> messages, Func<long, long, bool> isWanted)
     {
         using var set = new LegacyMessageSet(messages, BatchOpener.MaxBytes);
         while (set.MoveNext())
         {
-            if (set.Current.Timestamp >= timestamp && set.Current.Offset >= startOffset)
+            if (isWanted(set.Current.Offset, set.Current.Timestamp))
             {
                 return (set.Current.Offset, set.Current.Timestamp);
             }

@@ -11,6 +11,9 @@ internal sealed class LogSegment
 {
     private const int ScanBuffer = 4096;
 
+    /// <summary>One for all segments, because it is taken about once per segment and never held while the disk is read.</summary>
+    private static readonly Lock LoadingMaxTimestamp = new();
+
     private readonly OpenFiles _files;
     private volatile int _size;
     private long _maxTimestamp;
@@ -61,8 +64,15 @@ internal sealed class LogSegment
         {
             if (!Volatile.Read(ref _maxTimestampKnown))
             {
+                // A search reads this without the append lock, and must not overwrite what an append or a truncation has set in the meantime.
                 (long timestamp, long offset) = TimeIndex.LastEntry;
-                SetMaxTimestamp(timestamp, offset);
+                lock (LoadingMaxTimestamp)
+                {
+                    if (!_maxTimestampKnown)
+                    {
+                        SetMaxTimestamp(timestamp, offset);
+                    }
+                }
             }
 
             return (Volatile.Read(ref _maxTimestamp), Volatile.Read(ref _offsetOfMaxTimestamp));
@@ -466,7 +476,10 @@ internal sealed class LogSegment
             }
         }
 
-        SetMaxTimestamp(timestamp, offset);
+        lock (LoadingMaxTimestamp)
+        {
+            SetMaxTimestamp(timestamp, offset);
+        }
     }
 
     private void SetMaxTimestamp(long timestamp, long offset)

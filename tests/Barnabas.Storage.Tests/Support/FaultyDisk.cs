@@ -43,6 +43,12 @@ internal sealed class FaultyDisk : IDisk
 
     public int NowOpen => Volatile.Read(ref _nowOpen);
 
+    /// <summary>Called with the name of a file after it was read.</summary>
+    public Action<string>? HasRead { get; set; }
+
+    /// <summary>Called with the path of a file before it is opened or renamed.</summary>
+    public Action<string>? Using { get; set; }
+
     /// <summary>How many times a file was opened.</summary>
     public int Opened { get; private set; }
 
@@ -59,6 +65,7 @@ internal sealed class FaultyDisk : IDisk
     public IDiskFile Open(string path, bool create)
     {
         Opened++;
+        Using?.Invoke(path);
         if (NowOpen >= MayBeOpen)
         {
             throw new IOException("Too many open files", TooManyFiles);
@@ -103,6 +110,7 @@ internal sealed class FaultyDisk : IDisk
 
     public void MoveFile(string from, string to)
     {
+        Using?.Invoke(from);
         Change();
         _disk.MoveFile(from, to);
     }
@@ -175,8 +183,12 @@ internal sealed class FaultyDisk : IDisk
 
         public long Length => file.Length;
 
-        public int Read(Span<byte> destination, long position) =>
-            disk.Unreadable ? throw new IOException("Input/output error", IoError) : file.Read(destination, position);
+        public int Read(Span<byte> destination, long position)
+        {
+            int read = disk.Unreadable ? throw new IOException("Input/output error", IoError) : file.Read(destination, position);
+            disk.HasRead?.Invoke(name);
+            return read;
+        }
 
         public void Write(ReadOnlySpan<byte> bytes, long position)
         {
