@@ -62,6 +62,18 @@ internal static partial class StorageLog
     [LoggerMessage(25, LogLevel.Warning, "The leader epochs of {Partition} did not match its records and were repaired (removed: {Removed}; added: {Added}). Check with kafka-replica-verification that its replicas agree")]
     public static partial void RepairedEpochs(ILogger logger, string partition, string removed, string added);
 
+    [LoggerMessage(26, LogLevel.Warning, "{Partition}: compaction keeps the faulty batch that ends at offset {Offset} as it is, and goes on. Check its producer: {Fault}")]
+    public static partial void FaultyBatchKept(ILogger logger, string partition, long offset, string fault);
+
+    [LoggerMessage(27, LogLevel.Error, "{Partition} lost the records from offset {From} to {To} when the power failed. Those after them are cut off, so that the log has no hole; other replicas restore all of them if they have them")]
+    public static partial void CutAtGap(ILogger logger, string partition, long from, long to);
+
+    [LoggerMessage(28, LogLevel.Error, "{Task} failed for {Partition} and will be retried")]
+    public static partial void PartitionTaskFailed(ILogger logger, Exception exception, string task, string partition);
+
+    [LoggerMessage(29, LogLevel.Error, "{Task} failed. The storage goes on with its other work")]
+    public static partial void TaskFailed(ILogger logger, Exception exception, string task);
+
     [LoggerMessage(15, LogLevel.Information, "Deleted directory {Directory}")]
     public static partial void DeletedDirectory(ILogger logger, string directory);
 

@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Segments;
@@ -10,15 +11,18 @@ namespace Barnabas.Storage.Compaction;
 /// that deadline as its delete horizon (KIP-534). For one run by one thread.
 /// </summary>
 internal sealed class BatchFilter(
-    KeyOffsets keys, TransactionTracker transactions, IReadOnlyDictionary<long, LastOfProducer> producers, BatchOpener opener, long now, long deleteRetentionMs) : IDisposable
+    KeyOffsets keys, long end, TransactionTracker transactions, IReadOnlyDictionary<long, LastOfProducer> producers, BatchOpener opener, long now, long deleteRetentionMs)
+    : IDisposable
 {
     private readonly RecordBatchBuilder _builder = new();
     private readonly List<bool> _kept = [];
 
+    /// <summary>Hashes of the keys in faulty batches. Those batches stay, so their keys would come back if the tombstones went.</summary>
+    private readonly HashSet<ulong> _pinned = [];
+
     /// <summary>Returns what is left of the batch: the same batch, a smaller one, one without records, or nothing. Valid until the next call.</summary>
     /// <param name="batch">One whole batch of format 2.</param>
     /// <param name="aborted">The entry that the transaction index needs for an abort marker that is kept, or null.</param>
-    /// <exception cref="InvalidRecordsException">The records of the batch cannot be read.</exception>
     public ReadOnlyMemory<byte> Filter(ReadOnlyMemory<byte> batch, out AbortedTransaction? aborted)
     {
         aborted = null;
@@ -31,7 +35,25 @@ internal sealed class BatchFilter(
             return WithoutRecords(batch);
         }
 
+        try
+        {
+            return FilterRecords(batch, isSpentMarker, isPastHorizon);
+        }
+        catch (InvalidRecordsException)
+        {
+            // The checksum is right, so the producer wrote this and all replicas have it. It was logged when its keys were read.
+            return batch;
+        }
+    }
+
+    public void Dispose() => _builder.Dispose();
+
+    private ReadOnlyMemory<byte> FilterRecords(ReadOnlyMemory<byte> batch, bool isSpentMarker, bool isPastHorizon)
+    {
+        var header = new RecordBatchHeader(batch.Span);
+        RecordBatchAttributes attributes = header.Attributes;
         using BatchOpener.OpenBatch records = opener.Open(batch);
+        RequireOrderOrPin(records, header);
         int kept = Choose(records, attributes.IsControl, isPastHorizon, out bool hasTombstone);
         if (kept == 0)
         {
@@ -49,7 +71,24 @@ internal sealed class BatchFilter(
         return Rebuild(needsHorizon ? options with { DeleteHorizon = now + deleteRetentionMs } : options, records);
     }
 
-    public void Dispose() => _builder.Dispose();
+    private void RequireOrderOrPin(in BatchOpener.OpenBatch records, in RecordBatchHeader header)
+    {
+        try
+        {
+            records.RequireOrder(header);
+        }
+        catch (InvalidRecordsException)
+        {
+            foreach (Record record in records)
+            {
+                _pinned.Add(XxHash3.HashToUInt64(record.KeySpan));
+            }
+
+            throw;
+        }
+    }
+
+    private bool IsPinned(in Record record) => _pinned.Count > 0 && _pinned.Contains(XxHash3.HashToUInt64(record.KeySpan));
 
     private int Choose(in BatchOpener.OpenBatch records, bool isControl, bool isPastHorizon, out bool hasTombstone)
     {
@@ -58,7 +97,7 @@ internal sealed class BatchFilter(
         _kept.Clear();
         foreach (Record record in records)
         {
-            bool keep = isControl || record.Offset >= keys.End || (IsLast(record) && (record.HasValue || !isPastHorizon));
+            bool keep = isControl || record.Offset >= keys.End || (IsLast(record) && (record.HasValue || !isPastHorizon || IsPinned(record)));
             _kept.Add(keep);
             if (keep)
             {
@@ -91,12 +130,15 @@ internal sealed class BatchFilter(
         return _builder.Build();
     }
 
-    /// <summary>Returns nothing, or only the batch header if that is the last trace of a producer in the log.</summary>
+    /// <summary>
+    /// Returns nothing, or only the batch header if that is the last trace of a producer in the log or the last batch of the run. Without the latter, a
+    /// follower or consumer could never reach the end of a log whose active segment is empty.
+    /// </summary>
     private ReadOnlyMemory<byte> WithoutRecords(ReadOnlyMemory<byte> batch)
     {
         var header = new RecordBatchHeader(batch.Span);
         bool isNeeded = header.HasProducerId && producers.TryGetValue(header.ProducerId, out LastOfProducer last)
             && (last.DataOffset >= 0 ? header.LastOffset == last.DataOffset : header.Attributes.IsControl && header.ProducerEpoch == last.Epoch);
-        return isNeeded ? RecordBatchStamp.WithoutRecords(batch.Span) : default(ReadOnlyMemory<byte>);
+        return isNeeded || header.NextOffset == end ? RecordBatchStamp.WithoutRecords(batch.Span) : default(ReadOnlyMemory<byte>);
     }
 }

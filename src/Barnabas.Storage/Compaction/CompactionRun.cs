@@ -23,13 +23,20 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
         var transactions = new TransactionTracker(AbortedFrom(dirty.Start));
         for (int i = Math.Max(segments.Floor(dirty.Start), 0); segments[i].BaseOffset < dirty.End && !keys.IsFull; i++)
         {
-            Read(segments[i], batch =>
+            Read(segments[i], (batch, frame) =>
             {
-                var header = new RecordBatchHeader(batch.Span);
-                if (header.LastOffset >= dirty.Start && !keys.IsFull)
+                if (frame.LastOffset >= dirty.Start && !keys.IsFull)
                 {
-                    AddKeys(batch, header, keys, transactions);
-                    keys.End = header.NextOffset;
+                    try
+                    {
+                        AddKeys(Converted(batch, frame), keys, transactions);
+                    }
+                    catch (InvalidRecordsException faulty)
+                    {
+                        StorageLog.FaultyBatchKept(_context.Logger, state.TopicPartition.ToString(), frame.LastOffset, faulty.Message);
+                    }
+
+                    keys.End = frame.LastOffset + 1;
                 }
             });
             if (!keys.IsFull)
@@ -41,7 +48,7 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
 
     /// <summary>Creates a filter for one pass over all segments, starting with the first.</summary>
     public BatchFilter FilterBy(KeyOffsets keys, IReadOnlyDictionary<long, LastOfProducer> producers) => new(
-        keys, new TransactionTracker(AbortedFrom(segments.First.BaseOffset)), producers, _context.Batches, _context.Now, state.Config.DeleteRetentionMs);
+        keys, dirty.End, new TransactionTracker(AbortedFrom(segments.First.BaseOffset)), producers, _context.Batches, _context.Now, state.Config.DeleteRetentionMs);
 
     /// <summary>Writes what the filter keeps of a group into one new segment, with file names that end in <c>.cleaned</c>, and flushes it.</summary>
     public LogSegment Write(LogSegment[] group, BatchFilter filter)
@@ -53,9 +60,9 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
             var output = new ArrayBufferWriter<byte>(options.BufferBytes);
             foreach (LogSegment segment in group)
             {
-                Read(segment, batch =>
+                Read(segment, (batch, frame) =>
                 {
-                    output.Write(filter.Filter(batch, out AbortedTransaction? aborted).Span);
+                    output.Write(Filtered(batch, frame, filter, out AbortedTransaction? aborted).Span);
                     if (aborted is { } transaction)
                     {
                         cleaned.TransactionIndex.Append(transaction);
@@ -83,6 +90,26 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
         }
     }
 
+    /// <exception cref="InvalidRecordsException">A message of an old format cannot be converted to format 2.</exception>
+    private static ReadOnlyMemory<byte> Converted(ReadOnlyMemory<byte> batch, in BatchFrame frame) =>
+        frame.IsLegacy ? LegacyConverter.UpConvert(batch, BatchOpener.MaxBytes) : batch;
+
+    private static ReadOnlyMemory<byte> Filtered(ReadOnlyMemory<byte> batch, in BatchFrame frame, BatchFilter filter, out AbortedTransaction? aborted)
+    {
+        try
+        {
+            batch = Converted(batch, frame);
+        }
+        catch (InvalidRecordsException)
+        {
+            // It stays in its format, and was logged when its keys were read.
+            aborted = null;
+            return batch;
+        }
+
+        return filter.Filter(batch, out aborted);
+    }
+
     private void WriteOut(ArrayBufferWriter<byte> output, LogSegment cleaned)
     {
         if (output.WrittenCount > 0)
@@ -99,8 +126,9 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
         }
     }
 
-    private void AddKeys(ReadOnlyMemory<byte> batch, in RecordBatchHeader header, KeyOffsets keys, TransactionTracker transactions)
+    private void AddKeys(ReadOnlyMemory<byte> batch, KeyOffsets keys, TransactionTracker transactions)
     {
+        var header = new RecordBatchHeader(batch.Span);
         if (header.Attributes.IsControl)
         {
             transactions.IsSpent(batch, out _);
@@ -108,6 +136,9 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
         else if (!transactions.IsAborted(header))
         {
             using BatchOpener.OpenBatch records = _context.Batches.Open(batch);
+
+            // First, because a wrong offset in the table would remove records that have to stay.
+            records.RequireOrder(header);
             foreach (Record record in records)
             {
                 if (record.HasKey && record.Offset >= dirty.Start)
@@ -118,9 +149,9 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
         }
     }
 
-    /// <summary>Passes each batch of a segment to <paramref name="each"/>. Batches of old message formats are converted to format 2.</summary>
+    /// <summary>Passes each batch of a segment to <paramref name="each"/>.</summary>
     /// <exception cref="InvalidRecordsException">A batch is damaged. Compaction stops there instead of skipping it.</exception>
-    private void Read(LogSegment segment, Action<ReadOnlyMemory<byte>> each)
+    private void Read(LogSegment segment, Action<ReadOnlyMemory<byte>, BatchFrame> each)
     {
         if (!segment.Log.TryAcquire(out IDiskFile file))
         {
@@ -133,7 +164,7 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
             while (scanner.MoveNext() && scanner.CheckBatch())
             {
                 stopped.ThrowIfCancellationRequested();
-                each(scanner.Frame.Magic == RecordBatchHeader.CurrentMagic ? scanner.Batch : LegacyConverter.UpConvert(scanner.Batch, BatchOpener.MaxBytes));
+                each(scanner.Batch, scanner.Frame);
                 options.OnBytes(scanner.Frame.Size, stopped);
             }
 

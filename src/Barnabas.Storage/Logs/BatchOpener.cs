@@ -50,6 +50,9 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
         }
     }
 
+    public static InvalidRecordsException OutOfOrder(long offsetDelta) =>
+        new($"A record has the offset delta {offsetDelta}, which does not fit its position in the batch. The producer must number its records from 0.");
+
     private void CloseLarge()
     {
         _hasGarbage = true;
@@ -59,6 +62,18 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
     public readonly struct OpenBatch(BatchRecords records, BatchOpener? ofLarge) : IDisposable
     {
         public RecordIterator GetEnumerator() => records.GetEnumerator();
+
+        /// <summary>Throws unless all records can be decoded and their offsets rise within the range that the header names.</summary>
+        /// <exception cref="InvalidRecordsException">They do not.</exception>
+        public void RequireOrder(in RecordBatchHeader header)
+        {
+            long previous = header.BaseOffset - 1;
+            long last = header.LastOffset;
+            foreach (Record record in records)
+            {
+                previous = record.Offset > previous && record.Offset <= last ? record.Offset : throw OutOfOrder(record.Offset - header.BaseOffset);
+            }
+        }
 
         public void Dispose()
         {

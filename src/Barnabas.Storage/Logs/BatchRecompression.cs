@@ -87,6 +87,7 @@ internal static class BatchRecompression
             },
         });
         using BatchOpener.OpenBatch records = opener.Open(batch);
+        records.RequireOrder(header);
         foreach (Record record in records)
         {
             builder.Append(record);

@@ -119,6 +119,12 @@ internal static class BatchValidation
         using BatchOpener.OpenBatch records = opener.Open(batch);
         foreach (Record record in records)
         {
+            // The base offset of a produced batch is 0.
+            if (record.Offset != index)
+            {
+                throw BatchOpener.OutOfOrder(record.Offset);
+            }
+
             if (config.IsCompacted && !record.HasKey)
             {
                 (errors ??= []).Add(new RecordError(index, "Compacted topic cannot accept message without key."));

@@ -126,13 +126,13 @@ public sealed class CompactionFaultsTests
         int size = (batch.Length - RecordBatchHeader.Size) / 3;
         batch[RecordBatchHeader.Size + (2 * size) + 3] = batch[RecordBatchHeader.Size + size + 3];
         RecordBatchStamp.RenewCrc(batch);
-        log.Add(batch);
+        Assert.Equal(ErrorCode.None, log.AppendAsFollower(batch).ErrorCode);
         log.Put(Batch.Time, ("a", "2"));
 
-        Assert.False(log.RollAndCompact(fixture.Now));
+        Assert.True(log.RollAndCompact(fixture.Now));
 
         Assert.Null(log.Dirty(fixture.Now));
-        Assert.Contains(fixture.Lines.Texts, static line => line.Contains("is not compacted until the next start", StringComparison.Ordinal));
+        Assert.Contains(fixture.Lines.Texts, static line => line.Contains("keeps the faulty batch that ends at offset 2", StringComparison.Ordinal));
     }
 
     [Fact]
