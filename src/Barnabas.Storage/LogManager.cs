@@ -98,6 +98,11 @@ public sealed class LogManager : IDisposable
         }
 
         log.UpdateConfig(config);
+        if (log.SettleGap() != ErrorCode.None)
+        {
+            throw new IOException($"{log.DirectoryPath} lacks records after a loss of power, and could not be cut off there. Check the disk and its free space.");
+        }
+
         AssignTopicId(log, topicId);
         return log;
     }

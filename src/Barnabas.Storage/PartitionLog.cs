@@ -31,7 +31,7 @@ public sealed class PartitionLog
         _flusher = new LogFlusher(_state, loaded.IsAsClosed);
         _writer = new LogWriter(_state, _flusher);
         _appends = new LogAppends(_state, _writer, _flusher);
-        _truncation = new LogTruncation(_state, _writer, _flusher);
+        _truncation = new LogTruncation(_state, _writer, _flusher, loaded.Gap);
         _compaction = new LogCompaction(_state, _flusher);
         Relocation = new LogRelocation(_state, _writer, _flusher, _compaction);
         Recovery = loaded.Recovery;
@@ -281,6 +281,9 @@ public sealed class PartitionLog
     }
 
     public void UpdateConfig(LogConfig config) => _state.Config = config;
+
+    /// <summary>Finishes the recovery, now that the log has its topic's real cleanup policy. Call it before the log is used.</summary>
+    internal ErrorCode SettleGap() => _truncation.HasGap ? Relocation.WhileStill(() => _state.Change(_truncation.SettleGap)) : ErrorCode.None;
 
     /// <summary>Writes <c>partition.metadata</c> if the topic id is not known yet.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>

@@ -122,7 +122,9 @@ public sealed class PowerCutTests
             {
                 LogDirectories = ["/data/logs"],
                 Context = new StorageContext(_clock, new Random(seed)) { Disk = disk, Background = _background.Enqueue },
-                ConfigOf = static _ => Config,
+
+                // A broker learns only after the load that the topic is not compacted.
+                ConfigOf = _ => seed % 2 == 0 && !RareSeeds.Contains(seed) ? Config with { CleanupPolicy = CleanupPolicy.Compact | CleanupPolicy.Delete } : Config,
                 RecoveryThreadsPerDirectory = 1,
             });
 

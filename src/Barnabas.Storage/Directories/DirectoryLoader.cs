@@ -95,7 +95,8 @@ internal sealed class DirectoryLoader(LogDirectory directory, LogManagerOptions 
                             HadCleanShutdown = directory.HadCleanShutdown,
 
                             // Without a recovery point the whole log is read, including parts that were compacted before the topic's policy changed.
-                            IsWithoutGaps = !config.IsCompacted && recoveryPoint > 0,
+                            // A copy on its way from another directory can always be cut, because the original fills it again.
+                            IsWithoutGaps = (!config.IsCompacted && recoveryPoint > 0) || name.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal),
                         },
                         buffer));
                     buffers.Add(buffer);

@@ -6,7 +6,10 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Loading;
 
 /// <summary>The parts of a log as they were found on disk, handed to its <see cref="PartitionLog"/>.</summary>
-/// <remarks><c>IsAsClosed</c>: every file is flushed and still as a clean shutdown left it.</remarks>
+/// <remarks>
+/// <c>IsAsClosed</c>: every file is flushed and still as a clean shutdown left it. <c>Gap</c>: the first offsets that recovery has missed between two segments.
+/// They were lost, unless the topic turns out to be compacted.
+/// </remarks>
 internal sealed record LoadedLog(
     SegmentSet Segments,
     long LogStartOffset,
@@ -17,4 +20,5 @@ internal sealed record LoadedLog(
     LeaderEpochCache Epochs,
     ProducerStateManager Producers,
     ProducerSnapshots Snapshots,
-    RecoveryReport? Recovery);
+    RecoveryReport? Recovery,
+    (long Start, long End)? Gap);

@@ -26,6 +26,7 @@ internal sealed class LogLoader
     private readonly List<RecoveryTruncation> _truncations = [];
     private int _recovered;
     private long _scanned;
+    private (long Start, long End)? _gap;
 
     public LogLoader(PartitionLogOptions options, ScanBuffer buffer)
     {
@@ -80,7 +81,7 @@ internal sealed class LogLoader
 
         bool asClosed = _options.HadCleanShutdown && _recovered == 0;
         long recoveryPoint = asClosed ? end : Math.Min(_options.RecoveryPoint, end);
-        return new LoadedLog(segments, start, end, recoveryPoint, asClosed, identity, _epochs, _producers, _snapshots, report);
+        return new LoadedLog(segments, start, end, recoveryPoint, asClosed, identity, _epochs, _producers, _snapshots, report, _gap);
     }
 
     /// <summary>Returns the names of the files in the partition directory. Creates the directory if it does not exist.</summary>
@@ -221,9 +222,10 @@ internal sealed class LogLoader
         WhereThereIsSpace(segment.WriteIndexes);
         _recovered++;
         _scanned += valid;
-        if (fault is null && deleteLater && _options.IsWithoutGaps && index + 1 < _segments.Count && _segments[index + 1].BaseOffset > lastOffset + 1)
+        if (fault is null && deleteLater && index + 1 < _segments.Count && _segments[index + 1].BaseOffset is var next && next > lastOffset + 1)
         {
-            fault = $"the next segment starts at offset {_segments[index + 1].BaseOffset}";
+            fault = _options.IsWithoutGaps ? $"the next segment starts at offset {next}" : null;
+            _gap ??= fault is null && MayBeLost(segment, lastOffset + 1, next) ? (lastOffset + 1, next) : null;
         }
 
         if (fault is not null)
@@ -241,6 +243,13 @@ internal sealed class LogLoader
 
         return true;
     }
+
+    /// <summary>
+    /// Whether the offsets between two segments may be the unflushed end of the first. Without a recovery point the whole log is read, including parts that were
+    /// compacted before the topic's policy changed.
+    /// </summary>
+    private bool MayBeLost(LogSegment segment, long start, long end) =>
+        _options.RecoveryPoint > 0 && start >= Math.Max(_options.RecoveryPoint, _options.CleanedUpTo) && end > _options.LogStartOffset && segment.CanHold(end - 1);
 
     /// <summary>
     /// Reads the batches of a segment and rebuilds its indexes. Stops at the first batch that is incomplete or damaged. Returns the total size and the last

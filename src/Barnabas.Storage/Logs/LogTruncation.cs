@@ -8,8 +8,13 @@ namespace Barnabas.Storage.Logs;
 /// <summary>
 /// Removes records: from the start for retention and DeleteRecords, from the end for truncation. Every method is called under the append lock.
 /// </summary>
-internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher flusher)
+internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher flusher, (long Start, long End)? gap)
 {
+    private (long Start, long End)? _gap = gap;
+
+    /// <summary>Whether recovery found a gap that <see cref="SettleGap"/> has not seen yet. Needs no lock.</summary>
+    public bool HasGap => _gap.HasValue;
+
     public void AdvanceLogStart(long offset)
     {
         if (offset <= state.LogStartOffset)
@@ -54,6 +59,27 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         return ErrorCode.None;
     }
 
+    /// <summary>
+    /// Cuts the log off at the gap that recovery found, unless compaction explains it. A follower would otherwise join the ISR without these records.
+    /// </summary>
+    public void SettleGap()
+    {
+        if (_gap is var (start, end) && !state.Config.IsCompacted && start < state.LogEndOffset)
+        {
+            StorageLog.CutAtGap(state.Context.Logger, state.TopicPartition.ToString(), start, end - 1);
+            if (start < state.LogStartOffset)
+            {
+                StartOver(state.LogStartOffset);
+            }
+            else
+            {
+                Truncate(start);
+            }
+        }
+
+        _gap = null;
+    }
+
     public void Truncate(long offset)
     {
         SegmentSet segments = state.Segments;
@@ -70,7 +96,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         RestoreProducers(offset);
 
         // Last, because it fails on a full disk, and a second attempt finds nothing left to truncate.
-        SaveEpochs();
+        SaveEpochs(hasDeletedSegments: keep < segments.Count);
         StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
     }
 
@@ -85,14 +111,13 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         LogSegment first = state.NewSegment(offset);
         first.Create(state.Config.Preallocate ? state.Config.SegmentBytes : 0);
         state.Segments = SegmentSet.Empty.With(first);
-        flusher.OnNamesChanged();
         state.Snapshots.DeleteAll();
         state.Producers.Clear(offset);
         state.LogEndOffset = offset;
         SettleAfterTruncation(offset, offset);
         state.Epochs.Clear();
         state.PublishFirstUnstableOffset();
-        SaveEpochs();
+        SaveEpochs(hasDeletedSegments: true);
         StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
     }
 
@@ -117,10 +142,11 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
 
     /// <summary>
     /// Saves the epochs at once. After a crash, the epochs of the removed records would otherwise conflict with those of the records that replace them.
+    /// Deleted segments must not come back either.
     /// </summary>
-    private void SaveEpochs()
+    private void SaveEpochs(bool hasDeletedSegments)
     {
-        if (state.Epochs.Save(state.LogEndOffset))
+        if (state.Epochs.Save(state.LogEndOffset) || hasDeletedSegments)
         {
             state.Context.Disk.SyncDirectory(state.Directory);
         }
@@ -133,6 +159,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         state.HighWatermark = Math.Min(state.HighWatermark, end);
         state.CleanedUpTo = Math.Min(state.CleanedUpTo, end);
         state.Truncations++;
+        flusher.OnNamesChanged();
         flusher.OnTruncated();
         state.Epochs.TruncateFromEnd(end);
         state.Snapshots.DeleteOutside(start, end);
