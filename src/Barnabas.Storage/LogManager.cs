@@ -8,9 +8,9 @@ using Barnabas.Storage.Moving;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// All partition logs of a broker in its log directories. <see cref="Open"/> loads every log and recovers it if necessary, <see cref="Tick"/> takes care of
+/// All partition logs of a broker in its log directories. <see cref="Open"/> loads every log and recovers it if necessary, <see cref="Tick(long)"/> takes care of
 /// retention, flushing, checkpoints and delayed deletion, and <see cref="Shutdown"/> closes everything. A directory that fails goes offline with its logs; the
-/// others stay in use. Thread-safe; <see cref="Tick"/> is called by one loop.
+/// others stay in use. Thread-safe; <see cref="Tick(long)"/> is called by one loop.
 /// </summary>
 public sealed class LogManager : IDisposable
 {
@@ -22,10 +22,7 @@ public sealed class LogManager : IDisposable
     private readonly ConcurrentQueue<Action> _releases = new();
     private readonly Lock _creation = new();
     private readonly LogCheckpoints _checkpoints;
-    private long _nextRetention;
-    private long _nextRecoveryCheckpoint;
-    private long _nextStartCheckpoint;
-    private long _nextProducerExpiration;
+    private readonly LogUpkeep _upkeep;
     private bool _stopped;
 
     private LogManager(LogManagerOptions options)
@@ -35,7 +32,7 @@ public sealed class LogManager : IDisposable
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
         _checkpoints = new LogCheckpoints(_directories, () => AllLogs, Guarded);
-        _nextRetention = _nextRecoveryCheckpoint = _nextStartCheckpoint = _nextProducerExpiration = _context.Now + options.InitialTaskDelayMs;
+        _upkeep = new LogUpkeep(this, _deleted, options, _context);
     }
 
     public IReadOnlyList<LogDirectory> Directories => _directories;
@@ -140,44 +137,11 @@ public sealed class LogManager : IDisposable
     /// <summary>
     /// Runs the tasks that are due: retention, flushing by time, delayed deletions, checkpoints, and the expiry of producers. Call it about once a second.
     /// </summary>
-    public void Tick(long now)
-    {
-        bool retention = IsDue(ref _nextRetention, _options.RetentionCheckIntervalMs, now);
-        bool expiration = IsDue(ref _nextProducerExpiration, _options.ProducerExpirationCheckIntervalMs, now);
-        foreach (PartitionLog log in AllLogs)
-        {
-            if (retention)
-            {
-                log.DeleteOldSegments(now);
-            }
+    /// <param name="now">The time in milliseconds since the epoch.</param>
+    public void Tick(long now) => Tick(now, _context.UptimeAt(now));
 
-            if (expiration)
-            {
-                log.ExpireProducers(now);
-            }
-
-            log.FlushIfDue(now);
-            log.DeleteDueFiles(now);
-        }
-
-        _context.Batches.CleanUp();
-        ReleaseFailed(_context.Background);
-        foreach (LogDirectory directory in _directories.Where(static directory => directory.IsOnline))
-        {
-            Guarded(directory, directory.DeletedNames.Sync);
-        }
-
-        DeleteDueDirectories(now);
-        if (IsDue(ref _nextRecoveryCheckpoint, _options.RecoveryCheckpointIntervalMs, now))
-        {
-            CheckpointRecoveryPoints();
-        }
-
-        if (IsDue(ref _nextStartCheckpoint, _options.StartOffsetCheckpointIntervalMs, now))
-        {
-            CheckpointLogStartOffsets();
-        }
-    }
+    /// <summary>Like <see cref="Tick(long)"/>, by the clocks of the storage context.</summary>
+    internal void Tick() => Tick(_context.Now, _context.Uptime);
 
     /// <summary>
     /// Compacts the log that needs it most, which takes longer for a larger log. Returns false if no log needs compaction or none can be compacted at the
@@ -273,15 +237,10 @@ public sealed class LogManager : IDisposable
         }
     }
 
-    private static bool IsDue(ref long next, long interval, long now)
+    private void Tick(long now, long uptime)
     {
-        if (now < next)
-        {
-            return false;
-        }
-
-        next = now + interval;
-        return true;
+        ReleaseFailed(_context.Background);
+        _upkeep.Run(AllLogs, now, uptime);
     }
 
     private void Load()
@@ -357,7 +316,7 @@ public sealed class LogManager : IDisposable
                 renamed = path;
                 if (suffix == PartitionDirectoryName.Deleted)
                 {
-                    _deleted.Add(path, _context.Now + log.Config.FileDeleteDelayMs);
+                    _deleted.Add(path, _context.UptimeAfter(log.Config.FileDeleteDelayMs));
                 }
 
                 return ErrorCode.None;
@@ -366,22 +325,6 @@ public sealed class LogManager : IDisposable
             {
                 OnFailure(directory.DirectoryPath, exception);
                 return ErrorCode.KafkaStorageError;
-            }
-        }
-    }
-
-    private void DeleteDueDirectories(long now)
-    {
-        foreach (string path in _deleted.TakeDue(now))
-        {
-            LogDirectory? directory = Array.Find(_directories, candidate => candidate.DirectoryPath == Path.GetDirectoryName(path));
-            if (directory is { IsOnline: true })
-            {
-                Guarded(directory, () =>
-                {
-                    _context.Disk.DeleteDirectory(path);
-                    StorageLog.DeletedDirectory(_context.Logger, path);
-                });
             }
         }
     }
@@ -448,7 +391,7 @@ public sealed class LogManager : IDisposable
 
         if (releases.Count > 0)
         {
-            run(() => releases.ForEach(static release => release()));
+            run(() => releases.ForEach(release => _context.Try("Closing the files of a failed log directory", release)));
         }
     }
 }

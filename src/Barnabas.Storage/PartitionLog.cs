@@ -331,8 +331,10 @@ public sealed class PartitionLog
     internal Task<ErrorCode> FlushAsync() => _flusher.FlushAsync();
 
     /// <summary>Flushes if <c>flush.ms</c> has passed since the last flush.</summary>
-    public ErrorCode FlushIfDue(long now) =>
-        now - _flusher.LastFlush >= _state.Config.FlushMs && RecoveryPoint < LogEndOffset ? Flush() : ErrorCode.None;
+    public ErrorCode FlushIfDue(long now) => FlushIfDueAt(_state.Context.UptimeAt(now));
+
+    internal ErrorCode FlushIfDueAt(long uptime) =>
+        uptime - _flusher.LastFlush >= _state.Config.FlushMs && RecoveryPoint < LogEndOffset ? Flush() : ErrorCode.None;
 
     /// <summary>
     /// Removes segments that exceed the retention limits and returns how many. Their files are deleted after <c>file.delete.delay.ms</c>.
@@ -353,7 +355,7 @@ public sealed class PartitionLog
                 (count, reason) = SegmentRetention.Deletable(_state.Segments, _state.Config, now, _state.LogStartOffset, _state.LogEndOffset, _state.HighWatermark);
                 if (count > 0)
                 {
-                    _truncation.RemoveFirst(count, now);
+                    _truncation.RemoveFirst(count);
                 }
             });
             if (count == 0 || error != ErrorCode.None)
@@ -373,7 +375,12 @@ public sealed class PartitionLog
     internal bool TryCompact(DirtyRange dirty, CompactionOptions options, CancellationToken cancellation) => _compaction.TryRun(dirty, options, cancellation);
 
     /// <summary>Deletes the files whose delay has passed.</summary>
-    public ErrorCode DeleteDueFiles(long now) => _state.Guarded(() => _state.Deletions.Run(now));
+    public ErrorCode DeleteDueFiles(long now) => DeleteFilesDueAt(_state.Context.UptimeAt(now));
+
+    internal ErrorCode DeleteFilesDueAt(long uptime) => _state.Guarded(() => _state.Deletions.Run(uptime));
+
+    /// <summary>Logs an unexpected exception of periodic work on this log.</summary>
+    internal void ReportFailure(string task, Exception failure) => _state.Report(task, failure);
 
     public IReadOnlyList<ActiveProducer> ActiveProducers()
     {

@@ -21,6 +21,7 @@ public sealed record StorageContext
 
     private readonly Lock _randomLock = new();
     private readonly Random _random;
+    private readonly long _started;
     private readonly Lazy<WriteBehindQueue?> _writeBehind;
     private readonly Lazy<WriteBehindQueue?> _followerWriteBehind;
     private readonly Lazy<OpenFiles> _openFiles;
@@ -28,6 +29,7 @@ public sealed record StorageContext
     public StorageContext(TimeProvider time, Random random)
     {
         Time = time;
+        _started = time.GetTimestamp();
         Pace = new WritePace(time);
         _random = random;
         // Created on first use, when the properties have been set. Copies of this record share them, as they share the disk.
@@ -77,6 +79,37 @@ public sealed record StorageContext
 
     /// <summary>Milliseconds since the epoch.</summary>
     public long Now => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Milliseconds on the monotonic clock, for intervals and delays: a step of the wall clock must neither skip nor stretch them.</summary>
+    internal long Uptime => (long)Time.GetElapsedTime(_started).TotalMilliseconds;
+
+    /// <summary>Adds a configured delay, which may be the largest number for "never".</summary>
+    internal static long Later(long uptime, long delayMs) => uptime > 0 && delayMs > long.MaxValue - uptime ? long.MaxValue : uptime + delayMs;
+
+    internal long UptimeAfter(long delayMs) => Later(Uptime, delayMs);
+
+    /// <summary>Converts a time since the epoch by its distance from the present.</summary>
+    internal long UptimeAt(long now)
+    {
+        long ahead = now - Now;
+        return Later(Uptime, ahead);
+    }
+
+    /// <summary>Runs work whose failure nobody else would see, and logs that failure. On a background thread it would end the process.</summary>
+    internal void Try(string task, Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception failure)
+        {
+            StorageLog.TaskFailed(Logger, failure, task);
+        }
+    }
+
+    /// <summary>Like <see cref="Try"/>, in the <see cref="Background"/>.</summary>
+    internal void Post(string task, Action work) => Background(() => Try(task, work));
 
     /// <summary>Hands appended bytes to the write-behind queue, one chunk at a time. Called under the append lock of the segment's log.</summary>
     internal void OnAppended(LogSegment segment, bool isFollower)

@@ -10,7 +10,7 @@ public sealed class WriteBehindTests : IDisposable
 {
     private readonly TempDirectory _directory = new();
     private readonly FaultyDisk _disk = new();
-    private readonly List<IOException> _failures = [];
+    private readonly List<Exception> _failures = [];
 
     public void Dispose() => _directory.Dispose();
 

@@ -15,7 +15,7 @@ internal sealed partial class StorageLoop(LogManager logs, Func<Task> tryAgain, 
 
     private readonly PeriodicTimer _timer = new(Period, time);
     private Task _loop = Task.CompletedTask;
-    private long _nextHighWatermarks;
+    private long? _lastHighWatermarks;
 
     public void Start() => _loop = threads.Run("storage", Run());
 
@@ -42,21 +42,37 @@ internal sealed partial class StorageLoop(LogManager logs, Func<Task> tryAgain, 
 
     private async Task TickAsync()
     {
-        long now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        Try(logs.Tick);
+        Try(CheckpointHighWatermarksIfDue);
         try
         {
-            logs.Tick(now);
-            if (now >= _nextHighWatermarks)
-            {
-                logs.CheckpointHighWatermarks();
-                _nextHighWatermarks = now + highWatermarkIntervalMs;
-            }
-
             await tryAgain().ConfigureAwait(false);
         }
         catch (Exception failure)
         {
-            // The work is still due, so the next round tries again.
+            LogFailure(failure);
+        }
+    }
+
+    private void CheckpointHighWatermarksIfDue()
+    {
+        long now = time.GetTimestamp();
+        if (_lastHighWatermarks is not { } last || time.GetElapsedTime(last, now).TotalMilliseconds >= highWatermarkIntervalMs)
+        {
+            logs.CheckpointHighWatermarks();
+            _lastHighWatermarks = now;
+        }
+    }
+
+    /// <summary>One step that fails must not skip the others. Its work is still due, so the next round tries again.</summary>
+    private void Try(Action step)
+    {
+        try
+        {
+            step();
+        }
+        catch (Exception failure)
+        {
             LogFailure(failure);
         }
     }

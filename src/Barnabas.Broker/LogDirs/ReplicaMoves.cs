@@ -87,16 +87,14 @@ internal sealed partial class ReplicaMoves(
     {
         foreach (var copy in logs.Moving.All)
         {
-            var id = copy.TopicPartition;
-            var error = partitions.FindReplica(id.Topic, id.Partition, out var partition);
-            if (partition?.TopicId == copy.TopicId)
+            try
             {
-                Run(partition, copy);
+                ResumeOrCancel(copy);
             }
-            else if (error != ErrorCode.KafkaStorageError)
+            catch (Exception failure)
             {
-                // The topic was deleted or has moved away while the broker was down.
-                logs.Moving.Cancel(id);
+                // This runs on the metadata loop, which must go on.
+                LogNotResumed(failure, copy.TopicPartition);
             }
         }
     }
@@ -112,6 +110,21 @@ internal sealed partial class ReplicaMoves(
 
         await Task.WhenAll(running).ConfigureAwait(false);
         _stopping.Dispose();
+    }
+
+    private void ResumeOrCancel(PartitionLog copy)
+    {
+        var id = copy.TopicPartition;
+        var error = partitions.FindReplica(id.Topic, id.Partition, out var partition);
+        if (partition?.TopicId == copy.TopicId)
+        {
+            Run(partition, copy);
+        }
+        else if (error != ErrorCode.KafkaStorageError)
+        {
+            // The topic was deleted or has moved away while the broker was down.
+            logs.Moving.Cancel(id);
+        }
     }
 
     private ErrorCode Begin(Partition partition, LogDirectory target)
@@ -163,9 +176,20 @@ internal sealed partial class ReplicaMoves(
     {
         try
         {
+            var lastError = ErrorCode.None;
             while (!_stopping.IsCancellationRequested && logs.Moving.Find(partition.Id) == copy && !partition.Log.IsFailed)
             {
-                var error = await _copying.Run(() => Copy(partition, copy)).ConfigureAwait(false);
+                var (error, failure) = await TryCopyAsync(partition, copy).ConfigureAwait(false);
+                if (error != ErrorCode.None && error != lastError && logs.Moving.Find(partition.Id) == copy)
+                {
+                    LogHeldUp(failure, partition.Id, copy.DirectoryPath, error);
+                }
+                else if (failure is not null && logs.Moving.Find(partition.Id) != copy)
+                {
+                    LogFailedAtEnd(failure, partition.Id);
+                }
+
+                lastError = error;
                 if (error != ErrorCode.None || throttle.RestMs() > 0)
                 {
                     // Not the whole rest: the limit may change.
@@ -175,7 +199,7 @@ internal sealed partial class ReplicaMoves(
         }
         catch (Exception failure)
         {
-            LogFailed(failure, partition.Id);
+            LogNotResumed(failure, partition.Id);
         }
         finally
         {
@@ -188,6 +212,18 @@ internal sealed partial class ReplicaMoves(
             {
                 _running.Remove(copy);
             }
+        }
+    }
+
+    private async Task<(ErrorCode Error, Exception? Failure)> TryCopyAsync(Partition partition, PartitionLog copy)
+    {
+        try
+        {
+            return (await _copying.Run(() => Copy(partition, copy)).ConfigureAwait(false), null);
+        }
+        catch (Exception failure)
+        {
+            return (ErrorCode.UnknownServerError, failure);
         }
     }
 
@@ -246,5 +282,11 @@ internal sealed partial class ReplicaMoves(
     private partial void LogNotStarted(Exception failure, TopicPartition partition, string directory);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} stays where it is until the next change of the metadata, because its move has failed")]
-    private partial void LogFailed(Exception failure, TopicPartition partition);
+    private partial void LogNotResumed(Exception failure, TopicPartition partition);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The move of {Partition} to {Directory} failed with {Error} and is retried every second")]
+    private partial void LogHeldUp(Exception? failure, TopicPartition partition, string directory, ErrorCode error);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The move of {Partition} failed while it was being finished or cancelled. Check where it is with kafka-log-dirs")]
+    private partial void LogFailedAtEnd(Exception failure, TopicPartition partition);
 }

@@ -33,9 +33,18 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
                 return null;
             }
 
-            DirtyRange dirty = default;
-            ErrorCode error = state.Guarded(() => dirty = DirtyRange.Of(state.Segments, config, state.CleanedUpTo, state.LogStartOffset, state.LastStableOffset, now));
-            return error == ErrorCode.None && dirty.IsWorthwhile(config) ? dirty with { Truncations = state.Truncations } : null;
+            try
+            {
+                DirtyRange dirty = default;
+                ErrorCode error = state.Guarded(() => dirty = DirtyRange.Of(state.Segments, config, state.CleanedUpTo, state.LogStartOffset, state.LastStableOffset, now));
+                return error == ErrorCode.None && dirty.IsWorthwhile(config) ? dirty with { Truncations = state.Truncations } : null;
+            }
+            catch (Exception failure)
+            {
+                // The cleaner asks every log before it compacts any.
+                state.Report("Compaction", failure);
+                return null;
+            }
         }
     }
 
@@ -66,7 +75,13 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
             state.Fail(exception);
             return false;
         }
-        catch (Exception exception) when (exception is not OutOfMemoryException)
+        catch (OutOfMemoryException exception)
+        {
+            // Nothing is wrong with the log, and smaller ones may still fit.
+            state.Report("Compaction", exception);
+            return false;
+        }
+        catch (Exception exception)
         {
             // Catch everything, because one log must not keep the others from being compacted.
             GiveUp(dirty, exception);
@@ -252,7 +267,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
     /// <summary>Schedules the old files for deletion. Call it only when readers can find the new segment, because the delay may be zero.</summary>
     private void Retire(LogSegment[] old)
     {
-        long due = state.Context.Now + state.Config.FileDeleteDelayMs;
+        long due = state.Context.UptimeAfter(state.Config.FileDeleteDelayMs);
         foreach (LogSegment segment in old)
         {
             state.Deletions.Add(segment, due);

@@ -7,7 +7,7 @@ internal sealed class DeletedLogs
     private readonly List<Deletion> _waiting = [];
 
     /// <param name="path">The directory.</param>
-    /// <param name="due">When to delete it.</param>
+    /// <param name="due">When to delete it, as <see cref="StorageContext.Uptime"/>.</param>
     /// <param name="log">Its log, if that may still be read until then.</param>
     public void Add(string path, long due, PartitionLog? log = null)
     {
@@ -17,18 +17,15 @@ internal sealed class DeletedLogs
         }
     }
 
-    /// <summary>Returns the directories that are due, with their logs closed.</summary>
-    public string[] TakeDue(long now)
+    /// <summary>Returns the directories that are due. The caller closes their logs.</summary>
+    public Deletion[] TakeDue(long uptime)
     {
-        Deletion[] due;
         lock (_lock)
         {
-            due = [.. _waiting.Where(deletion => deletion.Due <= now)];
-            _waiting.RemoveAll(deletion => deletion.Due <= now);
+            Deletion[] due = [.. _waiting.Where(deletion => deletion.Due <= uptime)];
+            _waiting.RemoveAll(deletion => deletion.Due <= uptime);
+            return due;
         }
-
-        Close(due);
-        return [.. due.Select(static deletion => deletion.Path)];
     }
 
     /// <summary>Closes the logs that can still be read. Their directories are deleted after the next start.</summary>
@@ -36,17 +33,9 @@ internal sealed class DeletedLogs
     {
         lock (_lock)
         {
-            Close(_waiting);
+            _waiting.ForEach(static deletion => deletion.Log?.CloseHandles());
         }
     }
 
-    private static void Close(IEnumerable<Deletion> deletions)
-    {
-        foreach (Deletion deletion in deletions)
-        {
-            deletion.Log?.CloseHandles();
-        }
-    }
-
-    private readonly record struct Deletion(long Due, string Path, PartitionLog? Log);
+    public readonly record struct Deletion(long Due, string Path, PartitionLog? Log);
 }

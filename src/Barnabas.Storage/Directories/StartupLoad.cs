@@ -52,7 +52,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
                 }
             }
 
-            loader.Deleted.ForEach(path => deleted.Add(path, context.Now));
+            loader.Deleted.ForEach(path => deleted.Add(path, due: long.MinValue));
         }
         catch (IOException exception)
         {

@@ -12,7 +12,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     private readonly Lock _flushLock = new();
     private readonly Lock _sharing = new();
     private Task<ErrorCode>? _shared;
-    private long _lastFlush = state.Context.Now;
+    private long _lastFlush = state.Context.Uptime;
     private long _syncedSegmentBase = state.Segments[Math.Max(state.Segments.Floor(state.RecoveryPoint), 0)].BaseOffset;
     private long _recoveryStart = isAsClosed || state.RecoveryPoint < state.LogEndOffset
         ? state.RecoveryPoint
@@ -27,7 +27,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// </summary>
     private long _closedEnd = isAsClosed || state.LogEndOffset == 0 ? state.LogEndOffset : -1;
 
-    /// <summary>Milliseconds since the epoch.</summary>
+    /// <summary>As <see cref="StorageContext.Uptime"/>.</summary>
     public long LastFlush => Volatile.Read(ref _lastFlush);
 
     /// <summary>
@@ -169,7 +169,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         }
         while (!TryMoveRecoveryPoint(offset, segments[Math.Min(i, segments.Count - 1)].BaseOffset));
 
-        Volatile.Write(ref _lastFlush, state.Context.Now);
+        Volatile.Write(ref _lastFlush, state.Context.Uptime);
     }
 
     /// <summary>

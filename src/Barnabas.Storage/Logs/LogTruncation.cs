@@ -28,7 +28,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         state.PublishFirstUnstableOffset();
     }
 
-    public void RemoveFirst(int count, long now)
+    public void RemoveFirst(int count)
     {
         if (count == state.Segments.Count)
         {
@@ -38,7 +38,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         SegmentSet segments = state.Segments;
         AdvanceLogStart(segments[count].BaseOffset);
         state.Segments = segments.WithoutFirst(count);
-        long due = now + state.Config.FileDeleteDelayMs;
+        long due = state.Context.UptimeAfter(state.Config.FileDeleteDelayMs);
         foreach (LogSegment segment in segments.All[..count])
         {
             segment.ChangeSuffix("", LogFileNames.Deleted);

@@ -107,7 +107,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         state.Segments = segments.With(next);
         flusher.OnNamesChanged();
         StorageLog.Rolled(state.Context.Logger, state.TopicPartition.ToString(), baseOffset);
-        state.Context.Background(() => flusher.FlushUpTo(baseOffset));
+        state.Context.Post($"Flushing a closed segment of {state.TopicPartition}", () => flusher.FlushUpTo(baseOffset));
         return next;
     }
 

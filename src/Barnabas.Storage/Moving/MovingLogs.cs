@@ -127,7 +127,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             {
                 copy.MoveTo(path);
                 directory.DeletedNames.Changed();
-                deleted.Add(path, context.Now + copy.Config.FileDeleteDelayMs);
+                deleted.Add(path, context.UptimeAfter(copy.Config.FileDeleteDelayMs));
             });
         }
     }
@@ -253,7 +253,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         logs[copy.TopicPartition] = copy;
         _copies.TryRemove(copy.TopicPartition, out _);
         source.CountLogs(-1);
-        deleted.Add(deletedPath, context.Now + original.Config.FileDeleteDelayMs, original);
+        deleted.Add(deletedPath, context.UptimeAfter(original.Config.FileDeleteDelayMs), original);
         return ErrorCode.None;
     }
 }

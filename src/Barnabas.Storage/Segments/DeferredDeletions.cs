@@ -24,7 +24,7 @@ internal sealed class DeferredDeletions(IDisk disk)
     }
 
     /// <summary>Deletes the files that are due, in the order in which they were added, even if the delay has been changed in the meantime.</summary>
-    public void Run(long now)
+    public void Run(long uptime)
     {
         while (true)
         {
@@ -32,7 +32,7 @@ internal sealed class DeferredDeletions(IDisk disk)
             string? file;
             lock (_waiting)
             {
-                if (_waiting.Count == 0 || _waiting.Peek().Due > now)
+                if (_waiting.Count == 0 || _waiting.Peek().Due > uptime)
                 {
                     return;
                 }

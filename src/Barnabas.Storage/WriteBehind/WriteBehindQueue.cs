@@ -11,7 +11,7 @@ namespace Barnabas.Storage.WriteBehind;
 /// <param name="cachedBytes">The most bytes that stay cached; <see cref="Unlimited"/> for no limit.</param>
 /// <param name="background">Runs the work.</param>
 /// <param name="onFailure">Called when the disk refuses a request.</param>
-internal sealed class WriteBehindQueue(long cachedBytes, Action<Action> background, Action<IOException> onFailure)
+internal sealed class WriteBehindQueue(long cachedBytes, Action<Action> background, Action<Exception> onFailure)
 {
     public const long Unlimited = long.MaxValue;
 
@@ -64,7 +64,7 @@ internal sealed class WriteBehindQueue(long cachedBytes, Action<Action> backgrou
         {
             return work(chunk);
         }
-        catch (IOException failure)
+        catch (Exception failure)
         {
             onFailure(failure);
             return false;

@@ -1,0 +1,46 @@
+using System.Threading.Channels;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Tests.Configuration;
+using Barnabas.Storage;
+using Barnabas.Testing.Disks;
+using Barnabas.Testing.Time;
+using Barnabas.Threading;
+
+namespace Barnabas.Broker.Tests.Lifecycle;
+
+public sealed class StorageLoopTests
+{
+    private const string Checkpoint = "/data/replication-offset-checkpoint";
+
+    [Fact]
+    public async Task High_watermarks_are_saved_after_a_step_back_of_the_wall_clock_and_after_a_failure()
+    {
+        var time = new ManualTime();
+        var disk = new MemoryDisk(time);
+        using var logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(time, new Random(1)) { Disk = disk } });
+        logs.GetOrCreate(new("t", 0), Guid.NewGuid(), LogConfig.Default);
+        var rounds = Channel.CreateUnbounded<bool>();
+        await using var loop = new StorageLoop(logs, EndRound, highWatermarkIntervalMs: 1000, Threads.System, time, new LogLines());
+        loop.Start();
+        await RoundAsync();
+        disk.DeleteFile(Checkpoint);
+        logs.GetOrCreate(new("t", 1), Guid.NewGuid(), LogConfig.Default);
+
+        time.ShiftClock(TimeSpan.FromHours(-1));
+        await RoundAsync();
+
+        Assert.True(disk.FileExists(Checkpoint));
+
+        Task EndRound()
+        {
+            rounds.Writer.TryWrite(true);
+            throw new InvalidOperationException("Unexpected.");
+        }
+
+        Task RoundAsync()
+        {
+            time.AdvanceMs(1000);
+            return rounds.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.LogDirs;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Tests.Configuration;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+using Barnabas.Testing.Disks;
+using Barnabas.Testing.Time;
+using Barnabas.Threading;
+
+namespace Barnabas.Broker.Tests.LogDirs;
+
+public sealed class ReplicaMovesTests
+{
+    [Fact]
+    public async Task Move_is_retried_after_an_unexpected_exception()
+    {
+        var time = new ManualTime();
+        var configuration = BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1", ["log.dirs"] = "/a,/b" });
+        using var logs = LogManager.Open(new() { LogDirectories = ["/a", "/b"], Context = new(time, new Random(1)) { Disk = new MemoryDisk(time) } });
+        var (id, topicId) = (new TopicPartition("t", 0), Guid.NewGuid());
+        var partitions = new PartitionTable();
+        partitions.Put(id.Topic, topicId, [new(id, topicId, 1, logs.GetOrCreate(id, topicId, LogConfig.Default, logs.Directories[0]))], []);
+        var moved = new TaskCompletionSource<Partition>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var lines = new LogLines();
+        await using var moves = new ReplicaMoves(partitions, logs, new(configuration), new(new(11, 1000), new FailsOnce()), moved.SetResult, Threads.System, time, lines);
+
+        Assert.Equal(ErrorCode.None, moves.Begin(id, logs.Directories[1].DirectoryPath));
+
+        Assert.Same(logs.Directories[1], logs.DirectoryOf((await time.RunAsync(moved.Task)).Log));
+        Assert.Single(lines.Texts, static line => line.Contains("is retried", StringComparison.Ordinal));
+    }
+
+    /// <summary>The throttle reads its clock after each chunk.</summary>
+    private sealed class FailsOnce : TimeProvider
+    {
+        private int _calls;
+
+        public override long GetTimestamp() => ++_calls == 1 ? throw new InvalidOperationException("Unexpected.") : 0;
+    }
+}

@@ -1,0 +1,201 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Tests.Support;
+
+namespace Barnabas.Storage.Tests;
+
+public sealed class LogUpkeepTests : IDisposable
+{
+    private const long Hour = 3600_000;
+
+    private static readonly Guid TopicId = new("01234567-89ab-cdef-0123-456789abcdef");
+    private static readonly LogConfig OneBatchPerSegment = new() { SegmentBytes = Batch.Of(1).Length };
+
+    private readonly TempDirectory _root = new();
+    private readonly SteppingClock _clock = new();
+    private readonly FaultyDisk _disk = new();
+    private readonly LogLines _lines = new();
+    private readonly Queue<Action> _background = new();
+
+    public void Dispose() => _root.Dispose();
+
+    [Fact]
+    public void Step_back_of_the_wall_clock_holds_up_nothing()
+    {
+        using LogManager manager = Open();
+        PartitionLog flushed = Fill(manager, 0, new LogConfig { FlushMs = 1000 });
+        PartitionLog trimmed = Fill(manager, 1, OneBatchPerSegment with { RetentionBytes = 0, FileDeleteDelayMs = 1000 });
+        Fill(manager, 2, LogConfig.Default);
+        manager.Delete(new TopicPartition("t", 2));
+
+        _clock.Wall -= Hour;
+        Tick(manager, 60_000);
+        _clock.Wall -= Hour;
+        Tick(manager, 1000);
+
+        Assert.Equal((3L, 3L), (flushed.RecoveryPoint, trimmed.LogStartOffset));
+        Assert.Empty(Directory.GetFiles(trimmed.DirectoryPath, "*.deleted"));
+        Assert.Empty(Directory.GetDirectories(_root.Path, "*-delete"));
+        Assert.True(File.Exists(_root.Combine("recovery-point-offset-checkpoint")));
+    }
+
+    [Theory]
+    [InlineData(60_000)]
+    [InlineData(long.MaxValue)]
+    public void Step_forward_of_the_wall_clock_shortens_no_delay(long delay)
+    {
+        using LogManager manager = Open();
+        Tick(manager, 1000);
+        Fill(manager, 0, new LogConfig { FileDeleteDelayMs = delay });
+        manager.Delete(new TopicPartition("t", 0));
+
+        _clock.Wall += Hour;
+        Tick(manager, 1000);
+
+        Assert.Single(Directory.GetDirectories(_root.Path, "*-delete"));
+    }
+
+    [Fact]
+    public void Age_of_records_goes_by_the_wall_clock()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Fill(manager, 0, new LogConfig { RetentionMs = Hour });
+
+        _clock.Wall += Hour;
+        Tick(manager, 30_000);
+
+        Assert.Equal(3, log.LogStartOffset);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Log_that_throws_does_not_starve_the_others_or_the_checkpoints(int bad)
+    {
+        using LogManager manager = Open();
+        PartitionLog[] logs = [.. Enumerable.Range(0, 2).Select(i => Fill(manager, i, OneBatchPerSegment with { RetentionBytes = 0 }))];
+        ThrowFor(logs[bad]);
+
+        Tick(manager, 30_000);
+
+        Assert.Equal(3, logs[1 - bad].LogStartOffset);
+        Assert.True(File.Exists(_root.Combine("recovery-point-offset-checkpoint")));
+        Assert.Contains($"Retention failed for t-{bad} and will be retried", _lines.Texts);
+    }
+
+    [Fact]
+    public void Background_flush_that_throws_is_logged_and_made_up_for()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Fill(manager, 0, OneBatchPerSegment);
+        ThrowFor(log);
+
+        _background.Dequeue()();
+        _disk.Using = null;
+        _background.Dequeue()();
+
+        Assert.Contains(_lines.Texts, static line => line.StartsWith("Flushing a closed segment of t-0 failed", StringComparison.Ordinal));
+        Assert.Equal(2, log.RecoveryPoint);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Log_that_throws_does_not_keep_others_from_being_compacted(bool isOutOfMemory)
+    {
+        LogConfig config = OneBatchPerSegment with { CleanupPolicy = CleanupPolicy.Compact };
+        using (LogManager first = Open())
+        {
+            Fill(first, 0, config);
+            Fill(first, 1, config);
+            first.Shutdown(1);
+        }
+
+        using LogManager manager = Open();
+        PartitionLog[] logs = [.. Enumerable.Range(0, 2).Select(i => Fill(manager, i, config, batches: 0))];
+        if (isOutOfMemory)
+        {
+            _disk.Using = static path => _ = path.Contains("t-0", StringComparison.Ordinal) && path.EndsWith(".cleaned", StringComparison.Ordinal)
+                ? throw new InsufficientMemoryException()
+                : 0;
+        }
+        else
+        {
+            ThrowFor(logs[0]);
+        }
+
+        Assert.True(manager.CompactNext(CompactionOptions.Default, TestContext.Current.CancellationToken));
+
+        Assert.Equal((0L, 2L), (logs[0].CleanedUpTo, logs[1].CleanedUpTo));
+        Assert.Contains("Compaction failed for t-0 and will be retried", _lines.Texts);
+    }
+
+    [Theory]
+    [InlineData(CleanupPolicy.Delete, true, 2)]
+    [InlineData(CleanupPolicy.Delete, false, 5)]
+    [InlineData(CleanupPolicy.Compact, true, 5)]
+    public void Gap_between_unflushed_segments_is_cut_off_when_the_topic_turns_out_not_to_be_compacted(CleanupPolicy policy, bool hasRecoveryPoint, long end)
+    {
+        using (LogManager first = Open())
+        {
+            Fill(first, 0, OneBatchPerSegment, batches: 2).Flush();
+            if (hasRecoveryPoint)
+            {
+                first.CheckpointRecoveryPoints();
+            }
+
+            Fill(first, 0, OneBatchPerSegment);
+        }
+
+        File.WriteAllBytes(_root.Combine("t-0", "00000000000000000002.log"), []);
+        using LogManager manager = Open();
+        PartitionLog log = Fill(manager, 0, OneBatchPerSegment with { CleanupPolicy = policy }, batches: 0);
+
+        Assert.Equal(end, log.LogEndOffset);
+        Assert.Equal(end + 3, Fill(manager, 0, OneBatchPerSegment).LogEndOffset);
+    }
+
+    private static PartitionLog Fill(LogManager manager, int partition, LogConfig config, int batches = 3)
+    {
+        PartitionLog log = manager.GetOrCreate(new TopicPartition("t", partition), TopicId, config);
+        for (int i = 0; i < batches; i++)
+        {
+            Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(1), 0).ErrorCode);
+        }
+
+        log.UpdateHighWatermark(log.LogEndOffset);
+        return log;
+    }
+
+    private void ThrowFor(PartitionLog log) =>
+        _disk.Using = path => _ = path.StartsWith(log.DirectoryPath, StringComparison.Ordinal) ? throw new InvalidOperationException("Unexpected.") : 0;
+
+    private void Tick(LogManager manager, long afterMs)
+    {
+        _clock.Elapsed += afterMs;
+        _clock.Wall += afterMs;
+        manager.Tick(_clock.Wall);
+    }
+
+    /// <summary>Loads every log as one that may be compacted, as a broker does.</summary>
+    private LogManager Open() => LogManager.Open(new LogManagerOptions
+    {
+        LogDirectories = [_root.Path],
+        ConfigOf = static _ => new LogConfig { CleanupPolicy = CleanupPolicy.Compact },
+        Context = new StorageContext(_clock, new Random(7)) { Disk = _disk, Logger = _lines, Background = _background.Enqueue },
+        RecoveryThreadsPerDirectory = 1,
+    });
+
+    private sealed class SteppingClock : TimeProvider
+    {
+        public long Wall { get; set; } = Batch.Time;
+
+        public long Elapsed { get; set; }
+
+        public override long TimestampFrequency => 1000;
+
+        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(Wall);
+
+        public override long GetTimestamp() => Elapsed;
+    }
+}
