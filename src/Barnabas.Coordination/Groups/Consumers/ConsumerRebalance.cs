@@ -90,8 +90,11 @@ internal sealed class ConsumerRebalance(
             : new(group.Epoch, group.SubscriptionType, hasOtherSubscription);
     }
 
+    /// <summary>The first member's choice is no change, because there is no assignment to redo.</summary>
     private bool ChangesAssignor(ConsumerGroup group, ConsumerMember old, ConsumerMember updated) =>
-        old.ServerAssignor != updated.ServerAssignor && AssignorOf(group.PreferredAssignor(null, null)) != AssignorOf(group.PreferredAssignor(old, updated));
+        !group.IsEmpty
+        && old.ServerAssignor != updated.ServerAssignor
+        && AssignorOf(group.PreferredAssignor(null, null)) != AssignorOf(group.PreferredAssignor(old, updated));
 
     private Step RefreshMetadata(Decision decision, ConsumerGroup group, ConsumerMember old, ConsumerMember updated, bool needsEpoch)
     {

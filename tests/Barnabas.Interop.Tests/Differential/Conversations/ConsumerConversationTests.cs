@@ -15,6 +15,20 @@ public sealed class ConsumerConversationTests(ConsumerPeers peers) : IClassFixtu
 
     public static TheoryData<string> Names => [.. s_all.Select(conversation => conversation.Name)];
 
+    public static TheoryData<string> Deviations => [.. ConsumerDeviations.All.Select(deviation => deviation.Conversation.Name)];
+
+    [Theory]
+    [MemberData(nameof(Deviations))]
+    public async Task Answers_differ_only_as_intended(string conversation)
+    {
+        var (wanted, expected) = ConsumerDeviations.All.Single(deviation => deviation.Conversation.Name == conversation);
+
+        string[] differences = [.. await peers.CompareAsync(wanted, wanted.Highest)];
+
+        Assert.NotEmpty(differences);
+        Assert.All(differences, difference => Assert.Matches(expected, difference));
+    }
+
     [Theory]
     [MemberData(nameof(Names))]
     public async Task Answers_are_the_same(string conversation)

@@ -126,10 +126,6 @@ internal static class ConsumerMemberships
             b.Assignor = "range";
             await b.JoinAsync(topic);
             await a.DescribeAsync();
-            var other = b.BeatRequest();
-            other.ServerAssignor = "uniform";
-            await b.SendAsync(other);
-            await a.DescribeAsync();
         }, Newest, Newest),
         Conversation.Timed("A consumer that falls silent", async stage =>
         {

@@ -109,6 +109,7 @@ internal static class ConsumerMigrations
             Actor classic = await stage.EnterAsync("C", "one");
             await GatherAsync(classic, topic.Name);
             ConsumerActor a = await stage.EnterConsumerAsync("A", "one");
+            a.Assignor = null;
             await a.JoinAsync(topic.Name);
             await a.DescribeAsync();
             await classic.HeartbeatAsync();

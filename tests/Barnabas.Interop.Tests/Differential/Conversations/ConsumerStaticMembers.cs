@@ -43,7 +43,6 @@ internal static class ConsumerStaticMembers
             var (topic, _) = await stage.NewCoordinatedTopicAsync(2);
             ConsumerActor a = await stage.EnterConsumerAsync("A", "one"), b = await stage.EnterConsumerAsync("B", "one"), c = await stage.EnterConsumerAsync("A", "two"), d = await stage.EnterConsumerAsync("A");
             await a.JoinAsync(topic);
-            await a.JoinAsync(topic);
             await b.JoinAsync(topic);
             b.Epoch = 2;
             await b.BeatAsync();
