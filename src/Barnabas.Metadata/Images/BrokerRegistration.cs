@@ -31,8 +31,8 @@ public sealed record BrokerRegistration(
 
             var usable = CordonedDirectories is { IsEmpty: false } cordoned ? Directories.RemoveRange(cordoned) : Directories;
 
-            // Brokers of earlier releases would take "unassigned" for "lost". "Migrating" has the same effect, and all understand it.
-            return usable.Length == 1 ? usable[0] : KafkaUuid.MigratingDirectory;
+            // A broker of Apache Kafka with a failed disk creates a log only if it is unassigned: one that is "migrating" might be on that disk.
+            return usable.Length == 1 ? usable[0] : KafkaUuid.UnassignedDirectory;
         }
     }
 

@@ -3,6 +3,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Tests.Support;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Tests.Control;
 
@@ -23,6 +24,19 @@ public sealed class DirectoryAssignmentTests
         var after = controller.Image.Topics.Partition(topic, 0)!;
         Assert.Equal((before.DirectoryOf(1), Elsewhere), (after.DirectoryOf(1), after.DirectoryOf(2)));
         Assert.Equal((before.Leader, before.LeaderEpoch, before.PartitionEpoch + 1), (after.Leader, after.LeaderEpoch, after.PartitionEpoch));
+    }
+
+    /// <summary>A broker of Apache Kafka with a failed disk creates no log for a replica that is "migrating".</summary>
+    [Fact]
+    public void New_replica_on_a_broker_with_several_directories_is_unassigned()
+    {
+        var controller = new TestController(brokers: 1);
+        controller.Start(2, TestController.DirectoryOf(2), Elsewhere);
+
+        controller.Create("t", 1, 2);
+
+        var partition = controller.Image.Topics.Partition("t", 0)!;
+        Assert.Equal((TestController.DirectoryOf(1), KafkaUuid.UnassignedDirectory), (partition.DirectoryOf(1), partition.DirectoryOf(2)));
     }
 
     [Fact]
