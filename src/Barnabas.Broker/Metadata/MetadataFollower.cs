@@ -1,6 +1,6 @@
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
-using Barnabas.Protocol.MetadataRecords;
+using Barnabas.Network.Brokers;
 using Barnabas.Raft;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
@@ -24,7 +24,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     private readonly List<IMetadataPublisher> _publishers = [];
     private volatile MetadataImage _image = MetadataImage.Empty;
     private long _bytesSinceSnapshot;
-    private long _lastSnapshotMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long _lastSnapshotMs = time.MonotonicMs;
 
     /// <summary>The latest committed metadata.</summary>
     public MetadataImage Image => _image;
@@ -38,7 +38,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     /// <summary>Completes when no snapshot is being written.</summary>
     public Task Snapshots { get; private set; } = Task.CompletedTask;
 
-    private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long Now => time.MonotonicMs;
 
     public void Subscribe(IMetadataPublisher publisher) => _publishers.Add(publisher);
 
@@ -51,11 +51,17 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
             delta.Replay(MetadataRecordCodec.Decode(record).Message);
         }
 
-        MetadataImage before = _image;
         _replay.Reset(delta.Apply(new MetadataProvenance(snapshot.Id.Offset - 1, snapshot.Id.Epoch, snapshot.Timestamp)));
         _bytesSinceSnapshot = 0;
-        PublishDeletions(before, _replay.Image);
-        PublishAll();
+        if (IsPublishing)
+        {
+            // A snapshot does not name what has gone since the last image: topics, replicas, settings.
+            Publish(ImageDifference.Between(_image, _replay.Image));
+        }
+        else
+        {
+            _image = _replay.Image;
+        }
     }
 
     /// <summary>Replays a batch that was read from the log.</summary>
@@ -83,7 +89,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     public void StartPublishing()
     {
         IsPublishing = true;
-        PublishAll();
+        Publish(WholeImage.AsChange(_replay.Image));
     }
 
     /// <summary>Publishes unchanged partitions again, for subscribers that could not apply them the first time.</summary>
@@ -102,27 +108,6 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
             MetadataImage image = _image;
             Snapshots = options.Threads.Run("metadata snapshot", () => WriteSnapshot(image));
         }
-    }
-
-    /// <summary>A snapshot does not name the topics that were deleted before it.</summary>
-    private void PublishDeletions(MetadataImage before, MetadataImage after)
-    {
-        var delta = new MetadataDelta(before);
-        foreach (Guid topic in before.Topics.ById.Keys.Where(topic => !after.Topics.ById.ContainsKey(topic)).Order())
-        {
-            delta.Replay(new RemoveTopicRecord { TopicId = topic });
-        }
-
-        if (!delta.IsEmpty)
-        {
-            Publish(new MetadataChange(delta, delta.Apply(before.Provenance)));
-        }
-    }
-
-    private void PublishAll()
-    {
-        MetadataImage image = _replay.Image;
-        Publish(IsPublishing ? WholeImage.AsChange(image) : new MetadataChange(new MetadataDelta(MetadataImage.Empty), image));
     }
 
     private void Publish(MetadataChange change)
