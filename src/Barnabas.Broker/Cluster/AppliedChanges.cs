@@ -49,15 +49,19 @@ internal static class AppliedChanges
     public static bool Shows(this MetadataImage image, ControllerRegistrationRequest request, ControllerRegistrationResponse response) =>
         response.ErrorCode != ErrorCode.None || image.Cluster.Controllers.GetValueOrDefault(request.ControllerId)?.IncarnationId == request.IncarnationId;
 
+    /// <summary>The broker knew the replicas when it asked, so one that is gone or elsewhere has been overtaken by a later change.</summary>
     public static bool Shows(this MetadataImage image, int brokerId, AssignReplicasToDirsResponse response) =>
         response.ErrorCode != ErrorCode.None || response.Directories.TrueForAll(directory => directory.Topics.TrueForAll(topic => topic.Partitions.TrueForAll(
             partition => partition.ErrorCode != ErrorCode.None
-                || image.Topics.Partition(topic.TopicId, partition.PartitionIndex)?.DirectoryOf(brokerId) == directory.Id)));
+                || image.Topics.Partition(topic.TopicId, partition.PartitionIndex) is not { } known
+                || !known.Replicas.Contains(brokerId)
+                || known.DirectoryOf(brokerId) == directory.Id)));
 
     public static bool Shows(this MetadataImage image, AlterPartitionResponse response) =>
         response.ErrorCode != ErrorCode.None || response.Topics.TrueForAll(topic => topic.Partitions.TrueForAll(
             partition => partition.ErrorCode != ErrorCode.None
-                || image.Topics.Partition(topic.TopicId, partition.PartitionIndex)?.PartitionEpoch >= partition.PartitionEpoch));
+                || image.Topics.Partition(topic.TopicId, partition.PartitionIndex) is not { } known
+                || known.PartitionEpoch >= partition.PartitionEpoch));
 
     public static bool Shows(this MetadataImage image, ElectLeadersRequest request, ElectLeadersResponse response) =>
         response.ErrorCode != ErrorCode.None || response.ReplicaElectionResults.TrueForAll(topic => topic.PartitionResult.TrueForAll(

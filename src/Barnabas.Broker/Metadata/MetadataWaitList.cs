@@ -21,17 +21,11 @@ internal sealed class MetadataWaitList(Threads threads, TimeProvider time) : IMe
         lock (_gate)
         {
             _image = change.Image;
-            foreach (Wait wait in _waits)
-            {
-                if (wait.IsOver(change.Image))
-                {
-                    wait.Over.Complete();
-                }
-            }
+            _waits.RemoveAll(wait => wait.TryEnd(change.Image));
         }
     }
 
-    /// <summary>Waits until the metadata meets the condition. Returns false if it does not within the limit.</summary>
+    /// <summary>Waits until the metadata meets the condition. Returns false if it does not within the limit, and throws whatever the condition throws.</summary>
     public async Task<bool> WaitAsync(Func<MetadataImage, bool> condition, TimeSpan limit)
     {
         Wait wait;
@@ -64,5 +58,25 @@ internal sealed class MetadataWaitList(Threads threads, TimeProvider time) : IMe
         }
     }
 
-    private sealed record Wait(Func<MetadataImage, bool> IsOver, Completion Over);
+    private sealed record Wait(Func<MetadataImage, bool> IsOver, Completion Over)
+    {
+        public bool TryEnd(MetadataImage image)
+        {
+            try
+            {
+                if (!IsOver(image))
+                {
+                    return false;
+                }
+
+                Over.Complete();
+            }
+            catch (Exception failure)
+            {
+                Over.Fail(failure);
+            }
+
+            return true;
+        }
+    }
 }
