@@ -14,4 +14,7 @@ public sealed class RaftStorageException : Exception
         : base(message, cause)
     {
     }
+
+    /// <summary>Whether an append was refused because the disk is full or has failed, and not because of the records.</summary>
+    internal bool IsOfDisk { get; init; }
 }

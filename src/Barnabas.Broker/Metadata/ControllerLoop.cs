@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Threading.Channels;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
+using Barnabas.Network.Brokers;
 using Barnabas.Raft;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
@@ -330,21 +331,21 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     /// <summary>The clients of a silent broker wait until it is fenced, so that must not be up to a tick late.</summary>
     private void TickAtEndOfSession()
     {
-        long now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        long now = _time.MonotonicMs;
         if (_term is not null && _controller.NextSessionEndMs(now) - now is { } left && left < _options.TickIntervalMs)
         {
             _timer?.Change(TimeSpan.FromMilliseconds(left), TimeSpan.FromMilliseconds(_options.TickIntervalMs));
         }
     }
 
-    /// <summary>Repeats a decision until its reply is false. Each sees the outcome of the one before.</summary>
+    /// <summary>Repeats a decision until its reply is false, or it fails. Each sees the outcome of the one before.</summary>
     private void DecideWhileTrue(Func<Controller, ControllerContext, ControllerResult<bool>> decide)
     {
         bool again = true;
         while (again && _term is { IsActive: true } term)
         {
             again = false;
-            term.Decide(new ControllerWork<bool>(
+            bool isAppended = term.Decide(new ControllerWork<bool>(
                 (controller, context) =>
                 {
                     ControllerResult<bool> result = decide(controller, context);
@@ -352,6 +353,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
                     return result;
                 },
                 _options.Threads));
+            again &= isAppended;
         }
     }
 

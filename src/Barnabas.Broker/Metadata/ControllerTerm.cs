@@ -1,5 +1,7 @@
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Records;
+using Barnabas.Network.Brokers;
+using Barnabas.Raft;
 using Barnabas.Raft.Quorum;
 using Microsoft.Extensions.Logging;
 
@@ -48,13 +50,15 @@ internal sealed class ControllerTerm
     /// Lets the controller decide, and appends the records. They are committed after the next flush. If a broker with very many partitions leaves, its partitions
     /// take several batches, so that no node has to fetch and apply them all at once.
     /// </summary>
-    public void Decide(ControllerWork work)
+    /// <returns>Whether all records were appended.</returns>
+    /// <exception cref="RaftStorageException">The disk has refused the records, and another voter could take over.</exception>
+    public bool Decide(ControllerWork work)
     {
         long now = Now;
         VersionedRecord[][] batches = [];
         bool isDecided = Succeeds(work, () =>
         {
-            IReadOnlyList<VersionedRecord> records = work.Decide(_controller, new ControllerContext(now, _quorum.NextOffset));
+            IReadOnlyList<VersionedRecord> records = work.Decide(_controller, new ControllerContext(now, _quorum.NextOffset) { MonotonicMs = _time.MonotonicMs });
             batches = work.IsAtomic || records.Count <= MaxRecordsPerBatch ? [[.. records]] : [.. records.Chunk(MaxRecordsPerBatch)];
         });
         for (int i = 0; isDecided && i < batches.Length; i++)
@@ -66,14 +70,14 @@ internal sealed class ControllerTerm
             {
                 if (!Succeeds(work, () => bytes = Append(batch)))
                 {
-                    return;
+                    return false;
                 }
 
                 // The append may be what tells the quorum that its leadership is over, after a long pause for example.
                 if (_end is not null)
                 {
                     work.Fail(_end);
-                    return;
+                    return false;
                 }
 
                 _controller.Replay(batch, offset, _epoch, now);
@@ -81,6 +85,8 @@ internal sealed class ControllerTerm
 
             _pending.Enqueue(new Pending(offset, batch, now, bytes, i == batches.Length - 1 ? work : null));
         }
+
+        return isDecided;
     }
 
     /// <summary>Publishes and answers the decisions whose records are all below an offset.</summary>
@@ -115,6 +121,12 @@ internal sealed class ControllerTerm
         {
             action();
             return true;
+        }
+        catch (RaftStorageException e) when (e.IsOfDisk && _quorum.Describe().Voters.Count > 1)
+        {
+            // An active controller that cannot write would keep the whole cluster from electing leaders, also for the partitions on the same full disk.
+            work.Fail(e);
+            throw;
         }
         catch (Exception e)
         {

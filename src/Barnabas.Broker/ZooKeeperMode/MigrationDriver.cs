@@ -8,6 +8,7 @@ using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;
 using Barnabas.Metadata.Znodes.Formats;
+using Barnabas.Network.Brokers;
 using Barnabas.Raft;
 using Barnabas.Threading;
 using Barnabas.ZooKeeper.Wire;
@@ -202,7 +203,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
         Report(LogLevel.Information, remaining.Length > 0
             ? $"the metadata is copied. Restart these brokers in KRaft mode: {string.Join(", ", remaining.Select(static broker => broker.Id))}."
             : "all brokers are in KRaft mode. To make it final, restart the controllers without zookeeper.metadata.migration.enable.");
-        await _purge.RunWhenDueAsync(NowMs).ConfigureAwait(false);
+        await _purge.RunWhenDueAsync(_options.Time.MonotonicMs).ConfigureAwait(false);
 
         void Brief() => _couriers!.Brief(new(_claim, epoch, image), remaining.Where(static broker => !broker.Fenced));
     }

@@ -31,7 +31,7 @@ public sealed class Controller
     private readonly HeartbeatControl _heartbeats;
     private readonly AclControl _acls;
     private readonly MetadataReplay _replay = new();
-    private long _tokensCheckedMs;
+    private long? _tokensCheckedMs;
 
     public Controller(ControllerOptions options, IConfigValidator validator, Random random)
     {
@@ -91,11 +91,11 @@ public sealed class Controller
     /// </summary>
     public ControllerResult<bool> Activate(IReadOnlyList<VersionedRecord> bootstrap, ControllerContext context)
     {
-        _elections.Restart(context.NowMs);
+        _elections.Restart(context.MonotonicMs);
         _sessions.Clear();
         foreach (BrokerRegistration broker in Image.Cluster.Brokers.Values.Where(static broker => !broker.Fenced))
         {
-            _sessions.Touch(broker.Id, context.NowMs);
+            _sessions.Touch(broker.Id, context.MonotonicMs);
         }
 
         if (!_replay.IsEmpty)
@@ -196,12 +196,12 @@ public sealed class Controller
     /// <summary>Call this periodically. The reply says whether the check was due.</summary>
     internal ControllerResult<bool> RemoveExpiredTokensWhenDue(ControllerContext context)
     {
-        if (Image.DelegationTokens.Tokens.IsEmpty || context.NowMs - _tokensCheckedMs < Options.TokenExpiryCheckIntervalMs)
+        if (Image.DelegationTokens.Tokens.IsEmpty || context.MonotonicMs - _tokensCheckedMs < Options.TokenExpiryCheckIntervalMs)
         {
             return ControllerResults.Reply(false);
         }
 
-        _tokensCheckedMs = context.NowMs;
+        _tokensCheckedMs = context.MonotonicMs;
         return ControllerResults.InBatches(TokenControl.RemoveExpired(Image, context.NowMs), true);
     }
 

@@ -3,4 +3,8 @@ namespace Barnabas.Metadata.Control;
 /// <summary>
 /// What a decision may depend on besides state and request. <paramref name="NextOffset"/> is the offset at which its first record will be written.
 /// </summary>
-public readonly record struct ControllerContext(long NowMs, long NextOffset);
+public readonly record struct ControllerContext(long NowMs, long NextOffset)
+{
+    /// <summary>The time for sessions and intervals, which a step of the wall clock, <see cref="NowMs"/>, must not affect.</summary>
+    internal long MonotonicMs { get; init; } = NowMs;
+}

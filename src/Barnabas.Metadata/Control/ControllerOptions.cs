@@ -51,6 +51,9 @@ public sealed record ControllerOptions
     /// <summary>delegation.token.expiry.check.interval.ms</summary>
     internal long TokenExpiryCheckIntervalMs { get; init; } = 3_600_000;
 
+    /// <summary>The incarnation id of the broker in this process. Its registration is alive for as long as this controller is.</summary>
+    internal Guid? LocalIncarnation { get; init; }
+
     /// <summary>zookeeper.metadata.migration.enable</summary>
     internal bool IsMigrating { get; init; }
 

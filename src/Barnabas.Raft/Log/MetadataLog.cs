@@ -138,7 +138,10 @@ public sealed class MetadataLog : IDisposable
         AppendResult result = _log.AppendAsLeader(batch, -1, AppendOrigin.RaftLeader);
         if (result.ErrorCode != ErrorCode.None)
         {
-            throw new RaftStorageException($"The metadata log in {Directory} cannot be appended to: {result.ErrorCode} {result.ErrorMessage}");
+            throw new RaftStorageException($"The metadata log in {Directory} cannot be appended to: {result.ErrorCode} {result.ErrorMessage}")
+            {
+                IsOfDisk = result.ErrorCode == ErrorCode.KafkaStorageError,
+            };
         }
     }
 

@@ -5,6 +5,7 @@ using Barnabas.Broker.ZooKeeperMode.Store;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
 using Microsoft.Extensions.Logging;
@@ -37,7 +38,7 @@ internal sealed class ZnodeController
     /// <summary>While this broker is the controller.</summary>
     public ZnodeTerm? Term { get; private set; }
 
-    private ControllerContext Context => new(_time.GetUtcNow().ToUnixTimeMilliseconds(), 0);
+    private ControllerContext Context => new(_time.GetUtcNow().ToUnixTimeMilliseconds(), 0) { MonotonicMs = _time.MonotonicMs };
 
     /// <summary>Stands for election if there is no controller, and does what the controller has to.</summary>
     public async Task StepAsync(bool isCandidate)
@@ -60,7 +61,7 @@ internal sealed class ZnodeController
             }
         }
 
-        await (Term?.StepAsync(Context.NowMs) ?? Task.CompletedTask).ConfigureAwait(false);
+        await (Term?.StepAsync(_time.MonotonicMs) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     /// <summary>Decides on the present image, and stores the records.</summary>

@@ -123,7 +123,8 @@ internal sealed class ClusterControl(ControllerOptions options, BrokerSessions s
             return ErrorCode.InconsistentClusterId;
         }
 
-        if (existing is not null && existing.IncarnationId != request.IncarnationId && sessions.IsValid(request.BrokerId, context.NowMs) && !HasEnded(existing, request))
+        if (existing is not null && existing.IncarnationId != request.IncarnationId
+            && (existing.IncarnationId == options.LocalIncarnation || (sessions.IsValid(request.BrokerId, context.MonotonicMs) && !HasEnded(existing, request))))
         {
             return ErrorCode.DuplicateBrokerRegistration;
         }

@@ -68,7 +68,7 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
         }
         else
         {
-            sessions.Touch(broker.Id, context.NowMs, request.CurrentMetadataOffset);
+            sessions.Touch(broker.Id, context.MonotonicMs, request.CurrentMetadataOffset);
         }
 
         return ControllerResults.InBatches(records, new BrokerHeartbeatResponse
@@ -84,7 +84,7 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
     {
         foreach (BrokerRegistration broker in image.Cluster.Brokers.Values)
         {
-            if (!broker.Fenced && !IsLocal(broker.Id) && !sessions.IsValid(broker.Id, context.NowMs))
+            if (!broker.Fenced && !IsLocal(broker.Id) && !sessions.IsValid(broker.Id, context.MonotonicMs))
             {
                 var records = new List<VersionedRecord>();
                 AddFence(image, broker, records);

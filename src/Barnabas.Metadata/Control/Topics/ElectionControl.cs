@@ -65,18 +65,18 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
     /// <summary>Holds the elections that are due. The reply says whether there may be more.</summary>
     public ControllerResult<bool> ElectWhenDue(MetadataImage image, ControllerContext context)
     {
-        if (options.AutoLeaderRebalance && context.NowMs >= _nextBalanceMs)
+        if (options.AutoLeaderRebalance && context.MonotonicMs >= _nextBalanceMs)
         {
             List<VersionedRecord> records = ElectWhere(
                 image, static partition => partition.Leader != partition.Replicas[0], static change => change.Election = Election.Preferred);
-            _nextBalanceMs = records.Count == MaxElections ? context.NowMs : context.NowMs + options.LeaderImbalanceCheckIntervalMs;
+            _nextBalanceMs = records.Count == MaxElections ? context.MonotonicMs : context.MonotonicMs + options.LeaderImbalanceCheckIntervalMs;
             return ControllerResults.InBatches(records, true);
         }
 
-        if (context.NowMs >= _nextUncleanMs)
+        if (context.MonotonicMs >= _nextUncleanMs)
         {
             List<VersionedRecord> records = ElectWhere(image, static partition => partition.Leader == PartitionRegistration.NoLeader, static _ => { });
-            _nextUncleanMs = records.Count == MaxElections ? context.NowMs : context.NowMs + options.UncleanElectionIntervalMs;
+            _nextUncleanMs = records.Count == MaxElections ? context.MonotonicMs : context.MonotonicMs + options.UncleanElectionIntervalMs;
             return ControllerResults.InBatches(records, true);
         }
 
