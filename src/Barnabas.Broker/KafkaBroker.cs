@@ -42,7 +42,8 @@ public sealed class KafkaBroker : IAsyncDisposable
     public HandlerTable ControllerApis => _parts.Handlers.Controller;
 
     /// <summary>
-    /// Fails when the broker cannot continue, because the metadata log or the last log directory has failed. The owner must then stop the broker.
+    /// Fails when the broker cannot continue: the metadata log or the last log directory has failed, or another process has taken its id. The owner must then stop
+    /// the broker.
     /// </summary>
     public Task Failed => _parts.Failed;
 
@@ -90,6 +91,11 @@ public sealed class KafkaBroker : IAsyncDisposable
         if (Interlocked.Exchange(ref _stopped, 1) != 0)
         {
             return;
+        }
+
+        if (Failed.Exception?.GetBaseException() is { } failure)
+        {
+            BrokerLog.CannotContinue(_logger, _parts.Identity.NodeId, failure.Message);
         }
 
         BrokerLog.Stopping(_logger, _parts.Identity.NodeId);

@@ -127,6 +127,10 @@ public sealed class LogManager : IDisposable
         }
     }
 
+    /// <summary>Gives a log that is not in use the high watermark of the last run, so that the next checkpoint does not lose it.</summary>
+    internal void RestoreHighWatermark(PartitionLog log) =>
+        log.UpdateHighWatermark(Math.Max(log.HighWatermark, Math.Min(HighWatermarks.GetValueOrDefault(log.TopicPartition), log.LogEndOffset)));
+
     public LogDirectory DirectoryOf(PartitionLog log)
     {
         string parent = Path.GetDirectoryName(log.DirectoryPath)!;

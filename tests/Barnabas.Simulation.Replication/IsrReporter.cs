@@ -55,7 +55,7 @@ internal sealed class IsrReporter(SimulatedBroker broker, SimulatedCluster clust
 
     private void Take(Dictionary<Partition, IsrChange> sent, AlterPartitionResponse response)
     {
-        var again = sent.Where(proposal => IsrRequests.Take(proposal.Key, proposal.Value, response, out _)).ToArray();
+        var again = IsrRequests.Take(sent, response).ToArray();
         Array.ForEach(again, proposal => _waiting.TryAdd(proposal.Key, proposal.Value));
         if (again.Length > 0)
         {

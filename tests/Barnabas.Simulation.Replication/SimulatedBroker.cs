@@ -58,8 +58,9 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
         _produce = new(_table);
         _offsets = new(_table);
         _membership = new(this, _cluster, new Random(random.Next()), Disk.CleanEpoch);
-        var gate = new RegistrationGate(Id, _membership.Incarnation, this);
-        _metadata = new(this, _cluster, new Random(random.Next()), gate.OnMetadataChange);
+        var own = new OwnRegistration(Id, _membership.Incarnation, static failure => throw failure);
+        var gate = new RegistrationGate(own, waits: true, this);
+        _metadata = new(this, _cluster, new Random(random.Next()), (Action<MetadataChange>)own.OnMetadataChange + gate.OnMetadataChange);
         var proposals = new IsrReporter(this, _cluster);
         _context = new()
         {

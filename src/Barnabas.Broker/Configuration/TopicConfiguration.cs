@@ -33,6 +33,9 @@ public sealed class TopicConfiguration
     public int MinInSyncReplicas { get; }
     public bool UncleanLeaderElectionEnable { get; }
 
+    /// <summary>Whether Apache Kafka keeps older records of the topic in a remote store (KIP-405).</summary>
+    internal bool IsTiered => _values["remote.storage.enable"] is true;
+
     /// <summary>Returns every key that is set or not internal, in the form that DescribeConfigs reports for this topic.</summary>
     public IEnumerable<ConfigEntry> Describe() => ConfigTable.Topic.Definitions
         .Where(definition => Overrides.ContainsKey(definition.Name) || (!definition.IsInternal && definition.Status != ConfigStatus.Only39))

@@ -8,6 +8,9 @@ internal static partial class BrokerLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {NodeId} of cluster {ClusterId} started in {Milliseconds:F0} ms")]
     public static partial void Started(ILogger logger, int nodeId, string clusterId, double milliseconds);
 
+    [LoggerMessage(Level = LogLevel.Critical, Message = "Node {NodeId} cannot continue: {Reason}")]
+    public static partial void CannotContinue(ILogger logger, int nodeId, string reason);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {NodeId} is stopping: it accepts no new connections, and finishes the requests in progress")]
     public static partial void Stopping(ILogger logger, int nodeId);
 

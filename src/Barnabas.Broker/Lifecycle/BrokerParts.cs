@@ -7,6 +7,7 @@ using Barnabas.Broker.Groups;
 using Barnabas.Broker.History;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Membership;
+using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
@@ -162,33 +163,31 @@ internal sealed class BrokerParts
             cancellation.ThrowIfCancellationRequested();
 
             var partitions = new PartitionTable();
+            var withdrawn = new WithdrawnReplicas();
+            var incarnation = KafkaUuid.Create(random);
             metadata = configuration.ZooKeeper.IsMode
-                ? new ZooKeeperMetadata(options, links, node, logs, storage, new Random(random.Next()))
-                : new QuorumMetadata(options, links, node, logs, storage, new Random(random.Next()));
+                ? new ZooKeeperMetadata(options, links, node, logs, withdrawn, storage, new Random(random.Next()))
+                : new QuorumMetadata(options, links, node, logs, storage, new Random(random.Next()), incarnation);
             sasl.Image = () => metadata.Image;
-            metadata.Subscribe(current);
+            IMetadataPublisher Guarded(IMetadataPublisher subscriber) => new GuardedPublisher(subscriber, logger);
+            var own = new OwnRegistration(identity.NodeId, incarnation, failed.Fail);
+            metadata.Subscribe(own);
+            metadata.Subscribe(Guarded(current));
             var addresses = new AddressQuotas(options.Threads, options.Logging.CreateLogger<AddressQuotas>());
-            metadata.Subscribe(addresses);
-            metadata.Subscribe(new LongSettingWarnings(options.Logging.CreateLogger<LongSettingWarnings>()));
+            metadata.Subscribe(Guarded(new LongSettingWarnings(options.Logging.CreateLogger<LongSettingWarnings>())));
+            metadata.Subscribe(Guarded(addresses));
             var monitor = new NodeMonitor(options, links, identity, history, partitions, metadata);
             undo.Push(monitor.DisposeAsync);
-            var replication = new ReplicationParts(options, links, identity.NodeId, partitions, logs, metadata, current, monitor, new Random(random.Next()));
+            var replication = new ReplicationParts(options, links, own, partitions, withdrawn, logs, metadata, current, monitor, new Random(random.Next()));
             undo.Push(replication.DisposeAsync);
             undo.Push(metadata.DisposeAsync);
             var publisher = replication.Publisher;
-            metadata.Subscribe(replication.Throttles);
+            metadata.Subscribe(Guarded(replication.Throttles));
             var groups = new GroupCoordinator(identity.NodeId, partitions, current, options.Threads, options.Time, new Random(random.Next()), remembered);
-            var transactions = new TransactionParts(options, links, identity, partitions, groups, metadata, current, new Random(random.Next()));
+            var transactions = new TransactionParts(options, links, identity, own, partitions, groups, metadata, current, new Random(random.Next()));
             transactions.Coordinator.Recorded = monitor.OnTransaction;
-            var incarnation = KafkaUuid.Create(random);
-            metadata.Subscribe(new RegistrationGate(
-                identity.NodeId,
-                node.IsAlone || !configuration.IsBroker ? null : incarnation,
-                publisher,
-                replication.Directories,
-                replication.Moves,
-                groups,
-                transactions.Coordinator));
+            IMetadataPublisher[] hosts = [publisher, replication.Directories, replication.Moves, groups, transactions.Coordinator];
+            metadata.Subscribe(new RegistrationGate(own, waits: !node.IsAlone && configuration.IsBroker, [.. hosts.Select(Guarded)]));
             undo.Push(() => new(groups.StopAsync()));
             undo.Push(transactions.DisposeAsync);
             if (options.Witness is { } witness)
@@ -200,10 +199,10 @@ internal sealed class BrokerParts
             if (znodes is not null)
             {
                 undo.Push(znodes.DisposeAsync);
-                metadata.Subscribe(znodes);
+                metadata.Subscribe(Guarded(znodes));
             }
 
-            metadata.Subscribe(monitor);
+            metadata.Subscribe(Guarded(monitor));
             metadata.Subscribe(metadata.Applied);
 
             var handlers = new BrokerHandlers(identity, current, partitions, logs, replication, metadata, groups, transactions, monitor, options, new Random(random.Next()));
@@ -227,7 +226,7 @@ internal sealed class BrokerParts
             controllerServer ??= listeners.BindController(handlers.Controller);
 
             var broker = clientServer is null ? null : Registration.Of(configuration, identity, logs, clientServer.Endpoints, incarnation);
-            await metadata.JoinAsync(broker, () => clientServer?.Start(), cancellation).ConfigureAwait(false);
+            await Task.WhenAny(metadata.JoinAsync(broker, () => clientServer?.Start(), cancellation), failed.Task).Unwrap().ConfigureAwait(false);
             monitor.Begin(logs, groups, transactions.Coordinator, sasl.Meter, clientServer, controllerServer);
             znodes?.Start();
             if (!listensAlready)
@@ -240,11 +239,12 @@ internal sealed class BrokerParts
                 replication.WatchIsolation(options, quorum, clientServer);
             }
 
-            var offline = new OfflineReplicas(options, partitions, logs, metadata, failure => failed.Fail(failure));
+            var offline = new OfflineReplicas(options, partitions, withdrawn, logs, metadata, failed.Fail);
             var storageLoop = new StorageLoop(
                 logs,
                 () =>
                 {
+                    replication.Handover.Check(metadata.Image.Topics, publisher.Tiered, publisher.Waiting);
                     replication.Directories.ReportAll();
                     return offline.CheckAsync(publisher.Waiting);
                 },
@@ -413,8 +413,7 @@ internal sealed class BrokerParts
     {
         foreach (var log in logs.Logs)
         {
-            // Perhaps the partition was never opened, and nobody has told the log.
-            log.UpdateHighWatermark(Math.Max(log.HighWatermark, Math.Min(logs.HighWatermarks.GetValueOrDefault(log.TopicPartition), log.LogEndOffset)));
+            logs.RestoreHighWatermark(log);
         }
 
         logs.Shutdown(logs.PreviousBrokerEpoch);

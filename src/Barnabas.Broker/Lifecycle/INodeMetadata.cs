@@ -62,7 +62,7 @@ internal interface INodeMetadata : IAsyncDisposable
     /// <inheritdoc cref="ControllerLoop.PublishAgainAsync"/>
     Task PublishAgainAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions);
 
-    /// <summary>Tells the controller that a log directory has failed. Thread-safe.</summary>
+    /// <summary>Tells the controller that a log directory has failed, or that other replicas are withdrawn than before. Thread-safe.</summary>
     void ReportLostDirectory();
 
     /// <summary>Hands over what this broker leads.</summary>

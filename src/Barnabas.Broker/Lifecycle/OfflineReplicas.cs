@@ -9,23 +9,27 @@ namespace Barnabas.Broker.Lifecycle;
 /// </summary>
 /// <param name="options">The broker's id, clock and limit.</param>
 /// <param name="table">The replicas.</param>
+/// <param name="withdrawn">Those that are being handed over.</param>
 /// <param name="logs">Knows which directories have failed.</param>
 /// <param name="metadata">Publishes replicas again.</param>
 /// <param name="stop">Ends the broker.</param>
-internal sealed class OfflineReplicas(BrokerOptions options, PartitionTable table, LogManager logs, INodeMetadata metadata, Action<IOException> stop)
+internal sealed class OfflineReplicas(
+    BrokerOptions options, PartitionTable table, WithdrawnReplicas withdrawn, LogManager logs, INodeMetadata metadata, Action<IOException> stop)
 {
     private long? _blockingSince;
 
     /// <summary>Called once a second, with <see cref="PartitionPublisher.Waiting"/>.</summary>
     public Task CheckAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> waiting)
     {
+        Partition[] failed = [];
         if (logs.Directories.Any(static directory => !directory.IsOnline))
         {
-            Partition[] failed = [.. table.Topics.SelectMany(static topic => topic.Hosted).Where(static partition => partition.Log.IsFailed)];
-            LimitBlocking(Array.Find(failed, BlocksNewLeader));
+            failed = [.. table.Topics.SelectMany(static topic => topic.Hosted).Where(static partition => partition.Log.IsFailed)];
             waiting = [.. waiting, .. failed.Where(static partition => partition.Role.LeaderId >= 0).Select(static partition => (partition.TopicId, partition.Id.Partition))];
         }
 
+        var full = withdrawn.All.Select(id => table.FindTopic(id.Topic, Guid.Empty)?.Find(id.Partition)).OfType<Partition>();
+        LimitBlocking(failed.Concat(full).FirstOrDefault(BlocksNewLeader));
         return waiting.Count > 0 ? metadata.PublishAgainAsync(waiting) : Task.CompletedTask;
     }
 
@@ -40,8 +44,8 @@ internal sealed class OfflineReplicas(BrokerOptions options, PartitionTable tabl
         _blockingSince = blocking is null ? null : _blockingSince ?? options.Time.GetTimestamp();
         if (_blockingSince is { } since && options.Time.GetElapsedTime(since).TotalMilliseconds >= options.Configuration.LogDirFailureTimeoutMs)
         {
-            stop(new($"The disk of {blocking!.Log.DirectoryPath} has failed, and no other broker was made its leader within log.dir.failure.timeout.ms. "
-                + "Repair the disk or remove it from log.dirs, and start the broker again."));
+            stop(new($"The disk of {blocking!.Log.DirectoryPath} {(blocking.Log.IsFailed ? "has failed" : "is full")}, and no other broker was made its leader within "
+                + "log.dir.failure.timeout.ms. Repair the disk, make room on it or remove it from log.dirs, and start the broker again."));
         }
     }
 }

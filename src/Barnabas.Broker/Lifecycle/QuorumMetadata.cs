@@ -37,7 +37,8 @@ internal sealed class QuorumMetadata : INodeMetadata
     /// <param name="logs">Know which directories have failed.</param>
     /// <param name="storage">The disk.</param>
     /// <param name="random">For ids and elections.</param>
-    public QuorumMetadata(BrokerOptions options, NodeLinks links, PreparedNode node, LogManager logs, StorageContext storage, Random random)
+    /// <param name="incarnation">The incarnation id of the node's broker, if the node may also be a controller.</param>
+    public QuorumMetadata(BrokerOptions options, NodeLinks links, PreparedNode node, LogManager logs, StorageContext storage, Random random, Guid? incarnation = null)
     {
         var configuration = options.Configuration;
         var (identity, directoryId, bootstrap, isAlone) = node;
@@ -56,7 +57,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             : new QuorumMember(options, links, identity, directoryId, log, action => Loop!.Post(action), new Random(random.Next()));
         int[] voters = isAlone ? [identity.NodeId] : [.. configuration.QuorumVoters.Select(static voter => voter.Id)];
         var controller = new Controller(
-            ControllerConfiguration.Of(configuration, identity) with { QuorumNodeIds = voters },
+            ControllerConfiguration.Of(configuration, identity) with { QuorumNodeIds = voters, LocalIncarnation = incarnation },
             new ControllerConfigValidator(configuration) { Logger = options.Logging.CreateLogger<Controller>() },
             random);
         _registration = Registration.OfController(configuration, identity, random);
@@ -177,6 +178,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             var limits = IsAlone ? MembershipOptions.Alone : MembershipOptions.Of(_options.Configuration);
             _membership = new(ActiveController, broker, () => Applied.Image.Provenance.LastOffset, limits, _options.Threads, _options.Time, _logger)
             {
+                IsIdRegistered = () => Applied.Image.Cluster.Broker(broker.BrokerId) is not null,
                 // A broker that runs alone has nobody who could lead its partitions instead.
                 LostDirectories = () => IsAlone ? [] : _logs.Directories.Where(static directory => !directory.IsOnline).Select(static directory => directory.Meta?.DirectoryId).OfType<Guid>(),
             };

@@ -24,14 +24,26 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
 
     private readonly ReplicaFetchers _fetchers;
     private readonly IsrProposals _proposals;
+    private readonly FollowerReminders _reminders;
     private readonly PartitionTable _partitions;
+    private readonly ILogger _logger;
     private readonly ITimer _check;
     private IsolationWatch? _isolation;
 
     public ReplicationParts(
-        BrokerOptions options, NodeLinks links, int brokerId, PartitionTable partitions, LogManager logs, INodeMetadata metadata, CurrentConfiguration current, NodeMonitor monitor, Random random)
+        BrokerOptions options,
+        NodeLinks links,
+        OwnRegistration own,
+        PartitionTable partitions,
+        WithdrawnReplicas withdrawn,
+        LogManager logs,
+        INodeMetadata metadata,
+        CurrentConfiguration current,
+        NodeMonitor monitor,
+        Random random)
     {
         var configuration = options.Configuration;
+        int brokerId = configuration.NodeId;
         var time = options.Time;
         var logger = new HistoryLogging(options.Logging, monitor.History).CreateLogger<ReplicationParts>();
         if (configuration.ReplicaSelectorClass is { Length: > 0 } selector && !RackAwareSelection.IsNamed(selector))
@@ -39,8 +51,8 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
             LogUnknownSelector(logger, selector);
         }
 
-        _partitions = partitions;
-        long Epoch() => Image().Cluster.Broker(brokerId)?.Epoch ?? -1;
+        (_partitions, _logger) = (partitions, logger);
+        long Epoch() => own.Epoch;
         MetadataImage Image() => metadata.Image;
         partitions.IsElsewhere = (topic, id, index) => (topic is null ? Image().Topics.Find(id) : Image().Topics.Find(topic))?.Partition(index) is not null;
         Throttles = new(current, time);
@@ -78,18 +90,35 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
             time,
             random,
             logger);
+        _reminders = new(Followers.Hurry, time);
+        Directories = new(brokerId, Epoch, partitions, withdrawn, logs, metadata.ActiveController, logger);
+        Handover = new(
+            brokerId,
+            partitions,
+            withdrawn,
+            replicas =>
+            {
+                Directories.Report(replicas);
+                metadata.ReportLostDirectory();
+            },
+            time,
+            logger);
         Publisher = new(
             new()
             {
                 BrokerId = brokerId,
                 Time = time,
                 MaxLagMs = configuration.ReplicaLagTimeMaxMs,
-                ActiveEpochOf = id => Image().Cluster.Broker(id) is { Fenced: false, InControlledShutdown: false } broker ? broker.Epoch : null,
+                ActiveEpochOf = id => Image().Cluster.Broker(id) is { Fenced: false, InControlledShutdown: false } broker && (id != brokerId || broker.Epoch == own.Epoch)
+                    ? broker.Epoch
+                    : null,
                 BrokerEpochsMayFall = configuration.ZooKeeper.IsMigrating,
                 Propose = _proposals.Add,
                 Traffic = monitor.Traffic,
                 History = monitor.History,
                 Hurry = Followers.Hurry,
+                Reminders = _reminders,
+                OnRefused = Handover.OnRefused,
                 Throttle = Throttles.Leader,
                 ReplicaNear = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass)
                     ? (rack, followers) => RackAwareSelection.Choose(Image().Cluster, rack, brokerId, followers)
@@ -101,7 +130,6 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
             current,
             metadata.RetainedLogs,
             logger);
-        Directories = new(brokerId, partitions, logs, metadata.ActiveController, logger);
         Moves = new(partitions, logs, current, Throttles.Directories, Directories.Report, options.Threads, time, logger);
         _check = time.CreateTimer(_ => CheckFollowers(), null, CheckInterval, CheckInterval);
     }
@@ -117,6 +145,9 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
 
     /// <summary>Tells the controller which log directory holds which replica.</summary>
     public DirectoryReporter Directories { get; }
+
+    /// <summary>Leaves replicas that cannot be written to other brokers.</summary>
+    public ReplicaHandover Handover { get; }
 
     /// <summary>The replicas that are on their way to another log directory of this broker.</summary>
     public ReplicaMoves Moves { get; }
@@ -136,6 +167,7 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
         await _check.DisposeAsync().ConfigureAwait(false);
         await (_isolation?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
         _proposals.Dispose();
+        _reminders.Dispose();
         await Moves.DisposeAsync().ConfigureAwait(false);
         await _fetchers.DisposeAsync().ConfigureAwait(false);
     }
@@ -146,10 +178,20 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
         {
             foreach (var partition in topic.Hosted)
             {
-                partition.CheckFollowers();
+                try
+                {
+                    partition.CheckFollowers();
+                }
+                catch (Exception failure)
+                {
+                    LogCheckFailed(_logger, failure, partition.Id);
+                }
             }
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The followers of {Partition} could not be checked; the broker tries again in a second")]
+    private static partial void LogCheckFailed(ILogger logger, Exception failure, TopicPartition partition);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "replica.selector.class is {Selector}, but only RackAwareReplicaSelector is built in: consumers read from leaders")]
     private static partial void LogUnknownSelector(ILogger logger, string selector);

@@ -2,6 +2,7 @@ using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Coordinators;
 using Barnabas.Broker.Groups;
+using Barnabas.Broker.Membership;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Requests;
@@ -21,12 +22,20 @@ internal sealed class TransactionParts : IAsyncDisposable
     private readonly TransactionMarkers _markers;
 
     public TransactionParts(
-        BrokerOptions options, NodeLinks links, BrokerIdentity identity, PartitionTable partitions, GroupCoordinator groups, INodeMetadata metadata, CurrentConfiguration current, Random random)
+        BrokerOptions options,
+        NodeLinks links,
+        BrokerIdentity identity,
+        OwnRegistration own,
+        PartitionTable partitions,
+        GroupCoordinator groups,
+        INodeMetadata metadata,
+        CurrentConfiguration current,
+        Random random)
     {
         var configuration = options.Configuration;
         var logger = options.Logging.CreateLogger<TransactionParts>();
         MetadataImage Image() => metadata.Image;
-        ProducerIds = new(metadata.ActiveController, identity, Image) { Threads = options.Threads };
+        ProducerIds = new(metadata.ActiveController, identity, Image) { Threads = options.Threads, BrokerEpoch = () => own.Epoch, Logger = logger };
         var link = links.To(configuration.InterBrokerListenerName, $"broker-{identity.NodeId}-transactions", logger) with
         {
             Connection = new KafkaConnectionOptions { Threads = options.Threads, RequestTimeout = TimeSpan.FromMilliseconds(configuration.RequestTimeoutMs) },

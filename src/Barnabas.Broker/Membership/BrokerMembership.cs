@@ -66,6 +66,9 @@ internal sealed partial class BrokerMembership : IDisposable
     /// <summary>The ids of the log directories that have failed since the start.</summary>
     public Func<IEnumerable<Guid>> LostDirectories { get; init; } = static () => [];
 
+    /// <summary>Whether this broker's metadata has a registration under its id, of this process or of another.</summary>
+    public Func<bool> IsIdRegistered { get; init; } = static () => false;
+
     /// <summary>The epoch of the latest registration; -1 before the first.</summary>
     public long BrokerEpoch => Volatile.Read(ref _brokerEpoch);
 
@@ -180,7 +183,7 @@ internal sealed partial class BrokerMembership : IDisposable
             };
             var answer = await _controller.HeartbeatAsync(heartbeat).ConfigureAwait(false);
             Interlocked.Add(ref _heartbeats, answer.ErrorCode == ErrorCode.None ? 1 : 0);
-            return _machine.OnHeartbeat(answer, Now);
+            return _machine.OnHeartbeat(answer, Now, IsIdRegistered());
         }
         catch (Exception failure)
         {

@@ -31,6 +31,8 @@ internal sealed partial class DeadBrokerWatch(
     /// <summary>The dead broker may have been the active controller too, and this node may be about to succeed it.</summary>
     private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromMilliseconds(100);
 
+    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(10);
+
     private readonly Dictionary<int, (long Epoch, CancellationTokenSource Ending)> _watched = [];
 
     public void OnMetadataChange(MetadataChange change)
@@ -53,7 +55,7 @@ internal sealed partial class DeadBrokerWatch(
             {
                 var ending = new CancellationTokenSource();
                 _watched.Add(broker.Id, (broker.Epoch, ending));
-                _ = WatchAsync(broker.Id, broker.Epoch, endpoint, ending.Token);
+                _ = KeepWatchingAsync(broker.Id, broker.Epoch, endpoint, ending.Token);
             }
         }
 
@@ -80,6 +82,23 @@ internal sealed partial class DeadBrokerWatch(
         {
             watch.Ending.Cancel();
             watch.Ending.Dispose();
+        }
+    }
+
+    private async Task KeepWatchingAsync(int brokerId, long epoch, Endpoint endpoint, CancellationToken ending)
+    {
+        while (!ending.IsCancellationRequested)
+        {
+            try
+            {
+                await WatchAsync(brokerId, epoch, endpoint, ending).ConfigureAwait(false);
+                return;
+            }
+            catch (Exception failure)
+            {
+                LogFailed(failure, brokerId);
+                await threads.Delay(PauseAfterFailure, time, ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
     }
 
@@ -129,6 +148,9 @@ internal sealed partial class DeadBrokerWatch(
             await threads.Delay(pause, time, ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {Broker} cannot be watched for now. If it dies, it is fenced only at the end of its session")]
+    private partial void LogFailed(Exception failure, int broker);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {Broker} has ended: {Host}:{Port} refuses connections. It is fenced, and others lead its partitions")]
     private partial void LogFenced(int broker, string host, int port);

@@ -38,6 +38,18 @@ internal sealed partial class IsolationWatch : IAsyncDisposable
 
     private void Tick()
     {
+        try
+        {
+            Check();
+        }
+        catch (Exception failure)
+        {
+            LogFailed(failure);
+        }
+    }
+
+    private void Check()
+    {
         long signs = _signsOfLife();
         (_silentMs, _seen) = (signs == _seen ? _silentMs + TickMs : 0, signs);
         long patienceMs = _sessionMs * 3L / 4;
@@ -53,6 +65,9 @@ internal sealed partial class IsolationWatch : IAsyncDisposable
 
         _disconnect();
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The check whether this broker is cut off has failed, and will be repeated")]
+    private partial void LogFailed(Exception failure);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -55,7 +55,10 @@ internal sealed class MembershipMachine(MembershipOptions options)
         return _isReady ? TimeSpan.Zero : options.HeartbeatInterval;
     }
 
-    public TimeSpan OnHeartbeat(BrokerHeartbeatResponse response, TimeSpan now)
+    /// <param name="response">The controller's response.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="isIdRegistered">Whether the broker's metadata has a registration under its id. It registers again only if not, so that it never displaces a successor.</param>
+    public TimeSpan OnHeartbeat(BrokerHeartbeatResponse response, TimeSpan now, bool isIdRegistered = false)
     {
         switch (response.ErrorCode)
         {
@@ -65,7 +68,7 @@ internal sealed class MembershipMachine(MembershipOptions options)
                 // The cluster counts on this broker for nothing any more.
                 (State, Problem) = (MembershipState.Left, null);
                 return TimeSpan.Zero;
-            case ErrorCode.BrokerIdNotRegistered or ErrorCode.StaleBrokerEpoch:
+            case ErrorCode.BrokerIdNotRegistered or ErrorCode.StaleBrokerEpoch when !isIdRegistered:
                 State = MembershipState.Unregistered;
                 return Pause();
             default:

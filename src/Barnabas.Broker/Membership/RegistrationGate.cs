@@ -4,35 +4,27 @@ using Barnabas.Metadata.Images;
 namespace Barnabas.Broker.Membership;
 
 /// <summary>
-/// Keeps the metadata from the partitions of a broker, and from all that builds on them, until the broker is registered. What a restarted broker has on its disk is
-/// old: it may name the broker as the leader of a partition that others lead by now, and in which records count as committed that only this broker has. The
-/// registration ends every leadership of the broker's earlier life, so the metadata that includes it can be trusted. Runs on the metadata loop.
+/// Passes the metadata on to the partitions of a broker, and to all that builds on them, only while it is about this process. What a restarted broker has on its
+/// disk is old: it may name the broker as the leader of a partition that others lead by now. The registration ends every leadership of the earlier incarnation, so
+/// the gate opens with it. It closes for good when another process takes the id, because the roles after that are the successor's. Runs on the metadata loop.
 /// </summary>
-/// <param name="brokerId">This broker.</param>
-/// <param name="incarnation">
-/// This life of the broker, as it registers. Null if there is nothing to wait for: the metadata of a broker that runs alone is always current, and a node that is only a
-/// controller never registers one.
-/// </param>
+/// <param name="own">Must have seen each change before the gate does.</param>
+/// <param name="waits">False if there is no registration to wait for: the metadata of a single node is always current, and a dedicated controller has no broker.</param>
 /// <param name="parts">They begin with everything in one change.</param>
-internal sealed class RegistrationGate(int brokerId, Guid? incarnation, params IMetadataPublisher[] parts) : IMetadataPublisher
+internal sealed class RegistrationGate(OwnRegistration own, bool waits, params IMetadataPublisher[] parts) : IMetadataPublisher
 {
-    private bool _isOpen;
+    private bool _isOpen = !waits;
 
     public void OnMetadataChange(MetadataChange change)
     {
+        if (own.IsReplaced || (!_isOpen && own.Epoch == OwnRegistration.NoEpoch))
+        {
+            return;
+        }
+
         if (!_isOpen)
         {
-            if (incarnation is not null)
-            {
-                if (change.Image.Cluster.Broker(brokerId)?.IncarnationId != incarnation)
-                {
-                    return;
-                }
-
-                change = WholeImage.AsChange(change.Image);
-            }
-
-            _isOpen = true;
+            (change, _isOpen) = (WholeImage.AsChange(change.Image), true);
         }
 
         foreach (var part in parts)

@@ -4,6 +4,7 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -11,26 +12,26 @@ namespace Barnabas.Broker.Partitions;
 
 /// <summary>
 /// Tells the controller which log directory holds each partition if the metadata says otherwise (KIP-858). If the broker later starts without that directory,
-/// it then knows which partitions are missing. Runs on the metadata loop, after the <see cref="PartitionPublisher"/>; reports on any thread.
+/// it then knows which partitions are missing. A withdrawn replica is reported as lost. Runs on the metadata loop, after the <see cref="PartitionPublisher"/>;
+/// reports on any thread.
 /// </summary>
-internal sealed partial class DirectoryReporter(int brokerId, PartitionTable table, LogManager logs, IClusterController controller, ILogger logger) : IMetadataPublisher
+internal sealed partial class DirectoryReporter(
+    int brokerId, Func<long> brokerEpoch, PartitionTable table, WithdrawnReplicas withdrawn, LogManager logs, IClusterController controller, ILogger logger) : IMetadataPublisher
 {
-    private const long NotRegistered = -1;
-
     private readonly ConcurrentQueue<(Guid TopicId, TopicPartition Id)> _unreported = new();
-    private long _brokerEpoch = NotRegistered;
+    private volatile bool _hasDirectories;
     private bool _hasWarned;
 
     public void OnMetadataChange(MetadataChange change)
     {
-        if (!change.Image.Features.MetadataVersion.SupportsDirectoryAssignment || change.Image.Cluster.Broker(brokerId) is not { Directories.IsEmpty: false } broker)
+        if (!change.Image.Features.MetadataVersion.SupportsDirectoryAssignment || change.Image.Cluster.Broker(brokerId) is not { Directories.IsEmpty: false })
         {
-            Volatile.Write(ref _brokerEpoch, NotRegistered);
+            _hasDirectories = false;
             return;
         }
 
         // ZooKeeper knows no directories, so after a migration every replica is news.
-        bool isFirst = Interlocked.Exchange(ref _brokerEpoch, broker.Epoch) == NotRegistered;
+        bool isFirst = !Interlocked.Exchange(ref _hasDirectories, true);
         if ((isFirst && !change.Delta.Image.IsEmpty ? WholeImage.AsChange(change.Image) : change).Delta.Topics is { } topics)
         {
             var changes = topics.LocalChanges(brokerId);
@@ -55,11 +56,22 @@ internal sealed partial class DirectoryReporter(int brokerId, PartitionTable tab
         ReportAll();
     }
 
+    /// <summary>Tells the controller again where these replicas are, or that they are withdrawn. Does nothing if the metadata records no directories.</summary>
+    public void Report(IEnumerable<(Guid TopicId, TopicPartition Id)> replicas)
+    {
+        foreach (var replica in _hasDirectories ? replicas : [])
+        {
+            _unreported.Enqueue(replica);
+        }
+
+        ReportAll();
+    }
+
     /// <summary>Sends what has not reached the controller yet.</summary>
     public void ReportAll()
     {
-        long epoch = Volatile.Read(ref _brokerEpoch);
-        if (epoch == NotRegistered || _unreported.IsEmpty)
+        long epoch = brokerEpoch();
+        if (!_hasDirectories || epoch < 0 || _unreported.IsEmpty)
         {
             return;
         }
@@ -75,14 +87,16 @@ internal sealed partial class DirectoryReporter(int brokerId, PartitionTable tab
 
     /// <summary>Only the table still knows the logs of a failed directory, and the controller must hear of those above all.</summary>
     private Guid? DirectoryOf(Guid topicId, TopicPartition id) =>
-        (logs.Get(id) ?? table.FindTopic(id.Topic, topicId)?.Find(id.Partition)?.Log) is { } log ? logs.DirectoryOf(log).Meta?.DirectoryId : null;
+        withdrawn.All.Contains(id) ? KafkaUuid.LostDirectory
+        : (logs.Get(id) ?? table.FindTopic(id.Topic, topicId)?.Find(id.Partition)?.Log) is { } log ? logs.DirectoryOf(log).Meta?.DirectoryId
+        : null;
 
-    private async Task ReportAsync(long brokerEpoch, IReadOnlyCollection<(Guid TopicId, TopicPartition Id)> replicas)
+    private async Task ReportAsync(long epoch, IReadOnlyCollection<(Guid TopicId, TopicPartition Id)> replicas)
     {
         var request = new AssignReplicasToDirsRequest
         {
             BrokerId = brokerId,
-            BrokerEpoch = brokerEpoch,
+            BrokerEpoch = epoch,
             Directories =
             [
                 .. replicas.Select(replica => (replica.TopicId, replica.Id.Partition, Directory: DirectoryOf(replica.TopicId, replica.Id))).Where(static replica => replica.Directory is not null)
@@ -113,7 +127,7 @@ internal sealed partial class DirectoryReporter(int brokerId, PartitionTable tab
 
             LogRefused(NextLevel(), response.ErrorCode);
         }
-        catch (ControllerUnavailableException failure)
+        catch (Exception failure)
         {
             LogFailed(NextLevel(), failure);
         }

@@ -13,8 +13,6 @@ namespace Barnabas.Broker.Partitions;
 /// </summary>
 internal sealed class Leadership(Partition partition, ReplicationContext context)
 {
-    private static readonly TimeSpan HurryPause = TimeSpan.FromMilliseconds(10);
-
     private readonly Lock _gate = new();
     private readonly UncommittedRecords _uncommitted = new();
     private readonly PriorityQueue<ReplicationWait, long> _deletions = new();
@@ -29,8 +27,6 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
     /// <summary>The epoch since which this broker has led without a break. What it appended before that may have been truncated.</summary>
     private int _leadsSince;
-
-    private ITimer? _hurry;
 
     public PartitionRole Role => _role;
 
@@ -117,7 +113,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     public ValueTask<ErrorCode> WhenCommittedAsync(long offset, int leaderEpoch, TimeSpan limit)
     {
         Task<ErrorCode> ended;
-        bool mustHurry;
+        int[] unheard;
         lock (_gate)
         {
             if (_leading is null || leaderEpoch < _leadsSince)
@@ -133,15 +129,24 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             var wait = new ReplicationWait(offset, limit, context.Time);
             _uncommitted.Add(wait);
             ended = EndAsync(wait);
-            mustHurry = _hurry is null && _leading.Unheard.Any();
+            unheard = [.. _leading.Unheard];
         }
 
-        if (mustHurry)
+        foreach (int follower in unheard)
         {
-            HurryFollowers();
+            context.Reminders?.Add(follower, this);
         }
 
         return new(ended);
+    }
+
+    /// <summary>Whether nothing can be committed because a follower has not fetched in this leader epoch yet.</summary>
+    public bool Awaits(int follower)
+    {
+        lock (_gate)
+        {
+            return _leading?.Unheard.Contains(follower) == true;
+        }
     }
 
     /// <summary>Waits until no reachable replica has records below an offset. Returns the first offset that one of them has.</summary>
@@ -175,6 +180,12 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Takes what a fetch says about the follower that sent it. Returns false if that broker is no follower in its current registration.</summary>
     public bool OnFetch(FollowerFetch fetch, long logEnd)
     {
+        // The leader may not have heard from the successor of a replaced process yet, but the metadata knows it.
+        if (fetch.BrokerEpoch != Follower.Unknown && fetch.BrokerEpoch < context.ActiveEpochOf(fetch.BrokerId) && !context.BrokerEpochsMayFall)
+        {
+            return false;
+        }
+
         bool isKnown = false;
         List<ReplicationWait>? deleted = null;
         Change(leading =>
@@ -262,25 +273,6 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         {
             return await wait.Ended.ConfigureAwait(false);
         }
-    }
-
-    /// <summary>
-    /// Makes the followers ask for this partition that have not done so yet, perhaps because an earlier request of theirs still waits for records of other partitions.
-    /// Those that do not know of the partition yet are asked again.
-    /// </summary>
-    private void HurryFollowers()
-    {
-        int[] unheard;
-        lock (_gate)
-        {
-            unheard = [.. _leading?.Unheard ?? []];
-            _hurry?.Dispose();
-            _hurry = unheard.Length == 0
-                ? null
-                : context.Time.CreateTimer(static leadership => ((Leadership)leadership!).HurryFollowers(), this, HurryPause, Timeout.InfiniteTimeSpan);
-        }
-
-        Array.ForEach(unheard, context.Hurry);
     }
 
     /// <summary>Changes what the leader knows, and then does what follows from it: more records may be committed, and the ISR may have to change.</summary>

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Moving;
@@ -24,6 +25,7 @@ public sealed class Partition
     private readonly FetchWaitList _consumers = new();
     private readonly FetchWaitList _followers = new();
     private volatile PartitionLog _log;
+    private volatile RefusedAppends? _refused;
     private int _replicas;
 
     public Partition(TopicPartition id, Guid topicId, int replicas, PartitionLog log)
@@ -63,6 +65,9 @@ public sealed class Partition
     public bool HasEnoughInSyncReplicas => _leadership.HasEnoughInSync;
 
     internal PartitionRole Role => _leadership.Role;
+
+    /// <summary>Null unless the disk has refused the latest append.</summary>
+    internal RefusedAppends? Refused => _refused;
 
     /// <summary>Whether a record is committed only when other brokers have fetched it.</summary>
     internal bool IsReplicated => Volatile.Read(ref _replicas) > 1;
@@ -253,6 +258,13 @@ public sealed class Partition
         if (!batches.IsEmpty)
         {
             var result = Log.AppendAsFollower(batches, leaderEpoch);
+            NoteOutcome(result.ErrorCode);
+            if (result.ErrorCode == ErrorCode.KafkaStorageError)
+            {
+                // Deleting records is how an operator makes room.
+                FollowLogStart(logStart);
+            }
+
             if (result.ErrorCode != ErrorCode.None)
             {
                 return result.ErrorCode;
@@ -266,11 +278,7 @@ public sealed class Partition
             return ErrorCode.NotLeaderOrFollower;
         }
 
-        if (logStart > Log.LogStartOffset)
-        {
-            Log.DeleteRecords(Math.Min(logStart, HighWatermark));
-        }
-
+        FollowLogStart(logStart);
         if (moved)
         {
             // What is committed came with earlier answers, so its size is not known here.
@@ -368,11 +376,12 @@ public sealed class Partition
     private async Task<AppendResult> ConcludeFlushedAsync(AppendResult appended) =>
         await Log.FlushAsync().ConfigureAwait(false) == ErrorCode.None
             ? Conclude(appended, [])
-            : AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log of {Id} could not be flushed.");
+            : Conclude(AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log of {Id} could not be flushed."), []);
 
     /// <summary>Called when the records are as durable as configured. Without followers they are committed, so that consumers can read them.</summary>
     private AppendResult Conclude(in AppendResult result, ReadOnlySpan<byte> batches)
     {
+        NoteOutcome(result.ErrorCode);
         if (result.ErrorCode == ErrorCode.None && !result.IsDuplicate)
         {
             _context.Traffic?.OnAppended(TopicId, result.SizeInBytes, result.LastOffset - result.BaseOffset + 1);
@@ -384,6 +393,28 @@ public sealed class Partition
         }
 
         return result;
+    }
+
+    private void NoteOutcome(ErrorCode append)
+    {
+        if (append == ErrorCode.KafkaStorageError)
+        {
+            long now = _context.Time.MonotonicMs;
+            _refused = new(_refused?.FirstMs ?? now, now);
+            _context.OnRefused();
+        }
+        else if (append == ErrorCode.None && _refused is not null)
+        {
+            _refused = null;
+        }
+    }
+
+    private void FollowLogStart(long logStart)
+    {
+        if (logStart > Log.LogStartOffset)
+        {
+            Log.DeleteRecords(Math.Min(logStart, HighWatermark));
+        }
     }
 
     private void EndPolls()

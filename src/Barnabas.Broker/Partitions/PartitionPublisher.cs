@@ -20,6 +20,7 @@ internal sealed partial class PartitionPublisher(
     : IMetadataPublisher
 {
     private volatile ImmutableSortedSet<(Guid TopicId, int Partition)> _waiting = [];
+    private volatile ImmutableSortedSet<Guid> _tiered = [];
     private bool _hasMetadata;
 
     /// <summary>
@@ -27,6 +28,9 @@ internal sealed partial class PartitionPublisher(
     /// (<see cref="ControllerLoop.PublishAgainAsync"/>). Readable from any thread.
     /// </summary>
     public IReadOnlyCollection<(Guid TopicId, int Partition)> Waiting => _waiting;
+
+    /// <summary>The ids of the tiered topics that have replicas on this broker, all of them offline. Readable from any thread.</summary>
+    public IEnumerable<Guid> Tiered => _tiered;
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -40,17 +44,18 @@ internal sealed partial class PartitionPublisher(
             Apply(topics.LocalChanges(context.BrokerId), change.Image);
         }
 
+        if (change.Delta.Configurations is { } configurations)
+        {
+            Reconfigure(configurations.ChangedResources, change.Image);
+            fetchers.Resize(configuration.Value.NumReplicaFetchers, change.Image.Cluster);
+        }
+
         if (change.Delta.Cluster is not null || change.Delta.Topics is not null)
         {
             fetchers.Settle(change.Image.Cluster);
         }
 
         _hasMetadata = true;
-        if (change.Delta.Configurations is { } configurations)
-        {
-            Reconfigure(configurations.ChangedResources, change.Image);
-            fetchers.Resize(configuration.Value.NumReplicaFetchers, change.Image.Cluster);
-        }
     }
 
     /// <summary>Applies the changes grouped by topic, because the table copies a topic, which may have ten thousand partitions, on each change.</summary>
@@ -58,18 +63,21 @@ internal sealed partial class PartitionPublisher(
     {
         foreach (var removed in changes.Removed.GroupBy(static replica => replica.TopicId))
         {
-            foreach (var partition in table.Remove(removed.Key, [.. removed.Select(static replica => replica.Partition)]))
+            Unhost(removed.Key, [.. removed.Select(static replica => replica.Partition)], isDeleted: image.Topics.Find(removed.Key) is null);
+            if (table.FindTopic("", removed.Key) is null)
             {
-                fetchers.Unfollow(partition);
-                partition.OnRemoved(isDeleted: image.Topics.Find(removed.Key) is null);
+                _tiered = _tiered.Remove(removed.Key);
             }
 
             foreach (var replica in removed)
             {
+                var id = new TopicPartition(replica.Topic, replica.Partition);
                 _waiting = _waiting.Remove((replica.TopicId, replica.Partition));
-                if (retained?.TakeOrder(new(replica.Topic, replica.Partition), image) != false)
+
+                // If a change is applied a second time, the log may belong to a new topic of the same name by now.
+                if (retained?.TakeOrder(id, image) != false && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
                 {
-                    logs.Delete(new(replica.Topic, replica.Partition));
+                    logs.Delete(id);
                 }
             }
         }
@@ -80,32 +88,93 @@ internal sealed partial class PartitionPublisher(
         }
     }
 
+    private static bool IsOfAnotherTopic(PartitionLog? log, Guid topicId) => log is not null && log.TopicId != Guid.Empty && log.TopicId != topicId;
+
+    private void Unhost(Guid topicId, int[] indexes, bool isDeleted)
+    {
+        foreach (var partition in table.Remove(topicId, indexes))
+        {
+            fetchers.Unfollow(partition);
+            partition.OnRemoved(isDeleted);
+        }
+    }
+
     /// <summary>Gives the replicas of one topic their roles, and opens their logs if necessary.</summary>
     private void Host(LocalReplicaChanges.ChangedReplica[] replicas, MetadataImage image)
     {
-        var topic = configuration.Value.ForTopic(image.Configurations.OfTopic(replicas[0].Topic));
+        var (name, topicId) = (replicas[0].Topic, replicas[0].TopicId);
+        var topic = configuration.Value.ForTopic(image.Configurations.OfTopic(name));
+        if (topic.IsTiered)
+        {
+            Refuse(name, topicId, [.. replicas.Select(static replica => replica.Partition)]);
+            return;
+        }
+
         var opened = new List<Partition>();
         var offline = new List<int>();
         foreach (var replica in replicas)
         {
-            if (table.FindTopic(replica.Topic, replica.TopicId)?.Find(replica.Partition) is { } known)
+            var known = table.FindTopic(name, topicId)?.Find(replica.Partition);
+            try
             {
-                Assign(known, replica.New, image);
+                if (known is not null)
+                {
+                    Assign(known, replica.New, image);
+                }
+                else if (Open(replica, topic) is { } partition)
+                {
+                    Assign(partition, replica.New, image);
+                    opened.Add(partition);
+                }
+                else
+                {
+                    offline.Add(replica.Partition);
+                    continue;
+                }
+
+                _waiting = _waiting.Remove((topicId, replica.Partition));
             }
-            else if (Open(replica, topic) is { } partition)
+            catch (Exception failure)
             {
-                Assign(partition, replica.New, image);
-                opened.Add(partition);
-            }
-            else
-            {
+                // It must not keep its old role, and the other replicas must get their new ones.
+                Unhost(topicId, [replica.Partition], isDeleted: false);
                 offline.Add(replica.Partition);
+                if (!_waiting.Contains((topicId, replica.Partition)))
+                {
+                    _waiting = _waiting.Add((topicId, replica.Partition));
+                    LogPartitionOffline(failure, new(name, replica.Partition));
+                }
             }
         }
 
         if (opened.Count + offline.Count > 0)
         {
-            table.Put(replicas[0].Topic, replicas[0].TopicId, opened, offline);
+            table.Put(name, topicId, opened, offline);
+        }
+    }
+
+    /// <summary>
+    /// Keeps replicas of a tiered topic offline, and their logs as they are. A local log lacks the older records. As a leader, this broker would announce a later
+    /// log start offset, and the next leader of Apache Kafka would delete the remote segments below it.
+    /// </summary>
+    private void Refuse(string topic, Guid topicId, int[] indexes)
+    {
+        Unhost(topicId, indexes, isDeleted: false);
+        table.Put(topic, topicId, [], indexes);
+        foreach (int index in indexes)
+        {
+            _waiting = _waiting.Remove((topicId, index));
+            if (logs.Get(new(topic, index)) is { } log)
+            {
+                RetainedLogs.Freeze(log);
+                logs.RestoreHighWatermark(log);
+            }
+        }
+
+        if (!_tiered.Contains(topicId))
+        {
+            _tiered = _tiered.Add(topicId);
+            LogTiered(topic);
         }
     }
 
@@ -128,13 +197,12 @@ internal sealed partial class PartitionPublisher(
         }
     }
 
-    /// <summary>
-    /// Opens the log of a partition. Returns null if that fails: the partition is then offline and clients get an error for it, but the others are served.
-    /// </summary>
+    /// <summary>Opens the log of a partition. Returns null if it is not available: the partition is then offline, and clients get an error for it.</summary>
+    /// <exception cref="IOException">The disk has failed or is full.</exception>
     private Partition? Open(LocalReplicaChanges.ChangedReplica replica, TopicConfiguration topic)
     {
         var id = new TopicPartition(replica.Topic, replica.Partition);
-        if (logs.Get(id) is { } earlier && earlier.TopicId != Guid.Empty && earlier.TopicId != replica.TopicId && !TrySetAside(earlier))
+        if (logs.Get(id) is { } earlier && IsOfAnotherTopic(earlier, replica.TopicId) && !TrySetAside(earlier))
         {
             return null;
         }
@@ -145,24 +213,10 @@ internal sealed partial class PartitionPublisher(
             return null;
         }
 
-        try
-        {
-            long highWatermark = logs.Get(id) is null ? 0 : logs.HighWatermarks.GetValueOrDefault(id);
-            var partition = new Partition(id, replica.TopicId, logs.GetOrCreate(id, replica.TopicId, topic.Log, directory), highWatermark, context);
-            partition.Configure(topic.Log, topic.MinInSyncReplicas);
-            _waiting = _waiting.Remove((replica.TopicId, replica.Partition));
-            return partition;
-        }
-        catch (IOException failure)
-        {
-            if (!_waiting.Contains((replica.TopicId, replica.Partition)))
-            {
-                _waiting = _waiting.Add((replica.TopicId, replica.Partition));
-                LogPartitionOffline(failure, id);
-            }
-
-            return null;
-        }
+        long highWatermark = logs.Get(id) is { } log ? Math.Max(log.HighWatermark, logs.HighWatermarks.GetValueOrDefault(id)) : 0;
+        var partition = new Partition(id, replica.TopicId, logs.GetOrCreate(id, replica.TopicId, topic.Log, directory), highWatermark, context);
+        partition.Configure(topic.Log, topic.MinInSyncReplicas);
+        return partition;
     }
 
     /// <summary>The directory that the metadata names, if it is available.</summary>
@@ -253,6 +307,14 @@ internal sealed partial class PartitionPublisher(
             }
 
             var settings = configuration.Value.ForTopic(image.Configurations.OfTopic(topic.Name));
+            if (settings.IsTiered != _tiered.Contains(topic.Id))
+            {
+                _tiered = _tiered.Remove(topic.Id);
+                var partitions = Enumerable.Range(0, image.Topics.Find(topic.Id)!.Partitions.Length).Select(index => (topic.Id, index));
+                Apply(WholeImage.Repeat(image, [.. partitions]).Delta.Topics!.LocalChanges(context.BrokerId), image);
+                continue;
+            }
+
             foreach (var partition in topic.Hosted)
             {
                 partition.Configure(settings.Log, settings.MinInSyncReplicas);
@@ -264,6 +326,12 @@ internal sealed partial class PartitionPublisher(
         Level = LogLevel.Warning,
         Message = "{Partition} is on disk with topic id {TopicId}, but is not assigned to this broker: its files are kept in {Directory}, which you can delete")]
     private partial void LogStray(TopicPartition partition, Guid topicId, string directory);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Topic {Topic} uses tiered storage (remote.storage.enable=true), which Barnabas does not support, so its replicas on this broker are offline and their "
+            + "files are left as they are. Keep the topic on brokers of Apache Kafka, or set remote.storage.enable=false to give up the records in the remote store")]
+    private partial void LogTiered(string topic);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The log of {Partition} cannot be opened: the partition is offline, and the broker retries every second")]
     private partial void LogPartitionOffline(Exception failure, TopicPartition partition);

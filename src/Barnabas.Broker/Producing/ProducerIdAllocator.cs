@@ -3,6 +3,8 @@ using Barnabas.Broker.Cluster;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Producing;
 
@@ -11,7 +13,7 @@ namespace Barnabas.Broker.Producing;
 /// lost when the broker stops. Thread-safe.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ProducerIdAllocator(IActiveController controller, BrokerIdentity identity, Func<MetadataImage> image)
+public sealed partial class ProducerIdAllocator(IActiveController controller, BrokerIdentity identity, Func<MetadataImage> image)
 {
     private readonly Lock _gate = new();
     private long _next;
@@ -19,6 +21,11 @@ public sealed class ProducerIdAllocator(IActiveController controller, BrokerIden
     private Task<ErrorCode>? _refill;
 
     internal Threads Threads { get; init; } = Threads.System;
+
+    /// <summary>Returns the epoch of this process's registration, or -1.</summary>
+    internal Func<long> BrokerEpoch { get; init; } = () => image().Cluster.Broker(identity.NodeId)?.Epoch ?? -1;
+
+    internal ILogger Logger { get; init; } = NullLogger.Instance;
 
     /// <summary>Returns the next id, or a retriable error.</summary>
     public async ValueTask<(ErrorCode Error, long ProducerId)> NextAsync()
@@ -84,18 +91,18 @@ public sealed class ProducerIdAllocator(IActiveController controller, BrokerIden
         int count = 0;
         try
         {
-            if (image().Cluster.Broker(identity.NodeId) is { } registration)
+            if (BrokerEpoch() is >= 0 and var epoch)
             {
-                var block = await controller.AllocateProducerIdsAsync(new() { BrokerId = identity.NodeId, BrokerEpoch = registration.Epoch }).ConfigureAwait(false);
+                var block = await controller.AllocateProducerIdsAsync(new() { BrokerId = identity.NodeId, BrokerEpoch = epoch }).ConfigureAwait(false);
                 if (block.ErrorCode == ErrorCode.None)
                 {
                     (error, first, count) = (ErrorCode.None, block.ProducerIdStart, block.ProducerIdLen);
                 }
             }
         }
-        catch (ControllerUnavailableException)
+        catch (Exception failure)
         {
-            error = ErrorCode.CoordinatorLoadInProgress;
+            LogFailed(Logger, failure is ControllerUnavailableException ? LogLevel.Debug : LogLevel.Error, failure);
         }
 
         lock (_gate)
@@ -105,4 +112,7 @@ public sealed class ProducerIdAllocator(IActiveController controller, BrokerIden
 
         return error;
     }
+
+    [LoggerMessage(Message = "The broker got no producer ids from the controller, and asks again for the next producer")]
+    private static partial void LogFailed(ILogger logger, LogLevel level, Exception failure);
 }

@@ -105,6 +105,8 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             return null;
         }
 
+        // A partition that was replaced is both forgotten and named.
+        HashSet<(Guid, int)> kept = _forgotten.Count == 0 ? [] : [.. named.Select(static partition => (partition.TopicId, partition.Index))];
         var request = new FetchRequest
         {
             ReplicaState = new() { ReplicaId = options.BrokerId, ReplicaEpoch = options.BrokerEpoch() },
@@ -116,7 +118,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             Topics = AskInOrder(named),
             ForgottenTopicsData = isFull ? [] :
             [
-                .. _forgotten.Where(partition => !named.Any(other => other.TopicId == partition.TopicId && other.Index == partition.Index))
+                .. _forgotten.Where(partition => !kept.Contains((partition.TopicId, partition.Index)))
                     .GroupBy(static partition => partition.TopicId)
                     .Select(static topic => new FetchRequest.ForgottenTopic { TopicId = topic.Key, Partitions = [.. topic.Select(static partition => partition.Index)] }),
             ],

@@ -22,6 +22,9 @@ internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch,
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Keeps a failure that repeats from flooding the log.</summary>
+    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stopping = new();
     private Dictionary<Partition, IsrChange> _waiting = [];
@@ -73,38 +76,44 @@ internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch,
     /// <summary>Returns whether the controller has decided on everything. The rest waits for the next request.</summary>
     private async Task<bool> TrySendAsync(Dictionary<Partition, IsrChange> proposals)
     {
-        AlterPartitionResponse response;
+        IReadOnlyCollection<KeyValuePair<Partition, IsrChange>> again = proposals;
         try
         {
-            response = await controller.AlterPartitionAsync(IsrRequests.Create(brokerId, brokerEpoch(), proposals)).ConfigureAwait(false);
+            var response = await AskAsync(proposals).ConfigureAwait(false);
+            again = IsrRequests.Take(proposals, response, (partition, accepted) => LogChanged(partition.Id, string.Join(',', accepted.Isr), accepted.PartitionEpoch));
+        }
+        catch (Exception failure)
+        {
+            LogFailed(failure);
+            await threads.Delay(FailurePause, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        lock (_gate)
+        {
+            foreach (var (partition, change) in again)
+            {
+                _waiting.TryAdd(partition, change);
+            }
+        }
+
+        return again.Count == 0;
+    }
+
+    private async Task<AlterPartitionResponse> AskAsync(Dictionary<Partition, IsrChange> proposals)
+    {
+        try
+        {
+            return await controller.AlterPartitionAsync(IsrRequests.Create(brokerId, brokerEpoch(), proposals)).ConfigureAwait(false);
         }
         catch (ControllerUnavailableException failure)
         {
             LogUnavailable(failure.Message);
-            response = new() { ErrorCode = ErrorCode.NetworkException };
+            return new() { ErrorCode = ErrorCode.NetworkException };
         }
-
-        bool isDone = true;
-        foreach (var (partition, change) in proposals)
-        {
-            bool isAgain = IsrRequests.Take(partition, change, response, out var accepted);
-            if (accepted is not null)
-            {
-                LogChanged(partition.Id, string.Join(',', accepted.Isr), accepted.PartitionEpoch);
-            }
-
-            if (isAgain)
-            {
-                isDone = false;
-                lock (_gate)
-                {
-                    _waiting.TryAdd(partition, change);
-                }
-            }
-        }
-
-        return isDone;
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "Proposing changes of the ISR has failed unexpectedly; the broker tries again. If this repeats, please report it")]
+    private partial void LogFailed(Exception failure);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} is in sync on brokers {Isr} (partition epoch {PartitionEpoch})")]
     private partial void LogChanged(TopicPartition partition, string isr, int partitionEpoch);

@@ -27,16 +27,30 @@ internal static class IsrRequests
         ],
     };
 
-    /// <summary>Passes on what the controller says about one proposal. Returns whether it has to be sent again.</summary>
-    /// <param name="partition">The partition.</param>
-    /// <param name="change">The proposal.</param>
-    /// <param name="response">The whole answer.</param>
-    /// <param name="accepted">The controller's decision, if it has accepted the proposal.</param>
-    public static bool Take(Partition partition, IsrChange change, AlterPartitionResponse response, out AlterPartitionResponse.PartitionData? accepted)
+    /// <summary>Passes on what the controller says about the proposals of a request. Returns those that have to be sent again.</summary>
+    /// <param name="proposals">What was asked.</param>
+    /// <param name="response">The controller's response.</param>
+    /// <param name="onAccepted">Called with each decision that has changed an ISR.</param>
+    public static List<KeyValuePair<Partition, IsrChange>> Take(
+        IReadOnlyDictionary<Partition, IsrChange> proposals, AlterPartitionResponse response, Action<Partition, AlterPartitionResponse.PartitionData>? onAccepted = null)
     {
-        var answer = response.Topics.Find(topic => topic.TopicId == partition.TopicId)?.Partitions.Find(answer => answer.PartitionIndex == partition.Id.Partition);
-        var error = response.ErrorCode != ErrorCode.None ? response.ErrorCode : answer?.ErrorCode ?? ErrorCode.UnknownServerError;
-        accepted = error == ErrorCode.None ? answer : null;
-        return partition.OnIsrAnswer(change, error, [.. answer?.Isr ?? []], answer?.PartitionEpoch ?? -1);
+        var answers = response.Topics.SelectMany(static topic => topic.Partitions, static (topic, answer) => (topic.TopicId, Answer: answer))
+            .ToLookup(static entry => (entry.TopicId, entry.Answer.PartitionIndex), static entry => entry.Answer);
+        List<KeyValuePair<Partition, IsrChange>> again = [];
+        foreach (var (partition, change) in proposals)
+        {
+            var answer = answers[(partition.TopicId, partition.Id.Partition)].FirstOrDefault();
+            var error = response.ErrorCode != ErrorCode.None ? response.ErrorCode : answer?.ErrorCode ?? ErrorCode.UnknownServerError;
+            if (partition.OnIsrAnswer(change, error, [.. answer?.Isr ?? []], answer?.PartitionEpoch ?? -1))
+            {
+                again.Add(new(partition, change));
+            }
+            else if (error == ErrorCode.None)
+            {
+                onAccepted?.Invoke(partition, answer!);
+            }
+        }
+
+        return again;
     }
 }

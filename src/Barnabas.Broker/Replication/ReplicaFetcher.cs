@@ -19,8 +19,16 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     /// <summary>The first version with topic ids, which every broker with a metadata quorum of its own supports.</summary>
     private const short LowestFetchVersion = 13;
 
+    /// <summary>The first version that has the follower's id beside its broker epoch (KIP-903).</summary>
+    private const short FirstVersionWithReplicaState = 15;
+
     /// <summary>The pauses after this many errors add up to several seconds. Fewer are normal while the leader has not heard of a new topic or epoch yet.</summary>
     private const int UsualFailures = 10;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Keeps an unexpected failure that repeats from flooding the log.</summary>
+    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
 
     private readonly BrokerLink _link;
     private readonly FetchPlan _plan;
@@ -117,26 +125,32 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private async Task RunAsync(Task predecessors)
     {
         await predecessors.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        AskFromLogEnds();
+        bool hasBegun = false;
         Func<FollowedPartition, long> restMsOf = followed => _throttle?.Covers(_partitions[followed].Id) == true ? _throttle.RestMs() : 0;
         while (!_stopping.IsCancellationRequested)
         {
-            FetchRequest? request;
-            lock (_gate)
-            {
-                request = _plan.Next(_time.MonotonicMs, restMsOf);
-                _work = _work.Task.IsCompleted && !_stopping.IsCancellationRequested ? new(_threads) : _work;
-            }
-
             try
             {
+                if (!hasBegun)
+                {
+                    AskFromLogEnds();
+                    hasBegun = true;
+                }
+
+                FetchRequest? request;
+                lock (_gate)
+                {
+                    request = _plan.Next(_time.MonotonicMs, restMsOf);
+                    _work = _work.Task.IsCompleted && !_stopping.IsCancellationRequested ? new(_threads) : _work;
+                }
+
                 if (request is null)
                 {
                     await WaitForWorkAsync().ConfigureAwait(false);
                     continue;
                 }
 
-                using var answer = await _link.AskAsync(ApiKey.Fetch, version => Supported(request, version), _stopping.Token, isDirect: true).ConfigureAwait(false);
+                using var answer = await _link.AskAsync(ApiKey.Fetch, version => InVersion(request, version), _stopping.Token, isDirect: true).ConfigureAwait(false);
                 _isSilent = false;
                 await TakeAsync(answer.Response).ConfigureAwait(false);
             }
@@ -146,12 +160,18 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             }
             catch (BrokerLinkException failure)
             {
-                await RetryLaterAsync(failure).ConfigureAwait(false);
+                if (!_isSilent && !_stopping.IsCancellationRequested)
+                {
+                    _isSilent = true;
+                    LogNotAnswered(Leader, failure.Message);
+                }
+
+                await RetryAfterAsync(RetryPause).ConfigureAwait(false);
             }
-            catch (Exception failure) when (!_stopping.IsCancellationRequested)
+            catch (Exception failure)
             {
-                LogEnded(failure, Leader);
-                throw;
+                LogFailed(failure, Leader);
+                await RetryAfterAsync(FailurePause).ConfigureAwait(false);
             }
         }
     }
@@ -167,9 +187,20 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
     }
 
-    private FetchRequest Supported(FetchRequest request, short version) => version >= LowestFetchVersion
-        ? request
-        : throw new BrokerLinkException(ErrorCode.UnsupportedVersion, $"{Leader} is too old to be followed: it does not know topics by their ids.");
+    private FetchRequest InVersion(FetchRequest request, short version)
+    {
+        if (version < LowestFetchVersion)
+        {
+            throw new BrokerLinkException(ErrorCode.UnsupportedVersion, $"{Leader} is too old to be followed: it does not know topics by their ids.");
+        }
+
+        if (version < FirstVersionWithReplicaState)
+        {
+            (request.ReplicaId, request.ReplicaState) = (_brokerId, new());
+        }
+
+        return request;
+    }
 
     private async Task WaitForWorkAsync()
     {
@@ -190,25 +221,14 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         await Task.WhenAny(work, _threads.Delay(TimeSpan.FromMilliseconds(pause), _time, _stopping.Token)).ConfigureAwait(false);
     }
 
-    private async Task RetryLaterAsync(BrokerLinkException failure)
+    private async Task RetryAfterAsync(TimeSpan pause)
     {
         lock (_gate)
         {
             _plan.OnFailure();
         }
 
-        if (_stopping.IsCancellationRequested)
-        {
-            return;
-        }
-
-        if (!_isSilent)
-        {
-            _isSilent = true;
-            LogNotAnswered(Leader, failure.Message);
-        }
-
-        await _threads.Delay(TimeSpan.FromMilliseconds(50), _time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _threads.Delay(pause, _time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task TakeAsync(FetchResponse response)
@@ -270,9 +290,18 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private ErrorCode Take(Partition partition, FollowedPartition followed, FetchResponse.PartitionData data)
     {
         long end = partition.Log.LogEndOffset;
-        var error = FollowerLog.Take(partition, followed, data);
-        LogIfTruncated(partition, end);
-        return error;
+        try
+        {
+            var error = FollowerLog.Take(partition, followed, data);
+            LogIfTruncated(partition, end);
+            return error;
+        }
+        catch (Exception failure)
+        {
+            // Only this partition pauses; the others of the same leader go on.
+            LogNotTaken(followed.Failures == 0 ? LogLevel.Error : LogLevel.Debug, failure, partition.Id, Leader);
+            return ErrorCode.UnknownServerError;
+        }
     }
 
     private async Task<ErrorCode> AlignAsync(Partition partition, FollowedPartition followed)
@@ -348,6 +377,8 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 return;
             }
 
+            // A replica on a full disk still deletes records, and DeleteRecords waits to hear of that.
+            followed.LogStart = partition.Log.LogStartOffset;
             _plan.Pause(followed, _time.MonotonicMs);
         }
 
@@ -360,8 +391,11 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {Leader} cannot be followed at the moment: {Reason}")]
     private partial void LogNotAnswered(BrokerNode leader, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Copying from {Leader} has ended because of a bug. Restart this broker, and please report it")]
-    private partial void LogEnded(Exception failure, BrokerNode leader);
+    [LoggerMessage(Level = LogLevel.Error, Message = "Copying from {Leader} has failed unexpectedly; the broker tries again. If this repeats, please report it")]
+    private partial void LogFailed(Exception failure, BrokerNode leader);
+
+    [LoggerMessage(Message = "What {Leader} has sent for {Partition} could not be applied; the broker tries again. If the replica stays behind, please report it")]
+    private partial void LogNotTaken(LogLevel level, Exception failure, TopicPartition partition, BrokerNode leader);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} has not been copied from {Leader} for a while: {Error}")]
     private partial void LogRefused(TopicPartition partition, BrokerNode leader, ErrorCode error);

@@ -39,6 +39,12 @@ internal sealed record ReplicationContext
     /// <summary>Makes a follower send its next request now.</summary>
     public Action<int> Hurry { get; init; } = static _ => { };
 
+    /// <summary>Repeats <see cref="Hurry"/> until a follower has asked for a partition; null if nothing does.</summary>
+    public FollowerReminders? Reminders { get; init; }
+
+    /// <summary>Called when a log has refused an append, usually because its disk is full.</summary>
+    public Action OnRefused { get; init; } = static () => { };
+
     /// <summary>Asks the controller to change an ISR. Never waits.</summary>
     public Action<Partition, IsrChange> Propose { get; init; } = static (_, _) => { };
 }

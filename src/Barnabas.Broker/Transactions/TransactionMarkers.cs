@@ -48,7 +48,7 @@ internal sealed partial class TransactionMarkers(
                         return;
                     }
                 }
-                catch (Exception failure) when (failure is not OperationCanceledException)
+                catch (Exception failure) when (failure is not OperationCanceledException || !_stopping.IsCancellationRequested)
                 {
                     // Readers wait for the markers, so they are not given up for anything.
                     LogFailure(logger, failure, duty.Transaction.Id);

@@ -30,6 +30,9 @@ internal sealed class BrokerLoop
     private int _attempts;
     private object? _published;
 
+    /// <summary>Whether the quorum has registered this process. From then on the broker also has to see it if another process takes its place.</summary>
+    private bool _isKnownToQuorum;
+
     /// <param name="options">Those of the node.</param>
     /// <param name="identity">This broker.</param>
     /// <param name="couriers">Creates the controller's way to the brokers.</param>
@@ -209,7 +212,7 @@ internal sealed class BrokerLoop
         RequireOwnCluster();
         ZnodeReader reader = Store.Reader;
         if (IsQuorumInCharge && _quorumImage?.Invoke() is { Features.Migration: MigrationState.DualWrite } image
-            && image.Cluster.Broker(_identity.NodeId) is { } own && own.IncarnationId == Presence.Registration?.IncarnationId)
+            && image.Cluster.Broker(_identity.NodeId) is { } own && (_isKnownToQuorum |= own.IncarnationId == Presence.Registration?.IncarnationId))
         {
             return IsNews(image) ? Feed.PublishAsync(image, image.Provenance.LastOffset) : Task.CompletedTask;
         }

@@ -39,7 +39,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
     private readonly ControlledShutdownHandler _shutdown;
     private bool _isAbandoned;
 
-    public ZooKeeperMetadata(BrokerOptions options, NodeLinks links, PreparedNode node, LogManager logs, StorageContext storage, Random random)
+    public ZooKeeperMetadata(BrokerOptions options, NodeLinks links, PreparedNode node, LogManager logs, WithdrawnReplicas withdrawn, StorageContext storage, Random random)
     {
         var configuration = options.Configuration;
         var logger = options.Logging.CreateLogger<ZooKeeperMetadata>();
@@ -48,7 +48,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
         RetainedLogs = new(_brokerId, logs, logger);
         ControlReceiver? receiver = null;
         _loop = new(options, node.Identity, () => new(options, links, _loop!.Wake) { Local = receiver }, configuration.ZooKeeper.IsMigrating ? () => _quorum!.Image : null, random);
-        receiver = new(_brokerId, _loop, logs, RetainedLogs);
+        receiver = new(_brokerId, _loop, logs, RetainedLogs, withdrawn);
         _shutdown = new(_loop);
         _links = links.ToBrokers($"broker-{_brokerId}", logger);
         _channel = new(_links, FindController, MembershipOptions.Of(configuration).LeaveLimit, options.Threads, options.Time);

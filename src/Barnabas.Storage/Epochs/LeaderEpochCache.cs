@@ -20,6 +20,9 @@ public sealed class LeaderEpochCache
     /// <summary>The entries in the file.</summary>
     private EpochEntry[] _saved = [];
 
+    /// <summary>Entries of the file that begin below the log, and where the log began when they were loaded. See <see cref="BeginAt"/>.</summary>
+    private (EpochEntry[] Entries, long LogStart) _history = ([], 0);
+
     internal LeaderEpochCache(IDisk disk, string directory)
     {
         _disk = disk;
@@ -100,10 +103,22 @@ public sealed class LeaderEpochCache
     internal void TruncateFromEnd(long endOffset) => _entries = Below(endOffset).ToArray();
 
     /// <summary>
+    /// Like <see cref="TruncateFromStart"/>, for a log that is being loaded. The file keeps the dropped epochs until the start of the log moves, because the log may
+    /// be the local end of a tiered one: Apache Kafka deletes the remote segments whose epochs it does not find there.
+    /// </summary>
+    internal void BeginAt(long startOffset)
+    {
+        EpochEntry[] below = Below(startOffset).ToArray();
+        TruncateFromStart(startOffset);
+        _history = (below, startOffset);
+    }
+
+    /// <summary>
     /// Drops the epochs that end at or below <paramref name="startOffset"/>, the new start of the log. The file changes only with <see cref="Save"/>.
     /// </summary>
     internal void TruncateFromStart(long startOffset)
     {
+        _history = startOffset > _history.LogStart ? ([], 0) : _history;
         EpochEntry[] entries = _entries;
         int first = entries.Length - 1;
         while (first >= 0 && entries[first].StartOffset > startOffset)
@@ -119,7 +134,7 @@ public sealed class LeaderEpochCache
 
     internal void Replace(IEnumerable<EpochEntry> entries) => _entries = [.. entries];
 
-    internal void Clear() => _entries = [];
+    internal void Clear() => (_entries, _history) = ([], ([], 0));
 
     /// <summary>
     /// Writes the epochs of the records below <paramref name="endOffset"/> to the file, unless it already has them. They survive a loss of
@@ -129,7 +144,7 @@ public sealed class LeaderEpochCache
     /// <exception cref="IOException">The disk failed or is full; the next call tries again.</exception>
     internal bool Save(long endOffset)
     {
-        ReadOnlySpan<EpochEntry> entries = Below(endOffset);
+        ReadOnlySpan<EpochEntry> entries = WithHistory(Below(endOffset));
         if (entries.SequenceEqual(_saved))
         {
             return false;
@@ -142,6 +157,17 @@ public sealed class LeaderEpochCache
     }
 
     internal void RelocateTo(string directory) => _path = Path.Combine(directory, FileName);
+
+    private ReadOnlySpan<EpochEntry> WithHistory(ReadOnlySpan<EpochEntry> entries)
+    {
+        if (_history.Entries is not [.., var last] || (entries is [var earlier, ..] && earlier.Epoch < last.Epoch))
+        {
+            return entries;
+        }
+
+        EpochEntry[] all = [.. _history.Entries, .. entries is [var first, ..] && first.Epoch == last.Epoch ? entries[1..] : entries];
+        return all;
+    }
 
     private ReadOnlySpan<EpochEntry> Below(long endOffset)
     {

@@ -28,7 +28,7 @@ internal static class EpochLoading
     public static bool Settle(LeaderEpochCache epochs, PartitionLogOptions options, SegmentSet segments, long start, long end)
     {
         epochs.TruncateFromEnd(end);
-        epochs.TruncateFromStart(start);
+        epochs.BeginAt(start);
         if (start >= end)
         {
             return false;

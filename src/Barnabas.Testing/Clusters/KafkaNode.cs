@@ -23,6 +23,7 @@ public sealed class KafkaNode
     private readonly string? _clusterId;
     private readonly RequestTap _tap;
     private volatile KafkaBroker? _broker;
+    private Task _selfStop = Task.CompletedTask;
     private int _port;
     private int _starts;
 
@@ -52,7 +53,8 @@ public sealed class KafkaNode
     /// <summary>The address for clients, which stays the same after a restart.</summary>
     public string Address => $"127.0.0.1:{_port}";
 
-    public bool IsRunning => _broker is not null;
+    /// <summary>False after a stop or a kill. In a cluster of several, also when the broker has stopped itself, for example because its metadata log found the disk full.</summary>
+    public bool IsRunning => BrokerIfRunning is not null;
 
     /// <summary>The running broker.</summary>
     /// <exception cref="InvalidOperationException">It is stopped.</exception>
@@ -68,7 +70,7 @@ public sealed class KafkaNode
 
     internal int Port => _port;
 
-    internal KafkaBroker? BrokerIfRunning => _broker;
+    internal KafkaBroker? BrokerIfRunning => _broker is { IsStopping: false } broker ? broker : null;
 
     /// <summary>
     /// Stops the broker cleanly: others take over the partitions that it leads, it finishes running requests, flushes its logs and records the clean shutdown.
@@ -81,6 +83,7 @@ public sealed class KafkaNode
             _broker = null;
             _tap.End();
             await PassAsync(broker.StopAsync()).ConfigureAwait(false);
+            await AwaitSelfStopAsync(broker).ConfigureAwait(false);
         }
     }
 
@@ -93,16 +96,19 @@ public sealed class KafkaNode
             broker.Disconnect();
             _tap.End();
             await broker.KillAsync().ConfigureAwait(false);
+            await AwaitSelfStopAsync(broker).ConfigureAwait(false);
         }
     }
 
     /// <summary>Starts the stopped or killed broker again, with the same port and directory. In a cluster of several, most of them have to run by then.</summary>
     public async Task StartAgainAsync(CancellationToken cancellation = default)
     {
-        if (_broker is not null)
+        if (IsRunning)
         {
             throw new InvalidOperationException($"Broker {Id} of this cluster runs already.");
         }
+
+        await KillAsync().ConfigureAwait(false);
 
         var options = new BrokerOptions
         {
@@ -135,6 +141,7 @@ public sealed class KafkaNode
         var broker = await starting.ConfigureAwait(false);
         _port = broker.Listeners[0].Port;
         _broker = broker;
+        _selfStop = _options.Brokers > 1 ? StopOnFailureAsync(broker) : Task.CompletedTask;
     }
 
     /// <summary>Stops the broker and starts it again with the same port and directory.</summary>
@@ -158,6 +165,19 @@ public sealed class KafkaNode
     public void Pause() => _tap.Pause();
 
     public void Resume() => _tap.Resume();
+
+    /// <summary>The executable exits when its broker cannot continue, and that is how the others learn that they have to take over.</summary>
+    private async Task StopOnFailureAsync(KafkaBroker broker)
+    {
+        await broker.Failed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!broker.IsStopping)
+        {
+            _tap.End();
+            await broker.KillAsync().ConfigureAwait(false);
+        }
+    }
+
+    private Task AwaitSelfStopAsync(KafkaBroker broker) => broker.Failed.IsFaulted ? _selfStop : Task.CompletedTask;
 
     /// <summary>Waits for work of the broker. One that is alone needs no time for it.</summary>
     private Task PassAsync(Task work) => _options.Brokers == 1 ? work : _clock.PassAsync(work);

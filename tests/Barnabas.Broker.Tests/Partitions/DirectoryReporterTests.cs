@@ -20,7 +20,7 @@ public sealed class DirectoryReporterTests
         logs.GetOrCreate(new("orders", 0), Guid.NewGuid(), LogConfig.Default);
         var controller = new InMemoryController();
         var log = new LogLines();
-        controller.Published = new DirectoryReporter(InMemoryController.NodeId, new(), logs, controller, log).OnMetadataChange;
+        controller.Published = new DirectoryReporter(InMemoryController.NodeId, () => controller.Image.Cluster.Broker(InMemoryController.NodeId)!.Epoch, new(), new(), logs, controller, log).OnMetadataChange;
 
         controller.IsUnavailable = true;
         controller.Create("orders");

@@ -8,6 +8,7 @@ using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Disk;
 using Barnabas.ZooKeeper.Security;
 using Barnabas.ZooKeeper.Serving;
 using Barnabas.ZooKeeper.Sessions;
@@ -27,6 +28,9 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
     public ZooKeeperClient Tool { get; private set; } = null!;
 
     public Dictionary<string, string> SystemProperties { get; } = [];
+
+    /// <summary>The disk of the nodes that start from now on.</summary>
+    public IDisk Disk { get; set; } = FileDisk.Instance;
 
     public KafkaBroker this[int id] => _nodes[$"{id}"];
 
@@ -66,7 +70,7 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
         string[] all = [$"zookeeper.connect={Server.Address}/kafka", "listeners=PLAINTEXT://127.0.0.1:0", $"log.dirs={DirectoryOf(name)}", "log.retention.ms=-1", .. settings];
         var properties = all.Select(static line => line.Split('=', 2)).GroupBy(static pair => pair[0], static pair => pair[1])
             .Where(static values => values.Last().Length > 0).ToDictionary(static values => values.Key, static values => values.Last());
-        return _nodes[name] = await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Parse(properties), SystemProperties = SystemProperties });
+        return _nodes[name] = await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Parse(properties), SystemProperties = SystemProperties, Disk = Disk });
     }
 
     public async Task CreateTopicAsync(string name, params ImmutableArray<int> replicas)

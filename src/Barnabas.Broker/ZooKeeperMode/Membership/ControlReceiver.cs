@@ -10,7 +10,7 @@ namespace Barnabas.Broker.ZooKeeperMode.Membership;
 /// Answers LeaderAndIsr, UpdateMetadata and StopReplica. A controller writes to ZooKeeper before it sends them, so the broker takes its roles from there, and replies
 /// when it has. Thread-safe.
 /// </summary>
-internal sealed class ControlReceiver(int brokerId, BrokerLoop loop, LogManager logs, RetainedLogs retained)
+internal sealed class ControlReceiver(int brokerId, BrokerLoop loop, LogManager logs, RetainedLogs retained, WithdrawnReplicas withdrawn)
 {
     /// <summary>The lowest versions are those of Kafka 2.8, the first with topic ids.</summary>
     public IApiHandler[] Handlers =>
@@ -55,7 +55,9 @@ internal sealed class ControlReceiver(int brokerId, BrokerLoop loop, LogManager 
         };
     }
 
-    private bool IsLost(TopicPartition id) => logs.Get(id) is { } log
+    private bool IsLost(TopicPartition id) => withdrawn.All.Contains(id) || IsOnFailedDisk(id);
+
+    private bool IsOnFailedDisk(TopicPartition id) => logs.Get(id) is { } log
         ? !logs.DirectoryOf(log).IsOnline
         : logs.Directories.Any(static directory => !directory.IsOnline) && loop.Feed.Image.Topics.Partition(id.Topic, id.Partition)?.Replicas.Contains(brokerId) == true;
 

@@ -1,0 +1,69 @@
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.ZooKeeperMode;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Broker.Tests.Partitions;
+
+/// <summary>Our controller refuses remote.storage.enable, so these tests write it to ZooKeeper, as Apache Kafka does.</summary>
+public sealed class TieredTopicTests
+{
+    private const string Topic = "archive";
+    private const string Settings = $"/config/topics/{Topic}";
+
+    [Fact]
+    public async Task Tiered_topic_is_offline_and_its_files_stay_as_they_are()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 1);
+        await site.SetAsync(Settings, """{"config":{"internal.segment.bytes":"100"}}""");
+        await site.SetAsync($"/brokers/topics/{Topic}", """{"partitions":{"0":[1]}}""");
+        await site.CreateTopicAsync("orders", 1);
+        for (int restart = 0; restart < 3; restart++)
+        {
+            await site.ProduceAsync(1, Topic);
+            await site.StartBrokerAsync(1);
+        }
+
+        // The first segment is only in the remote store, and Apache Kafka finds it there by its leader epoch.
+        await site[1].StopAsync();
+        string directory = site.DirectoryOf($"1/{Topic}-0");
+        Array.ForEach(Directory.GetFiles(directory, "00000000000000000000.*"), File.Delete);
+        await site.SetAsync(Settings, """{"config":{"remote.storage.enable":"true","retention.ms":"1"}}""");
+        var before = Contents();
+        Assert.Contains("\n0 0\n", before["leader-epoch-checkpoint"]);
+
+        await site.StartBrokerAsync(1, "log.initial.task.delay.ms=0", "log.retention.check.interval.ms=1");
+
+        await site.ProduceAsync(1, "orders");
+        Assert.Equal(ErrorCode.KafkaStorageError, await QuorumSite.ProduceAsync(site[1], Topic));
+        await site.SetAsync("/config/topics/expiring", """{"config":{"retention.ms":"1"}}""");
+        await site.SetAsync("/brokers/topics/expiring", """{"partitions":{"0":[1]}}""");
+        await site.ProduceAsync(1, "expiring");
+        await QuorumSite.UntilAsync(() => site[1].Partitions.Find("expiring", 0, out var expiring) == ErrorCode.None && expiring!.Log.LogStartOffset > 0);
+        await site[1].StopAsync();
+        Assert.Equal(before, Contents());
+
+        Dictionary<string, string> Contents() => Directory.GetFiles(directory)
+            .Where(static path => path.EndsWith(".log", StringComparison.Ordinal) || path.EndsWith("checkpoint", StringComparison.Ordinal))
+            .ToDictionary(static path => Path.GetFileName(path), static path => File.ReadAllText(path, System.Text.Encoding.Latin1));
+    }
+
+    [Fact]
+    public async Task Topic_is_offline_for_as_long_as_it_is_tiered()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 1);
+        await site.CreateTopicAsync(Topic, 1);
+        await site.ProduceAsync(1, Topic);
+
+        await ConfigureAsync("true");
+        await QuorumSite.UntilAsync(() => site[1].Partitions.Find(Topic, 0, out _) == ErrorCode.KafkaStorageError);
+
+        await ConfigureAsync("false");
+        Assert.Equal(1, await site.ProduceAsync(1, Topic));
+
+        async Task ConfigureAsync(string isTiered)
+        {
+            await site.SetAsync(Settings, $$$"""{"config":{"remote.storage.enable":"{{{isTiered}}}"}}""");
+            await site.SetAsync($"/config/changes/config_change_000000090{isTiered.Length}", $$"""{"version":2,"entity_path":"topics/{{Topic}}"}""");
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.ZooKeeperMode;
+using Barnabas.Client;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Records;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Storage.Disk;
+using Barnabas.Testing;
+using Barnabas.Testing.Disks;
+
+namespace Barnabas.Broker.Tests.Replication;
+
+public sealed class FullDiskTests
+{
+    private const string Topic = "orders";
+
+    /// <summary>Long enough that no follower leaves the ISR for its lag.</summary>
+    private const string LongLag = "replica.lag.time.max.ms=600000";
+
+    [Fact]
+    public async Task Leader_hands_over_what_others_can_lead_and_is_back_when_there_is_room()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var both = DataDisk.Create(out var disk);
+        var full = await site.StartBrokerAsync(1, adjust: options => options with { Disk = both });
+        var other = await site.StartBrokerAsync(2, settings: LongLag);
+        await QuorumSite.CreateTopicAsync(full, Topic, 1, 2);
+        await QuorumSite.CreateTopicAsync(full, "idle", 1, 2);
+        await QuorumSite.CreateTopicAsync(full, "single", 1);
+        await QuorumSite.UntilWrittenAsync(full, "single");
+
+        disk.Fill();
+        await Wait.UntilAsync(async () =>
+            await QuorumSite.ProduceAsync(full, "single") == ErrorCode.KafkaStorageError && await QuorumSite.ProduceAsync(full, Topic) == ErrorCode.NotLeaderOrFollower);
+
+        await QuorumSite.UntilWrittenAsync(other, Topic);
+        await QuorumSite.UntilAsync(() => site.PartitionOf("idle").Leader == 2);
+        Assert.Equal(1, site.PartitionOf("single").Leader);
+        disk.MakeRoom();
+        Assert.Equal(ErrorCode.None, await QuorumSite.ProduceAsync(full, "single"));
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2 && site.PartitionOf("idle").Isr.Length == 2);
+        Assert.False(full.Failed.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Follower_leaves_the_isr_and_still_deletes_records()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var both = DataDisk.Create(out var disk);
+        var leader = await site.StartBrokerAsync(1, settings: LongLag);
+        var full = await site.StartBrokerAsync(2, adjust: options => options with { Disk = both });
+        await QuorumSite.CreateTopicAsync(leader, Topic, 1, 2);
+        await QuorumSite.UntilWrittenAsync(leader, Topic);
+        await QuorumSite.UntilWrittenAsync(leader, Topic);
+
+        disk.Fill();
+        await QuorumSite.UntilWrittenAsync(leader, Topic);
+        Assert.Equal([1], site.PartitionOf(Topic).Isr);
+
+        var deletion = new DeleteRecordsRequest { TimeoutMs = 25_000, Topics = [new() { Name = Topic, Partitions = [new() { Offset = 1 }] }] };
+        Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(leader, deletion, 2)).Topics[0].Partitions[0].ErrorCode);
+        full.Partitions.FindReplica(Topic, 0, out var replica);
+        Assert.Equal(1, replica!.Log.LogStartOffset);
+    }
+
+    [Fact]
+    public async Task New_partition_without_room_for_its_log_is_led_by_another()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var both = DataDisk.Create(out var disk);
+        await site.StartBrokerAsync(1, adjust: options => options with { Disk = both });
+        var other = await site.StartBrokerAsync(2, settings: LongLag);
+
+        disk.Fill();
+        await QuorumSite.CreateTopicAsync(other, Topic, 1, 2);
+
+        await QuorumSite.UntilWrittenAsync(other, Topic);
+        disk.MakeRoom();
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
+    }
+
+    [Fact]
+    public async Task Partition_keeps_a_leader_when_all_its_disks_are_full()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        IDisk[] disks = [DataDisk.Create(out var first), DataDisk.Create(out var second)];
+        KafkaBroker[] brokers = await Task.WhenAll(disks.Select((disk, index) => site.StartBrokerAsync(index + 1, adjust: options => options with { Disk = disk })));
+        await QuorumSite.CreateTopicAsync(brokers[0], Topic, 1, 2);
+        await QuorumSite.UntilWrittenAsync(brokers[0], Topic);
+
+        first.Fill();
+        second.Fill();
+        await Wait.UntilAsync(async () => await QuorumSite.ProduceAsync(brokers[0], Topic) == ErrorCode.NotLeaderOrFollower);
+        await Wait.UntilAsync(async () => await QuorumSite.ProduceAsync(brokers[1], Topic) == ErrorCode.KafkaStorageError);
+
+        first.MakeRoom();
+        second.MakeRoom();
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic) is { Leader: >= 0, Isr.Length: 2 });
+    }
+
+    /// <summary>The disk also holds the metadata log, so the node cannot even record the handover.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Voter_with_one_full_disk_makes_way(bool isActiveController)
+    {
+        await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = 3, InMemoryDisk = true, InMemoryConnections = true });
+        int active = (await kafka.Admin.DescribeMetadataQuorumAsync()).LeaderId;
+        var full = kafka.Nodes.First(node => node.Id == active == isActiveController);
+        (await kafka.Admin.CreateTopicsAsync([new NewTopic(Topic) { Assignments = [[full.Id, .. kafka.Nodes.Select(static node => node.Id).Except([full.Id])]] }])).EnsureSuccess();
+        await using var producer = kafka.CreateProducer<int, int>(new() { DeliveryTimeoutMs = 60_000 });
+        await producer.SendAsync(new ProducerRecord<int, int>(Topic, 0, null, 0, 0));
+
+        full.Disk.Fill();
+
+        await producer.SendAsync(new ProducerRecord<int, int>(Topic, 0, null, 0, 1));
+        Assert.NotSame(full, await kafka.LeaderAsync(new TopicPartition(Topic, 0)));
+        await QuorumSite.UntilAsync(() => !full.IsRunning);
+        full.Disk.MakeRoom();
+        await full.StartAgainAsync();
+        await QuorumSite.UntilAsync(() => full.Broker.Image.Topics.Partition(Topic, 0)!.Isr.Length == 3);
+    }
+
+    [Fact]
+    public async Task Leader_in_zookeeper_mode_hands_over_too()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 1);
+        var disk = new TestDisk(FileDisk.Instance);
+        site.Disk = disk;
+        await site.StartBrokerAsync(2);
+        await site.CreateTopicAsync(Topic, 2, 1);
+        await site.ProduceAsync(2, Topic);
+
+        disk.Fill();
+        await Wait.UntilAsync(async () => await QuorumSite.ProduceAsync(site[2], Topic) == ErrorCode.NotLeaderOrFollower);
+
+        Assert.Equal(1, await site.ProduceAsync(1, Topic));
+        disk.MakeRoom();
+        await QuorumSite.UntilAsync(() => site[1].Image.Topics.Partition(Topic, 0)!.Isr.Length == 2);
+    }
+}
