@@ -90,6 +90,11 @@ internal sealed class TransactionGate(
             using var answer = await link.AskAsync(ApiKey.AddPartitionsToTxn, _ => message, CancellationToken.None).ConfigureAwait(false);
             return Read(request, answer.Response);
         }
+        catch (BrokerLinkException failure) when (failure.Code == ErrorCode.UnsupportedVersion && !adds)
+        {
+            // A coordinator before Kafka 3.6 cannot verify partitions, and brokers of its time took the records without asking.
+            return PartitionsAnswer.Fine;
+        }
         catch (BrokerLinkException)
         {
             return PartitionsAnswer.Refused(ErrorCode.NetworkException);
