@@ -39,7 +39,7 @@ internal static class ReferenceTables
 
     private static string? Text(JsonElement element, string property) => element.TryGetProperty(property, out JsonElement value) ? value.GetString() : null;
 
-    private static string Root()
+    public static string Root()
     {
         if (Environment.GetEnvironmentVariable("BARNABAS_REFERENCE") is { Length: > 0 } named)
         {
