@@ -17,6 +17,9 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
 
     private const short FirstWithReliableEpochs = 9;
 
+    /// <summary>A longer name might not fit into a string of the protocol, and would fail the request for all topics. No topic can have it.</summary>
+    private const int LongestRequestedName = short.MaxValue / 3;
+
     private readonly HashSet<string> _topics = new(StringComparer.Ordinal);
     private bool _wantsAll;
     private bool _wanted = true;
@@ -66,7 +69,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
         _wanted = false;
         return new()
         {
-            Topics = _wantsAll ? null : [.. _topics.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name })],
+            Topics = _wantsAll ? null : [.. _topics.Where(static name => name.Length <= LongestRequestedName).Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name })],
             AllowAutoTopicCreation = allowAutoCreation,
         };
     }
@@ -116,6 +119,11 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
             {
                 topics[name] = ViewOf(name, topic);
             }
+        }
+
+        foreach (string name in _topics.Where(static name => name.Length > LongestRequestedName))
+        {
+            topics[name] = new(name, Guid.Empty, false, [], ErrorCode.InvalidTopicException);
         }
 
         View = new(response.ClusterId, response.ControllerId, brokers.ToImmutable(), topics.ToImmutable(), topics.Count == 0 ? ImmutableDictionary<Guid, string>.Empty : NamesOf(topics.Values)) { Version = View.Version + 1 };

@@ -107,6 +107,18 @@ public sealed class LongStringTests
         Assert.All(errors, static error => Assert.Contains("is 40000 bytes long in UTF-8, but Kafka allows at most 32767 bytes", error?.Message));
     }
 
+    [Fact]
+    public async Task Topic_name_that_no_request_can_hold_fails_only_its_own_records()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await using var producer = kafka.CreateProducer<string, string>(new ProducerOptions { MaxBlockMs = 20_000 });
+
+        var error = await Assert.ThrowsAnyAsync<KafkaException>(() => producer.SendAsync(new(Long, "key", "value")));
+
+        Assert.Equal(ErrorCode.InvalidTopicException, error.Code);
+        Assert.Equal(0, (await producer.SendAsync(new("orders", "key", "value"))).Offset);
+    }
+
     private static async Task<KafkaException?> AlterAsync(KafkaCluster kafka, ConfigAlteration alteration) =>
         (await kafka.Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> { [Orders] = [alteration] }))[Orders].Error;
 }
