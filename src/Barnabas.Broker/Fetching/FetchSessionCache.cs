@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Network.Brokers;
 
 namespace Barnabas.Broker.Fetching;
 
@@ -109,5 +110,5 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
         return id;
     }
 
-    private long NowMs() => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs() => time.MonotonicMs;
 }

@@ -11,7 +11,7 @@ internal sealed class Session : IAsyncDisposable
     public Session(string? user, int nodeId, AdminOptions options, OwnBroker? own = null)
     {
         User = user;
-        Began = LastUsed = options.Time.GetUtcNow();
+        Began = LastUsed = options.Time.GetTimestamp();
         Brokers = new(nodeId, options, own);
         Surveys = new(Brokers, options.Time);
         _admin = new(() => new(options));
@@ -20,10 +20,11 @@ internal sealed class Session : IAsyncDisposable
     /// <summary>Null in a cluster without authentication.</summary>
     public string? User { get; }
 
-    public DateTimeOffset Began { get; }
+    /// <summary>A timestamp of the monotonic clock, like <see cref="LastUsed"/>.</summary>
+    public long Began { get; }
 
     /// <summary>Guarded by the lock of the <see cref="SessionTable"/>.</summary>
-    public DateTimeOffset LastUsed { get; set; }
+    public long LastUsed { get; set; }
 
     public BrokerCalls Brokers { get; }
 

@@ -60,7 +60,7 @@ internal sealed class SessionTable : IAsyncDisposable
     /// <summary>Browsers share cookies between ports, and one machine may run several nodes, or tunnels to several clusters.</summary>
     private static string CookieOf(HttpContext http, Entrance entrance) => $"barnabas-{entrance.NodeId}-{http.Request.Host.Port}";
 
-    private bool IsExpired(Session session) => _time.GetUtcNow() - session.LastUsed > LongestIdle || (session.User is not null && _time.GetUtcNow() - session.Began > LongestLife);
+    private bool IsExpired(Session session) => _time.GetElapsedTime(session.LastUsed) > LongestIdle || (session.User is not null && _time.GetElapsedTime(session.Began) > LongestLife);
 
     private Session? Find(HttpContext http, Entrance entrance)
     {
@@ -70,7 +70,7 @@ internal sealed class SessionTable : IAsyncDisposable
                 ? _sessions.GetValueOrDefault(AnonymousToken) ?? (_sessions[AnonymousToken] = new(null, entrance.NodeId, entrance.OptionsOf(null, _time), new(_node, entrance.ListenerName)))
                 : http.Request.Cookies[CookieOf(http, entrance)] is { Length: > 0 } token ? _sessions.GetValueOrDefault(token) : null;
             session = session is { User: not null } && IsExpired(session) ? null : session;
-            session?.LastUsed = _time.GetUtcNow();
+            session?.LastUsed = _time.GetTimestamp();
             return session;
         }
     }

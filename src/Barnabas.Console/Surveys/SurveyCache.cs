@@ -15,13 +15,15 @@ internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
 
     private readonly Lock _gate = new();
     private Task<Survey>? _latest;
-    private DateTimeOffset _taken, _expires, _settled;
+    private TimeSpan _taken, _expires, _settled = TimeSpan.MinValue;
+
+    private TimeSpan Now => time.GetElapsedTime(0);
 
     public Task<Survey> CurrentAsync()
     {
         lock (_gate)
         {
-            bool isUsable = _latest is { IsCompleted: false } || (_latest is { IsCompletedSuccessfully: true } && time.GetUtcNow() < _expires && _taken > _settled);
+            bool isUsable = _latest is { IsCompleted: false } || (_latest is { IsCompletedSuccessfully: true } && Now < _expires && _taken > _settled);
             var previous = _latest is { IsCompletedSuccessfully: true } ? _latest.Result : null;
             return isUsable ? _latest! : _latest = Task.Run(() => UpdateAsync(previous ?? new(calls)));
         }
@@ -32,7 +34,7 @@ internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
     {
         lock (_gate)
         {
-            _settled = time.GetUtcNow() + Settling;
+            _settled = Now + Settling;
         }
     }
 
@@ -41,16 +43,16 @@ internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
     {
         lock (_gate)
         {
-            _latest = _latest is { IsCompleted: true } && time.GetUtcNow() - _expires > LongestUnused ? null : _latest;
+            _latest = _latest is { IsCompleted: true } && Now - _expires > LongestUnused ? null : _latest;
         }
     }
 
     private async Task<Survey> UpdateAsync(Survey survey)
     {
-        var began = time.GetUtcNow();
+        var began = Now;
         await survey.UpdateAsync(began - _taken);
-        var now = time.GetUtcNow();
-        (_taken, _expires) = (began, now.AddTicks(Math.Clamp((now - began).Ticks * RestFactor, ShortestLife.Ticks, LongestLife.Ticks)));
+        var now = Now;
+        (_taken, _expires) = (began, now + TimeSpan.FromTicks(Math.Clamp((now - began).Ticks * RestFactor, ShortestLife.Ticks, LongestLife.Ticks)));
         return survey;
     }
 }

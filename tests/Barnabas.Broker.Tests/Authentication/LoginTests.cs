@@ -214,6 +214,24 @@ public sealed class LoginTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_step_of_the_wall_clock_neither_ends_nor_extends_a_session()
+    {
+        const string Expired = "the SASL session of User:alice has expired";
+        await _node.StartAsync(("connections.max.reauth.ms", "300000"));
+        await using AdminClient admin = new(_node.Client(new AdminOptions(), Alice) with { Time = TimeProvider.System });
+        await admin.ListTopicsAsync();
+
+        _node.Time.StepWallClock(3600);
+        await admin.ListTopicsAsync();
+        Assert.DoesNotContain(Expired, _node.Log);
+
+        _node.Time.StepWallClock(-7200);
+        _node.Time.Skip(301);
+        await admin.ListTopicsAsync();
+        await Wait.UntilAsync(() => Task.FromResult(_node.Log.Contains(Expired)));
+    }
+
+    [Fact]
     public async Task The_listeners_section_of_the_JAAS_file_comes_before_KafkaServer()
     {
         string file = Path.Combine(_node.Directory, "jaas.conf");

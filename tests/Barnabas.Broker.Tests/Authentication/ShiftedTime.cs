@@ -4,10 +4,14 @@ namespace Barnabas.Broker.Tests.Authentication;
 internal sealed class ShiftedTime : TimeProvider
 {
     private long _seconds;
+    private long _wallSeconds;
 
     public void Skip(int seconds) => Interlocked.Add(ref _seconds, seconds);
 
-    public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddSeconds(Volatile.Read(ref _seconds));
+    /// <summary>Changes the date, though no time passes.</summary>
+    public void StepWallClock(int seconds) => Interlocked.Add(ref _wallSeconds, seconds);
+
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddSeconds(Volatile.Read(ref _seconds) + Volatile.Read(ref _wallSeconds));
 
     public override long GetTimestamp() => base.GetTimestamp() + (Volatile.Read(ref _seconds) * TimestampFrequency);
 }

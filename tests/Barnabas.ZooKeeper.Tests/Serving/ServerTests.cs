@@ -21,6 +21,26 @@ public sealed class ServerTests : Lab
     }
 
     [Fact]
+    public async Task A_step_of_the_wall_clock_neither_ends_nor_extends_a_session()
+    {
+        SteppedWallClock clock = new(TimeProvider.System);
+        await using var server = await ZooKeeperServer.StartAsync(new(NewPath()) { Time = clock, Serving = new() { TickMs = 50, MaxSessionTimeoutMs = 600_000 } });
+        TestSession lasting = await ConnectAsync(server.Address, options => options with { Time = clock });
+
+        foreach (int hours in (int[])[1, -2])
+        {
+            // The expiry of another session shows that the server has looked at all of them since the step.
+            TestSession silent = await ConnectAsync(server.Address, options => options with { SessionTimeout = TimeSpan.FromMilliseconds(500) });
+            await silent.AskAsync(Operation.Create("/e", mode: CreateMode.Ephemeral));
+            await silent.Client.AbandonAsync();
+            await lasting.AskAsync(Operation.Exists("/"));
+            clock.Step(TimeSpan.FromHours(hours));
+            await UntilAsync(async () => (await lasting.AskAsync(Operation.Exists("/e"))).Error != KeeperError.Ok);
+            await lasting.DoAsync(Operation.Sync());
+        }
+    }
+
+    [Fact]
     public async Task A_wrong_password_neither_takes_a_session_nor_disturbs_it()
     {
         ZooKeeperServer server = await StartAsync(Configure());

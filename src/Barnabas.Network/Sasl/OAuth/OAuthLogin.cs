@@ -22,6 +22,7 @@ internal sealed class OAuthLogin(SaslSettings settings, Func<CancellationToken, 
     // Guarded by _turn.
     private BearerToken? _token;
     private DateTimeOffset _obtainedAt;
+    private long _obtainedMs;
 
     public override string Remedy => "check the token's issuer, audience and signing key against the broker's sasl.oauthbearer.* keys, and that the clocks agree";
 
@@ -45,11 +46,13 @@ internal sealed class OAuthLogin(SaslSettings settings, Func<CancellationToken, 
         try
         {
             DateTimeOffset now = Settings.Time.GetUtcNow();
-            TimeSpan age = now - _obtainedAt;
+            long nowMs = Settings.Time.MonotonicMs;
+            // The wall clock may have been set back, and the monotonic one may stand still while the machine sleeps.
+            var age = TimeSpan.FromMilliseconds(Math.Max((now - _obtainedAt).TotalMilliseconds, nowMs - _obtainedMs));
             if (_token is not { ExpiresAt: { } end } || age >= (end - _obtainedAt) * _refreshFactor || (_token == _refused && age >= ShortestUse))
             {
                 _token = await source(cancellation).WaitAsync(Patience, Settings.Time, cancellation).ConfigureAwait(false);
-                _obtainedAt = now;
+                (_obtainedAt, _obtainedMs) = (now, nowMs);
             }
 
             return _token;
