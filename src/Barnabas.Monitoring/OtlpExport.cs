@@ -72,16 +72,26 @@ internal sealed partial class OtlpExport : IAsyncDisposable
         bool worked = true;
         while (await _timer.WaitForNextTickAsync().ConfigureAwait(false))
         {
-            await Node.RefreshAsync().ConfigureAwait(false);
-            bool works = await Aside(() => _providers.All(static provider => provider.ForceFlush())).ConfigureAwait(false);
-            if (worked && !works)
+            try
             {
-                LogRefused(_endpoint.Authority);
-            }
+                await Node.RefreshAsync().ConfigureAwait(false);
+                bool works = await Aside(() => _providers.All(static provider => provider.ForceFlush())).ConfigureAwait(false);
+                if (worked && !works)
+                {
+                    LogRefused(_endpoint.Authority);
+                }
 
-            worked = works;
+                worked = works;
+            }
+            catch (Exception failure)
+            {
+                LogFailed(failure, _endpoint.Authority);
+            }
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "Pushing the metrics to {Address} failed; the node keeps trying")]
+    private partial void LogFailed(Exception failure, string address);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -30,6 +30,9 @@ internal sealed class IdentityProvider : IDisposable
 
     public bool IsDown { get; set; }
 
+    /// <summary>Served instead of the real keys, unless null.</summary>
+    public string? KeySet { get; set; }
+
     public string KeysUrl => $"{_root}keys";
 
     public string TokenUrl => $"{_root}token";
@@ -74,7 +77,7 @@ internal sealed class IdentityProvider : IDisposable
     {
         Interlocked.Increment(ref _keyRequests);
         ECPoint point = _key.ExportParameters(false).Q;
-        return (200, $$"""{"keys":[{"kty":"EC","crv":"P-256","use":"sig","kid":"{{KeyId}}","x":"{{Base64Url.EncodeToString(point.X)}}","y":"{{Base64Url.EncodeToString(point.Y)}}"}]}""");
+        return (200, KeySet ?? $$"""{"keys":[{"kty":"EC","crv":"P-256","use":"sig","kid":"{{KeyId}}","x":"{{Base64Url.EncodeToString(point.X)}}","y":"{{Base64Url.EncodeToString(point.Y)}}"}]}""");
     }
 
     private (int, string) Token(string? authorization, string form)

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Barnabas.Broker.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Threading;
@@ -68,8 +67,9 @@ internal sealed partial class AddressQuotas(Threads threads, ILogger logger) : I
         {
             return Dns.GetHostAddresses(host);
         }
-        catch (Exception e) when (e is SocketException or ArgumentException)
+        catch (Exception e)
         {
+            // An exception that escaped from this thread would stop the process.
             LogUnknownHost(logger, host, e.Message);
             return [];
         }

@@ -396,7 +396,8 @@ public sealed class KafkaConnection : IAsyncDisposable
         }
     }
 
-    private long TicksOf(TimeSpan timeout) => (long)(timeout.TotalSeconds * _time.TimestampFrequency);
+    /// <summary>A timer throws if it is set for more than 49 days, so longer timeouts are cut to 48.</summary>
+    private long TicksOf(TimeSpan timeout) => (long)(Math.Min(timeout.TotalSeconds, 48 * TimeSpan.SecondsPerDay) * _time.TimestampFrequency);
 
     private void FailIfLate()
     {

@@ -94,9 +94,9 @@ internal sealed class Acceptor : IAcceptor
             {
                 return;
             }
-            catch (SocketException e)
+            catch (Exception e)
             {
-                // Most likely the process is out of file descriptors. The connection stays in the backlog, so retrying at once would only spin.
+                // Most likely the process is out of file descriptors or memory. The connection may still be in the backlog, so retrying at once would only spin.
                 logger.AcceptFailed(e, Endpoint.Name, DelayAfterFailure);
                 await Task.Delay(DelayAfterFailure, time).ConfigureAwait(false);
             }

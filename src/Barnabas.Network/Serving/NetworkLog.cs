@@ -37,4 +37,7 @@ internal static partial class NetworkLog
 
     [LoggerMessage(11, LogLevel.Error, "The host name {Host} cannot be resolved, so its limit in max.connections.per.ip.overrides has no effect")]
     public static partial void UnknownHostOfOverride(this ILogger logger, Exception exception, string host);
+
+    [LoggerMessage(12, LogLevel.Error, "The periodic check for idle connections failed, and will run again")]
+    public static partial void SweepFailed(this ILogger logger, Exception exception);
 }

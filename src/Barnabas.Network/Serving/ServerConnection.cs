@@ -127,12 +127,25 @@ internal sealed class ServerConnection
             return;
         }
 
-        _transport.Dispose();
-        Responses.Abort();
-        _server.Closed(this, cause);
+        // Timers close connections too, and an exception in their callbacks would stop the process.
+        Attempt(_transport.Dispose);
+        Attempt(Responses.Abort);
+        Attempt(() => _server.Closed(this, cause));
         Log(cause, reason, exception);
         // Cancels asynchronously, because the processor's callbacks could do anything on this thread.
         _ = _threads.CancelAsync(_closed);
+
+        void Attempt(Action step)
+        {
+            try
+            {
+                step();
+            }
+            catch (Exception failure)
+            {
+                _logger.ConnectionFailed(failure, Context.Id, Context.Listener.Name, cause, failure.Message);
+            }
+        }
     }
 
     /// <summary>

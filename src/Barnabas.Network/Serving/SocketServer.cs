@@ -103,7 +103,7 @@ public sealed class SocketServer : IAsyncDisposable
             period = Options.ConnectionsMaxIdle / SweepsPerIdlePeriod;
         }
 
-        _sweep = _time.CreateTimer(static server => ((SocketServer)server!).Sweep(), this, period, period);
+        _sweep = _time.CreateTimer(static server => ((SocketServer)server!).OnSweepTimer(), this, period, period);
     }
 
     /// <summary>
@@ -119,7 +119,18 @@ public sealed class SocketServer : IAsyncDisposable
             return;
         }
 
-        var connection = new ServerConnection(this, Interlocked.Increment(ref _lastIndex), listener, transport, _logger);
+        ServerConnection connection;
+        try
+        {
+            connection = new(this, Interlocked.Increment(ref _lastIndex), listener, transport, _logger);
+        }
+        catch
+        {
+            _quotas.Remove(listener, transport.RemoteEndPoint);
+            transport.Dispose();
+            throw;
+        }
+
         _connections[connection.Index] = connection;
         Metrics.Opened();
         if (_stopped)
@@ -195,6 +206,18 @@ public sealed class SocketServer : IAsyncDisposable
     internal void Ended(ServerConnection connection) => _connections.TryRemove(connection.Index, out _);
 
     internal void BudgetExhausted() => Interlocked.Increment(ref _budgetWaits);
+
+    private void OnSweepTimer()
+    {
+        try
+        {
+            Sweep();
+        }
+        catch (Exception failure)
+        {
+            _logger.SweepFailed(failure);
+        }
+    }
 
     private void Sweep()
     {

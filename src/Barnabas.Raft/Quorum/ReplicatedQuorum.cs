@@ -5,6 +5,7 @@ using Barnabas.Raft.Log;
 using Barnabas.Raft.Snapshots;
 using Barnabas.Raft.Voters;
 using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Raft.Quorum;
 
@@ -20,11 +21,13 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private readonly SnapshotTransfer _transfer;
     private readonly QuorumAddresses _addresses;
     private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly Action<Action> _post;
     private readonly ITimer _timer;
     private readonly RecordBatchBuilder _builder = new();
     private IQuorumListener? _listener;
     private QuorumMachine? _machine;
+    private string? _lastDefect;
 
     /// <summary>The end of the committed records that the listener has.</summary>
     private long _delivered;
@@ -48,6 +51,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _options = options;
         _log = log;
         _time = logOptions.Storage.Time;
+        _logger = logOptions.Storage.Logger;
         _post = post;
         _stateFile = new QuorumStateFile(logOptions.Storage.Disk, log.Directory);
         _transfer = new SnapshotTransfer(logOptions.Storage.Disk, log.Directory);
@@ -296,8 +300,14 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 Drive((machine, now) => machine.OnResponse(now, send.NodeId, send.RequestId, response));
             });
         }
-        catch (IOException)
+        catch (Exception failure)
         {
+            // Requests are retried many times a second, so only a new reason is logged.
+            if (failure is not IOException && Interlocked.Exchange(ref _lastDefect, failure.Message) != failure.Message)
+            {
+                QuorumLog.RequestFailed(_logger, failure, send.Request.GetType().Name, send.NodeId);
+            }
+
             _post(() => Drive((machine, now) => machine.OnFailure(now, send.NodeId, send.RequestId)));
         }
     }

@@ -48,7 +48,7 @@ internal sealed class PeerNetwork(EnsembleOptions options, Func<long> ensembleId
             Keep(nodeId, channel);
             return response;
         }
-        catch (Exception e) when (FrameChannel.IsLoss(e))
+        catch (Exception e)
         {
             channel?.Dispose();
             CloseIdle(nodeId);

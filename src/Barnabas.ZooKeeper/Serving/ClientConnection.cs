@@ -96,26 +96,40 @@ internal sealed class ClientConnection(ClientService service, Visitor visitor, l
     /// <summary>The oldest of this connection's commands has been applied.</summary>
     public void OnOutcome(Reply reply)
     {
-        if (_isGranted)
+        try
         {
-            Answer(Next(), reply);
-            AnswerReads();
-            return;
-        }
+            if (_isGranted)
+            {
+                Answer(Next(), reply);
+                AnswerReads();
+                return;
+            }
 
-        _isGranted = true;
-        Send((reply.IsOk ? session : Session.None).ToFrame());
-        if (!reply.IsOk)
+            _isGranted = true;
+            Send((reply.IsOk ? session : Session.None).ToFrame());
+            if (!reply.IsOk)
+            {
+                Close();
+            }
+        }
+        catch (Exception failure)
         {
-            Close();
+            Fail(failure);
         }
     }
 
     public void Notify(TreeChange change)
     {
-        if (_caller.May(Permissions.Read, change.Acls))
+        try
         {
-            Send(new WatchedEvent(change.Type, KeeperState.SyncConnected, change.Path).ToFrame());
+            if (_caller.May(Permissions.Read, change.Acls))
+            {
+                Send(new WatchedEvent(change.Type, KeeperState.SyncConnected, change.Path).ToFrame());
+            }
+        }
+        catch (Exception failure)
+        {
+            Fail(failure);
         }
     }
 
@@ -235,6 +249,13 @@ internal sealed class ClientConnection(ClientService service, Visitor visitor, l
     private void Refuse(string reason)
     {
         service.Logger.Refused(Peer, reason);
+        Close();
+    }
+
+    /// <summary>Outcomes and events are delivered on the server's loop, which an exception would stop. Only this client is affected, and it can reconnect.</summary>
+    private void Fail(Exception failure)
+    {
+        service.Logger.ConnectionFailed(failure, Peer);
         Close();
     }
 

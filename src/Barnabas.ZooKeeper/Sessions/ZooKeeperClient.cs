@@ -140,6 +140,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
         }
         catch (Exception defect)
         {
+            _options.Logger.SessionBroke(defect, Session.Id);
             _ended.Fail(defect);
         }
 
@@ -167,8 +168,13 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
             _options.Logger.Connected(Session.Id, host, port, Session.TimeoutMs);
             return await ServeAsync(channel, silence).ConfigureAwait(false);
         }
-        catch (Exception e) when (FrameChannel.IsLoss(e))
+        catch (Exception e)
         {
+            if (!FrameChannel.IsLoss(e))
+            {
+                _options.Logger.ConnectionBroke(e, host, port);
+            }
+
             LastFailure = $"{host}:{port}: {(silence.IsCancellationRequested ? "The server did not answer in time." : e.Message)}";
             return null;
         }
@@ -317,7 +323,17 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
         }
     }
 
-    private void Raise(EventType type, string path) => _options.OnEvent?.Invoke(new(type, State, _options.Connect.ToClient(path)));
+    private void Raise(EventType type, string path)
+    {
+        try
+        {
+            _options.OnEvent?.Invoke(new(type, State, _options.Connect.ToClient(path)));
+        }
+        catch (Exception failure)
+        {
+            _options.Logger.EventFailed(failure, type, path);
+        }
+    }
 
     private sealed record Call(int Xid, Operation Operation, Completion<Reply> Reply);
 }

@@ -13,7 +13,7 @@ internal sealed record ZooKeeperClientOptions(ConnectString Connect)
     public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(18);
 
     /// <summary>
-    /// Gets every watch event and change of state: one at a time, in order, and before any later reply. It may send requests, but must neither block nor throw.
+    /// Gets every watch event and change of state: one at a time, in order, and before any later reply. It may send requests, but must not block. Exceptions are logged.
     /// </summary>
     public Action<WatchedEvent>? OnEvent { get; init; }
 

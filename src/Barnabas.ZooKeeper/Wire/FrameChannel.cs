@@ -19,6 +19,7 @@ internal sealed class FrameChannel(Transport transport, Threads threads) : IDisp
     private JuteWriter? _queued;
     private long _unsent;
     private bool _isClosing;
+    private volatile Exception? _sendDefect;
 
     /// <summary>The bytes that the transport has not taken yet.</summary>
     public long Unsent => Volatile.Read(ref _unsent);
@@ -54,8 +55,17 @@ internal sealed class FrameChannel(Transport transport, Threads threads) : IDisp
     }
 
     /// <summary>Returns the length that the next frame claims, without taking it.</summary>
-    public async ValueTask<int> PeekLengthAsync() =>
-        await _reader.ReadLengthAsync().ConfigureAwait(false) is >= 0 and var length ? length : throw new EndOfStreamException("The peer closed the connection.");
+    public async ValueTask<int> PeekLengthAsync()
+    {
+        try
+        {
+            return await _reader.ReadLengthAsync().ConfigureAwait(false) is >= 0 and var length ? length : throw new EndOfStreamException("The peer closed the connection.");
+        }
+        catch (Exception) when (_sendDefect is { } defect)
+        {
+            throw new InvalidOperationException($"Sending failed: {defect.Message}", defect);
+        }
+    }
 
     public async ValueTask<JuteReader> ReceiveAsync(int maxBytes)
     {
@@ -124,9 +134,10 @@ internal sealed class FrameChannel(Transport transport, Threads threads) : IDisp
                 Sent?.Invoke();
             }
         }
-        catch (Exception e) when (IsLoss(e))
+        catch (Exception e)
         {
-            // The receiver reports the loss.
+            // The receiver reports it.
+            _sendDefect = IsLoss(e) ? null : e;
             Dispose();
         }
     }

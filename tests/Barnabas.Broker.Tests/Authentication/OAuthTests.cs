@@ -92,6 +92,33 @@ public sealed class OAuthTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_client_replaces_its_token_in_time_though_its_wall_clock_was_set_back()
+    {
+        SteppedWallClock clock = new(_node.Time);
+        await using AdminClient admin = new(_node.Client(new AdminOptions(), Credentials(IdentityProvider.Secret)) with { Time = clock });
+        await admin.ListTopicsAsync();
+
+        clock.Step(TimeSpan.FromDays(-1));
+        _node.Time.Skip(3700);
+        await admin.ListTopicsAsync();
+
+        Assert.Equal(2, _provider.TokenRequests);
+    }
+
+    [Theory]
+    [InlineData("""{"keys":[{"kty":"RSA","x5c":[null]}],"keys":1}""")]
+    [InlineData("""{"\ud800":1}""")]
+    public async Task A_malformed_key_set_leaves_the_old_keys_in_use(string keySet)
+    {
+        await _node.LogInAsync(With(_provider.Issue("alice")));
+        _provider.KeySet = keySet;
+        _node.Time.Skip(3600);
+
+        Assert.Equal("User:alice", await _node.LogInAsync(With(_provider.Issue("alice"))));
+        Assert.Contains("holds no key set", _node.Log);
+    }
+
+    [Fact]
     public async Task A_client_without_a_token_says_why()
     {
         Assert.Contains("(invalid_client): check sasl.oauthbearer.client.credentials.client.id", await _node.RefusalAsync(Credentials("not-hunter2")));

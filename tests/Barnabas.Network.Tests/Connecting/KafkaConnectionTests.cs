@@ -120,6 +120,50 @@ public sealed class KafkaConnectionTests
     }
 
     [Fact]
+    public async Task Timeout_that_is_too_long_for_a_timer_does_not_fail_its_callback()
+    {
+        var processor = new ScriptedProcessor();
+        await using var server = new TestServer(processor);
+        await using KafkaConnection connection = await ConnectAsync(server, TransportKind.Memory);
+        Task<ResponseFrame> first = connection.SendAsync(Request(1, 1), TimeSpan.FromSeconds(1), CancellationToken.None);
+        Echo(await processor.NextAsync());
+        (await first.Bounded()).Dispose();
+        Task<ResponseFrame> second = connection.SendAsync(Request(1, 2), TimeSpan.FromDays(100), CancellationToken.None);
+        Task<ResponseFrame> third = connection.SendAsync(Request(1, 3), TimeSpan.MaxValue, CancellationToken.None);
+        InboundRequest[] held = [await processor.NextAsync(), await processor.NextAsync()];
+
+        // The timer of the first request rings, and is set for the others.
+        _time.Advance(TimeSpan.FromSeconds(2));
+
+        Array.ForEach(held, Echo);
+        (await second.Bounded()).Dispose();
+        (await third.Bounded()).Dispose();
+    }
+
+    [Fact]
+    public async Task Step_of_the_wall_clock_neither_shortens_nor_extends_a_timeout()
+    {
+        var processor = new ScriptedProcessor();
+        var clock = new SteppedWallClock(_time);
+        await using var server = new TestServer(processor);
+        await using KafkaConnection connection = await KafkaConnection.ConnectAsync("127.0.0.1", server.Port, new(), clock).Bounded();
+        Task<ResponseFrame> first = connection.SendAsync(Request(1, 1), TimeSpan.FromSeconds(1), CancellationToken.None);
+        Task<ResponseFrame> second = connection.SendAsync(Request(1, 2), TimeSpan.FromSeconds(30), CancellationToken.None);
+        Echo(await processor.NextAsync());
+        (await first.Bounded()).Dispose();
+        InboundRequest unanswered = await processor.NextAsync();
+
+        clock.Step(TimeSpan.FromHours(1));
+        _time.Advance(TimeSpan.FromSeconds(29));
+        Assert.False(connection.HasFailed);
+
+        clock.Step(TimeSpan.FromHours(-2));
+        _time.Advance(TimeSpan.FromSeconds(2));
+        Assert.IsType<TimeoutException>((await Assert.ThrowsAsync<IOException>(() => second.Bounded())).InnerException);
+        Echo(unanswered);
+    }
+
+    [Fact]
     public async Task Cancelled_request_does_not_disturb_the_next()
     {
         var processor = new ScriptedProcessor();

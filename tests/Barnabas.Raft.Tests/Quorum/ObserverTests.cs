@@ -15,11 +15,13 @@ public sealed class ObserverTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact]
-    public void Slow_observer_goes_on_asking_for_the_leader()
+    [Theory]
+    [InlineData(typeof(IOException))]
+    [InlineData(typeof(InvalidOperationException))]
+    public void Slow_observer_goes_on_asking_for_the_leader(Type failure)
     {
         SlowTime time = new();
-        VacantNetwork network = new();
+        VacantNetwork network = new((Exception)Activator.CreateInstance(failure, "Nobody is there.")!);
         MetadataLogOptions log = new() { LogDirectory = _directory.Path, Storage = new StorageContext(time, new Random(1)) };
         using ReplicatedQuorum quorum = new(new() { Node = new QuorumNode(new Voter(new ReplicaKey(9, Guid.Empty))), Voters = [1, 2, 3], Network = network, Random = new Random(1), Times = new() }, MetadataLog.Open(log), log, static action => action());
 
@@ -67,14 +69,14 @@ public sealed class ObserverTests : IDisposable
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 
-    private sealed class VacantNetwork : IQuorumNetwork
+    private sealed class VacantNetwork(Exception failure) : IQuorumNetwork
     {
         public int Requests { get; private set; }
 
         public Task<QuorumResponse> SendAsync(int nodeId, NodeAddress? address, QuorumRequest request)
         {
             Requests++;
-            return Task.FromException<QuorumResponse>(new IOException("Nobody is there."));
+            return Task.FromException<QuorumResponse>(failure);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Sasl;
@@ -81,7 +80,7 @@ internal sealed class SigningKeys
         {
             keys = Parse(await _endpoint.GetAsync(_stopping).ConfigureAwait(false));
         }
-        catch (IOException e)
+        catch (Exception e) when (!_stopping.IsCancellationRequested)
         {
             AuthenticationLog.NoSigningKeys(_logger, e.Message);
         }
@@ -108,8 +107,9 @@ internal sealed class SigningKeys
             string text = Encoding.UTF8.GetString(json).TrimStart('\uFEFF');
             return JsonNode.Parse(text) is JsonObject set && set["keys"] is JsonArray ? [.. new JsonWebKeySet(text).GetSigningKeys()] : throw new IOException(problem);
         }
-        catch (Exception e) when (e is ArgumentException or JsonException)
+        catch (Exception e) when (e is not IOException)
         {
+            // The parsers throw exceptions of many types, such as InvalidOperationException for a lone surrogate in a name.
             throw new IOException(problem, e);
         }
     }

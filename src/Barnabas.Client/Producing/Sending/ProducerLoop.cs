@@ -437,9 +437,9 @@ internal sealed class ProducerLoop : IDisposable
             // The producer has been closed.
             return;
         }
-        catch (KafkaException e)
+        catch (Exception e)
         {
-            Post(new(LoopEventKind.RefreshedMetadata) { Error = e });
+            Post(new(LoopEventKind.RefreshedMetadata) { Error = e as KafkaException });
             return;
         }
 

@@ -200,14 +200,15 @@ internal sealed class TransactionManager
             await _coordinators.AnnounceAsync(_identity, partitions).ConfigureAwait(false);
             _loop.OnAnnounced(partitions);
         }
-        catch (KafkaException failure)
-        {
-            Fail(failure);
-            await _loop.DiscardAsync(failure).ConfigureAwait(false);
-        }
         catch (OperationCanceledException)
         {
             // The producer is closed, which fails the records that wait for this.
+        }
+        catch (Exception e)
+        {
+            KafkaException failure = e as KafkaException ?? new(ErrorCode.UnknownServerError, $"The partitions could not be added to the transaction: {e.Message}", e);
+            Fail(failure);
+            await _loop.DiscardAsync(failure).ConfigureAwait(false);
         }
     }
 
