@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Directories;
 
 namespace Barnabas.Broker.Configuration;
@@ -6,6 +7,9 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>Rules that involve several keys, beyond the allowed values of each key.</summary>
 internal static class BrokerConfigurationRules
 {
+    /// <summary>The keys whose text goes into the metadata with a node's registration.</summary>
+    private static readonly string[] Registered = ["broker.rack", "listeners", "advertised.listeners"];
+
     public static IEnumerable<string> Check(BrokerConfiguration configuration, ConfigLayers layers)
     {
         if (layers.IsSet("node.id") && layers["node.id"] is int nodeId && layers["broker.id"] is int brokerId && nodeId != brokerId)
@@ -36,6 +40,11 @@ internal static class BrokerConfigurationRules
         foreach (string error in GroupConfigurationRules.Check(configuration, layers))
         {
             yield return error;
+        }
+
+        foreach (string key in Registered.Where(key => StringLimit.IsExceededBy(configuration.TextOf(key))))
+        {
+            yield return $"{key} must not be longer than {StringLimit.MaxBytes} bytes.";
         }
 
         if (configuration.ReplicaFetchWaitMaxMs > configuration.ReplicaLagTimeMaxMs)

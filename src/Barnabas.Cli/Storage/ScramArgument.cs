@@ -38,6 +38,11 @@ internal static class ScramArgument
         };
         var parts = PartsOf(text[(equals + 1)..]);
         string name = parts.GetValueOrDefault("name") ?? throw new ToolException("You must supply 'name' to add-scram");
+        if (Encoding.UTF8.GetByteCount(name) > short.MaxValue)
+        {
+            throw new ToolException($"The name in add-scram must not be longer than {short.MaxValue} bytes.");
+        }
+
         int iterations = IterationsOf(parts, mechanism);
         byte[] salted = SaltedPassword(parts, hash, iterations, out byte[] salt);
         byte[] clientKey = Mac(hash, salted, "Client Key");

@@ -1,4 +1,6 @@
 using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.ZooKeeperMode;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
@@ -8,6 +10,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 using Barnabas.Testing;
+using ConfigurationException = Barnabas.Broker.Configuration.ConfigurationException;
 
 namespace Barnabas.Broker.Tests.Requests;
 
@@ -78,14 +81,32 @@ public sealed class LongStringTests
         await using var kafka = await KafkaCluster.StartAsync();
         await kafka.CreateTopicAsync("orders", 1, (Throttled, Replicas(0)));
 
-        var error = await AlterAsync(kafka, new(Throttled, Replicas(3000), ConfigOperation.Append));
+        var error = await AlterAsync(kafka.Admin, new(Throttled, Replicas(3000), ConfigOperation.Append));
 
         Assert.Equal(ErrorCode.InvalidConfig, error?.Code);
         Assert.Contains($"The value of {Throttled} would be longer than 32767 bytes", error!.Message);
         Assert.Equal(Replicas(0), kafka.Broker.Image.Configurations.OfTopic("orders")[Throttled]);
-
-        static string Replicas(int first) => string.Join(',', Enumerable.Range(first, 3000).Select(static partition => $"{partition}:1"));
     }
+
+    [Fact]
+    public async Task List_in_a_znode_cannot_grow_beyond_the_limit_and_one_that_is_beyond_it_can_be_deleted()
+    {
+        const string Znode = "/config/topics/orders";
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 1);
+        await site.CreateTopicAsync("orders", 1);
+        await site.SetAsync(Znode, $$$"""{"version":1,"config":{"{{{Throttled}}}":"{{{Replicas(0)}}},{{{Replicas(3000)}}}"}}""");
+        await using var admin = ZooKeeperSite.AdminOf(await site.StartBrokerAsync(1));
+
+        Assert.Contains("...40889-bytes-", (await admin.DescribeConfigsAsync([Orders]))[Orders].Value.Find(Throttled)!.Value);
+        Assert.Null(await AlterAsync(admin, ConfigAlteration.Delete(Throttled)));
+        Assert.Null(await AlterAsync(admin, ConfigAlteration.Set(Throttled, Replicas(0))));
+        Assert.Equal(ErrorCode.InvalidConfig, (await AlterAsync(admin, new(Throttled, Replicas(3000), ConfigOperation.Append)))?.Code);
+        Assert.InRange((await site.GetAsync(Znode))!.Length, Replicas(0).Length, short.MaxValue);
+    }
+
+    [Fact]
+    public async Task Node_with_a_long_rack_does_not_start() => Assert.Contains(
+        "broker.rack must not be longer than 32767 bytes", (await Assert.ThrowsAsync<ConfigurationException>(() => KafkaCluster.StartAsync(("broker.rack", Long)))).Message);
 
     [Fact]
     public async Task Our_clients_say_which_string_is_too_long()
@@ -99,7 +120,7 @@ public sealed class LongStringTests
 
         KafkaException?[] errors =
         [
-            await AlterAsync(kafka, ConfigAlteration.Set(Throttled, Long)),
+            await AlterAsync(kafka.Admin, ConfigAlteration.Set(Throttled, Long)),
             await Assert.ThrowsAnyAsync<KafkaException>(async () => await producer.InitTransactionsAsync(bound.Token)),
             await Assert.ThrowsAnyAsync<KafkaException>(async () => await consumer.PollAsync(TimeSpan.FromSeconds(30), bound.Token)),
         ];
@@ -119,6 +140,8 @@ public sealed class LongStringTests
         Assert.Equal(0, (await producer.SendAsync(new("orders", "key", "value"))).Offset);
     }
 
-    private static async Task<KafkaException?> AlterAsync(KafkaCluster kafka, ConfigAlteration alteration) =>
-        (await kafka.Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> { [Orders] = [alteration] }))[Orders].Error;
+    private static string Replicas(int first) => string.Join(',', Enumerable.Range(first, 3000).Select(static partition => $"{partition}:1"));
+
+    private static async Task<KafkaException?> AlterAsync(IAdminClient admin, ConfigAlteration alteration) =>
+        (await admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> { [Orders] = [alteration] }))[Orders].Error;
 }

@@ -115,6 +115,7 @@ public sealed class StorageToolTests : IDisposable
     [InlineData("format -c {config} -t x -S SCRAM-SHA-256=[name=a", "Expected configuration string to end with ]")]
     [InlineData("format -c {config} -t x -S SCRAM-SHA-256=[name]", "No equals sign found in SCRAM component: name")]
     [InlineData("format -c {config} -t x -S SCRAM-SHA-256=[password=b]", "You must supply 'name' to add-scram")]
+    [InlineData("format -c {config} -t x -S SCRAM-SHA-256=[name={long},password=b]", "The name in add-scram must not be longer than 32767 bytes.")]
     [InlineData("format -c {config} -t x -S SCRAM-SHA-256=[name=a]", "You must supply one of 'password' or 'saltedpassword' to add-scram")]
     [InlineData("format -c {config} -t x -S SCRAM-SHA-256=[name=a,saltedpassword=YCE=]", "You must supply 'salt' with 'saltedpassword' to add-scram")]
     [InlineData("format -c {config} -t x -S SCRAM-SHA-256=[name=a,password=b,salt=?]", "Failed to decode given salt: ?")]
@@ -124,7 +125,7 @@ public sealed class StorageToolTests : IDisposable
     [InlineData("format -c {config} -t x -r 3.4 -S SCRAM-SHA-512=[name=a,password=b]", "SCRAM is only supported in metadata.version 3.5-IV2 or later.")]
     public async Task A_wrong_flag_gets_a_sentence_and_exit_code_1(string arguments, string sentence)
     {
-        Assert.Contains(sentence, (await RunAsync(arguments.Replace("{config}", Config("a")))).Failed().Error);
+        Assert.Contains(sentence, (await RunAsync(arguments.Replace("{config}", Config("a")).Replace("{long}", new('x', 40_000)))).Failed().Error);
         Assert.False(Directory.Exists(Path.Combine(_directory, "a")));
     }
 
