@@ -5,12 +5,12 @@ namespace Barnabas.Coordination.Groups.Offsets;
 
 /// <summary>
 /// The deleted topics that may still have offsets in a shard. The catalog reports a deletion only to an active shard, so deletions that were missed are
-/// inferred from offsets whose topic id the catalog does not know. Not recorded; owned by the shard's loop.
+/// inferred from offsets whose topic the catalog does not know: by id, or by name if they have no id. Not recorded; owned by the shard's loop.
 /// </summary>
 internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pending)
 {
     /// <summary>
-    /// How long a topic id must stay unknown to count as deleted, because the catalog may be behind that of the previous coordinator. A deletion is also
+    /// How long a topic must stay unknown to count as deleted, because the catalog may be behind that of the previous coordinator. A deletion is also
     /// remembered at least this long, for commits that were on their way.
     /// </summary>
     private const int GraceMs = 60_000;
@@ -21,7 +21,8 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
     /// <summary>The position in the log of the last offset that was replayed.</summary>
     public long LastRecordOffset { get; set; } = -1;
 
-    public bool Contains(string topic, Guid id) => _deletions.TryGetValue(topic, out var deletions) && deletions.Exists(deletion => deletion.Id == id);
+    public bool Contains(string topic, Guid id) =>
+        id != Guid.Empty && _deletions.TryGetValue(topic, out var deletions) && deletions.Exists(deletion => deletion.Id == id);
 
     /// <summary>Whether an offset belongs to a deleted topic. One without an id does if it was committed before the deletion.</summary>
     public bool Owns(string topic, in CommittedOffset offset)
@@ -51,6 +52,11 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         {
             // A catalog that was behind for longer than the grace period has caught up.
             _deletions.GetValueOrDefault(name)?.RemoveAll(deletion => deletion.Id == change.Catalog.Find(name)?.Id);
+            if (_unknownSinceMs.Remove((name, Guid.Empty), out long sinceMs) && decision.ElapsedMs - sinceMs >= GraceMs)
+            {
+                // The name was missing for too long for this to be the topic of the offsets that have no id.
+                Add(name, new(Guid.Empty, LastRecordOffset, decision.ElapsedMs));
+            }
         }
     }
 
@@ -65,7 +71,7 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
             {
                 stale.Add(topic);
             }
-            else if (offset.TopicId != Guid.Empty && decision.Topics.Offset >= 0 && decision.Topics.Find(offset.TopicId) is null)
+            else if (decision.Topics.Offset >= 0 && (offset.TopicId == Guid.Empty ? decision.Topics.Find(topic) : decision.Topics.Find(offset.TopicId)) is null)
             {
                 unknown[(topic, offset.TopicId)] = _unknownSinceMs.GetValueOrDefault((topic, offset.TopicId), decision.ElapsedMs);
             }
@@ -74,8 +80,8 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         _unknownSinceMs = unknown;
         foreach (var ((name, id), _) in unknown.Where(entry => decision.ElapsedMs - entry.Value >= GraceMs))
         {
-            // Nothing tells which topic an offset without an id was committed for, so those stay.
-            Add(name, new(id, LastRecordOffset: -1, decision.ElapsedMs));
+            // While the name is in use, an offset without an id may be of the new topic.
+            Add(name, new(id, id == Guid.Empty ? LastRecordOffset : -1, decision.ElapsedMs));
             stale.Add(name);
         }
 

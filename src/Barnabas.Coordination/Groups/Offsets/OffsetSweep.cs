@@ -25,9 +25,12 @@ internal sealed partial class OffsetSweep(
     /// <summary>The names under which offsets of deleted topics have yet to be removed.</summary>
     private readonly Queue<string> _deletedTopics = new();
 
+    private readonly TopicIdBackfill _backfill = new(committed, pending, deleted, logger);
+
     public void OnLoaded(Decision decision)
     {
         LookForDeletedTopics(decision);
+        _backfill.Begin(decision);
         decision.SetTimer(Expiry, configuration.Broker.OffsetsRetentionCheckIntervalMs);
     }
 
@@ -47,6 +50,10 @@ internal sealed partial class OffsetSweep(
         if (timer == Deletion)
         {
             SweepDeletedTopics(decision);
+        }
+        else if (timer == TopicIdBackfill.Timer)
+        {
+            _backfill.OnTimer(decision);
         }
         else
         {
@@ -128,6 +135,7 @@ internal sealed partial class OffsetSweep(
         if (_groups.Count == 0)
         {
             LookForDeletedTopics(decision);
+            _backfill.Begin(decision);
             foreach (var group in groups.All)
             {
                 _groups.Enqueue(group.Id);

@@ -127,7 +127,7 @@ public sealed class ForeignGroupTests
     /// <summary>Any value will do, because none is read.</summary>
     private static CoordinatorRecord Value(short type, IMessage key) => new(type, key, new ShareGroupMetadataValue(), 0);
 
-    private CoordinatorRecord Offset() => OffsetBench.Record(Id, "foo", 0, new() { Offset = 5, CommitTimestamp = Bench.NowMs });
+    private CoordinatorRecord Offset() => OffsetBench.Record(Id, "foo", 0, new() { Offset = 5, CommitTimestamp = Bench.NowMs, TopicId = ConsumerBench.Foo });
 
     private void Load(params CoordinatorRecord[] records)
     {

@@ -17,6 +17,8 @@ public sealed class ClassicGroupOffsetsTests
         Broker = new() { InitialRebalanceDelayMs = 0, OffsetsRetentionMs = RetentionMs, OffsetsRetentionCheckIntervalMs = 1000 },
     });
 
+    public ClassicGroupOffsetsTests() => _bench.ChangeTopics(topics => topics.With("t", 1).With("u", 1));
+
     [Fact]
     public void Member_commits_with_its_generation_only()
     {

@@ -136,6 +136,7 @@ public sealed class OffsetCommitTests
     [Fact]
     public void Retention_for_ever_does_not_overflow()
     {
+        _bench.ChangeTopics(topics => topics.With("t", 1));
         var request = OffsetBench.CommitOf("g", "t", (0, 1));
         request.RetentionTimeMs = long.MaxValue;
 
