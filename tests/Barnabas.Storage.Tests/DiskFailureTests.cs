@@ -47,6 +47,24 @@ public sealed class DiskFailureTests
     }
 
     [Fact]
+    public void Log_that_starts_over_on_a_full_disk_does_not_claim_the_records_that_it_has_deleted()
+    {
+        var disk = new FaultyDisk();
+        using var fixture = new LogFixture(disk: disk);
+        fixture.Add(3, leaderEpoch: 1);
+        disk.Free = 0;
+
+        Assert.Equal(ErrorCode.KafkaStorageError, fixture.Log.TruncateFullyAndStartAt(10));
+
+        Assert.Equal((10, 10, -1), (fixture.Log.LogStartOffset, fixture.Log.LogEndOffset, fixture.Log.Epochs.LatestEpoch));
+        Assert.Equal(ErrorCode.KafkaStorageError, fixture.Append(Batch.Of(1)).ErrorCode);
+        disk.Free = long.MaxValue;
+        Assert.Equal(10, fixture.Add(2, leaderEpoch: 2).BaseOffset);
+        Assert.False(fixture.Log.IsFailed);
+        Assert.Equal([(10, "v0"), (11, "v1")], LogFixture.ReadAll(fixture.ReopenAfterCleanStop()));
+    }
+
+    [Fact]
     public void Full_disk_is_told_once_until_the_log_moves_on()
     {
         var disk = new FaultyDisk();

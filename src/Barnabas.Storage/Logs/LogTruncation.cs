@@ -109,14 +109,22 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         }
 
         LogSegment first = state.NewSegment(offset);
-        first.Create(state.Config.Preallocate ? state.Config.SegmentBytes : 0);
-        state.Segments = SegmentSet.Empty.With(first);
-        state.Snapshots.DeleteAll();
-        state.Producers.Clear(offset);
-        state.LogEndOffset = offset;
-        SettleAfterTruncation(offset, offset);
-        state.Epochs.Clear();
-        state.PublishFirstUnstableOffset();
+        try
+        {
+            first.Create(state.Config.Preallocate ? state.Config.SegmentBytes : 0);
+        }
+        finally
+        {
+            // The old records are gone even if the disk is still full. The segment then creates its files when it first needs them.
+            state.Segments = SegmentSet.Empty.With(first);
+            state.Snapshots.DeleteAll();
+            state.Producers.Clear(offset);
+            state.LogEndOffset = offset;
+            SettleAfterTruncation(offset, offset);
+            state.Epochs.Clear();
+            state.PublishFirstUnstableOffset();
+        }
+
         SaveEpochs(hasDeletedSegments: true);
         StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
     }
