@@ -59,6 +59,36 @@ public sealed class PowerCutTests
         Assert.Equal((4, 4), (log.RecoveryPoint, log.RecoveryStart));
     }
 
+    [Fact]
+    public void Recovery_point_from_before_a_truncation_does_not_vouch_for_the_records_after_it()
+    {
+        for (int seed = 0; seed < 20; seed++)
+        {
+            var disk = new PowerCutDisk(TimeProvider.System);
+            PartitionLog log = Open(disk, recoveryPoint: 0);
+            log.AppendAsLeader(Batch.Of(2), 0);
+            log.AppendAsLeader(Batch.Of(8), 0);
+            Assert.Equal(ErrorCode.None, log.Flush());
+            long checkpoint = log.RecoveryStart;
+            Assert.Equal(ErrorCode.None, log.TruncateTo(2));
+            log.AppendAsLeader(Batch.Of(3), 1);
+            Assert.Equal(ErrorCode.None, log.Roll());
+            log.AppendAsLeader(Batch.Of(1), 1);
+
+            log = Open(disk.AfterPowerCut(new Random(seed)), checkpoint);
+
+            Assert.Equal(Enumerable.Range(0, (int)log.LogEndOffset), LogFixture.ReadAll(log).Select(static record => (int)record.Offset));
+        }
+
+        static PartitionLog Open(PowerCutDisk disk, long recoveryPoint) => PartitionLog.Open(new PartitionLogOptions
+        {
+            TopicPartition = new TopicPartition("topic", 0),
+            Directory = "/data/topic-0",
+            Context = new StorageContext(TimeProvider.System, new Random(1)) { Disk = disk, Background = static _ => { } },
+            RecoveryPoint = recoveryPoint,
+        });
+    }
+
     private sealed class Life(int seed)
     {
         private static readonly TopicPartition Partition = new("topic", 0);

@@ -27,6 +27,9 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// </summary>
     private long _closedEnd = isAsClosed || state.LogEndOffset == 0 ? state.LogEndOffset : -1;
 
+    /// <summary>The highest <see cref="RecoveryStart"/> that a truncation has taken back, and that the checkpoint may still have. Guarded by the append lock.</summary>
+    private long _staleRecoveryStart = -1;
+
     /// <summary>As <see cref="StorageContext.Uptime"/>.</summary>
     public long LastFlush => Volatile.Read(ref _lastFlush);
 
@@ -53,7 +56,25 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     {
         _syncedSegmentBase = Math.Min(_syncedSegmentBase, state.Segments.Active.BaseOffset);
         _closedEnd = -1;
+        _staleRecoveryStart = Math.Max(_staleRecoveryStart, _recoveryStart);
         _recoveryStart = Math.Min(_recoveryStart, StartFor(state.RecoveryPoint));
+    }
+
+    /// <summary>
+    /// Called under the append lock before a segment is created. If a checkpoint from before a truncation would make recovery begin with that segment, the
+    /// active one is flushed first, because nothing would check it after a loss of power. All earlier ones have been flushed, by this rule or before the truncation.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public void OnRolling(long baseOffset)
+    {
+        if (baseOffset <= _staleRecoveryStart)
+        {
+            state.Segments.Active.BecomeInactive();
+            state.Segments.Active.Sync(indexes: true);
+            state.Epochs.Save(state.LogEndOffset);
+            state.Context.Disk.SyncDirectory(state.Directory);
+            state.RecoveryPoint = state.LogEndOffset;
+        }
     }
 
     /// <summary>Called when the log is closed and all of it is on the disk.</summary>

@@ -90,6 +90,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             return active;
         }
 
+        flusher.OnRolling(baseOffset);
         LogSegment next = state.NewSegment(baseOffset);
         try
         {
