@@ -20,6 +20,12 @@ internal sealed class BatchFilter(
     /// <summary>Hashes of the keys in faulty batches. Those batches stay, so their keys would come back if the tombstones went.</summary>
     private readonly HashSet<ulong> _pinned = [];
 
+    /// <summary>The highest leader epoch so far. It begins at 0, because no replica can have records of an epoch before that.</summary>
+    private int _leaderEpoch;
+
+    /// <summary>Whether the current batch is the first of its leader epoch.</summary>
+    private bool _startsEpoch;
+
     /// <summary>Returns what is left of the batch: the same batch, a smaller one, one without records, or nothing. Valid until the next call.</summary>
     /// <param name="batch">One whole batch of format 2.</param>
     /// <param name="aborted">The entry that the transaction index needs for an abort marker that is kept, or null.</param>
@@ -28,6 +34,8 @@ internal sealed class BatchFilter(
         aborted = null;
         var header = new RecordBatchHeader(batch.Span);
         RecordBatchAttributes attributes = header.Attributes;
+        _startsEpoch = header.PartitionLeaderEpoch > _leaderEpoch;
+        _leaderEpoch = Math.Max(_leaderEpoch, header.PartitionLeaderEpoch);
         bool isSpentMarker = attributes.IsControl && transactions.IsSpent(batch, out aborted);
         bool isPastHorizon = attributes.HasDeleteHorizon && header.BaseTimestamp <= now;
         if (isSpentMarker ? isPastHorizon : !attributes.IsControl && transactions.IsAborted(header))
@@ -131,14 +139,15 @@ internal sealed class BatchFilter(
     }
 
     /// <summary>
-    /// Returns nothing, or only the batch header if that is the last trace of a producer in the log or the last batch of the run. Without the latter, a
-    /// follower or consumer could never reach the end of a log whose active segment is empty.
+    /// Returns nothing, or only the batch header if that is the last trace of a producer in the log, the last batch of the run, or the first of a leader epoch.
+    /// Without the last batch, a follower or consumer could never reach the end of a log whose active segment is empty. Without the first, a replica that copies
+    /// this log would place the start of the epoch too late, and as the leader would let a returning replica keep records that were never committed.
     /// </summary>
     private ReadOnlyMemory<byte> WithoutRecords(ReadOnlyMemory<byte> batch)
     {
         var header = new RecordBatchHeader(batch.Span);
         bool isNeeded = header.HasProducerId && producers.TryGetValue(header.ProducerId, out LastOfProducer last)
             && (last.DataOffset >= 0 ? header.LastOffset == last.DataOffset : header.Attributes.IsControl && header.ProducerEpoch == last.Epoch);
-        return isNeeded || header.NextOffset == end ? RecordBatchStamp.WithoutRecords(batch.Span) : default(ReadOnlyMemory<byte>);
+        return isNeeded || _startsEpoch || header.NextOffset == end ? RecordBatchStamp.WithoutRecords(batch.Span) : default(ReadOnlyMemory<byte>);
     }
 }

@@ -34,6 +34,27 @@ public sealed class CompactionTests
     }
 
     [Fact]
+    public void Follower_that_copies_a_compacted_log_learns_where_each_leader_epoch_starts()
+    {
+        using var leader = new LogFixture(KeyedLog.Config);
+        using var follower = new LogFixture(KeyedLog.Config);
+        foreach ((int epoch, string key) in new[] { (0, "b"), (0, "a"), (1, "a"), (1, "a"), (2, "a"), (2, "a") })
+        {
+            leader.Append(KeyedLog.BatchOf(RecordBatchOptions.Default, Batch.Time, (key, "1")), epoch);
+        }
+
+        Assert.True(leader.Log.RollAndCompact(leader.Now));
+        (_, var memory, int length) = leader.Log.ReadToMemory(0, int.MaxValue, minOneMessage: true, long.MaxValue);
+        using (memory)
+        {
+            Assert.Equal(ErrorCode.None, follower.Log.AppendAsFollower(memory!.Memory[..length]).ErrorCode);
+        }
+
+        Assert.Equal([(0, "b", "1"), (5, "a", "1")], leader.Log.Committed());
+        Assert.Equal([new(0, 0), new(1, 2), new(2, 4)], follower.Log.Epochs.Entries);
+    }
+
+    [Fact]
     public void Deletion_is_told_for_as_long_as_delete_retention_says_and_then_forgotten()
     {
         using var fixture = new LogFixture(KeyedLog.Config);
