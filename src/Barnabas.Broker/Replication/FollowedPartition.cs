@@ -24,6 +24,9 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>How often in a row the leader had an error for it.</summary>
     public int Failures { get; set; }
 
+    /// <summary>Whether the log has records above <see cref="Offset"/> that the next fetch must not confirm yet, because their flush has failed.</summary>
+    public bool NeedsFlush { get; set; }
+
     /// <summary>Whether it is left out because enough has been copied.</summary>
     public bool IsResting { get; set; }
 

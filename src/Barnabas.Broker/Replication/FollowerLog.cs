@@ -24,6 +24,14 @@ internal static class FollowerLog
             return data.ErrorCode;
         }
 
+        if (followed.NeedsFlush)
+        {
+            // The response repeats records that the log has already.
+            var flushed = partition.Log.Flush();
+            followed.NeedsFlush = flushed != ErrorCode.None;
+            return flushed;
+        }
+
         if (data.DivergingEpoch.EndOffset >= 0)
         {
             var own = partition.Log.OffsetForLeaderEpoch(data.DivergingEpoch.Epoch);
@@ -33,7 +41,9 @@ internal static class FollowerLog
 
         var records = data.Records.IsNull ? default : data.Records.Memory;
         var error = FirstOffsetBefore(partition, records, data.LogStartOffset) is { } first ? partition.StartOverAsFollower(first, followed.LeaderEpoch) : ErrorCode.None;
-        return error != ErrorCode.None ? error : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
+        error = error != ErrorCode.None ? error : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
+        followed.NeedsFlush = error == ErrorCode.KafkaStorageError && partition.Log.LogEndOffset > followed.Offset;
+        return error;
     }
 
     /// <summary>

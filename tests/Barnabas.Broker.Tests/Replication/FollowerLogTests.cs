@@ -13,6 +13,7 @@ public sealed class FollowerLogTests : IDisposable
 {
     private const int Epoch = 4;
 
+    private readonly TestDisk _disk = new(new MemoryDisk(TimeProvider.System));
     private readonly Partition _partition;
 
     public FollowerLogTests()
@@ -21,7 +22,7 @@ public sealed class FollowerLogTests : IDisposable
         {
             TopicPartition = new("t", 0),
             Directory = "/logs/t-0",
-            Context = new(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System), Background = static _ => { } },
+            Context = new(TimeProvider.System, new Random(1)) { Disk = _disk, Background = static _ => { } },
         });
         _partition = new(new("t", 0), Guid.NewGuid(), log, 0, new() { BrokerId = 2, Time = TimeProvider.System });
         _partition.Follow(new() { Replicas = [1, 2], Directories = [Guid.Empty, Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = Epoch, PartitionEpoch = 1 });
@@ -90,6 +91,22 @@ public sealed class FollowerLogTests : IDisposable
         Assert.Equal(ErrorCode.OffsetOutOfRange, FollowerLog.Take(_partition, followed, new() { HighWatermark = 0, Records = new(Batch(1, 3)) }));
 
         Assert.Equal((0, 3), (_partition.Log.LogStartOffset, _partition.Log.LogEndOffset));
+    }
+
+    [Fact]
+    public void Follower_whose_flush_has_failed_on_a_full_disk_goes_on_once_there_is_room()
+    {
+        _partition.Log.UpdateConfig(new() { FlushMessages = 1 });
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        ErrorCode TakeFirstBatch() => FollowerLog.Take(_partition, followed, new() { Records = new(Batch(0, 3)) });
+
+        // The records fit, but not the checkpoint of their epoch. After an error, the fetcher asks for the same offset again.
+        _disk.Room = Batch(0, 3).Length;
+        Assert.Equal((ErrorCode.KafkaStorageError, 3), (TakeFirstBatch(), _partition.Log.LogEndOffset));
+        Assert.NotEqual(ErrorCode.None, TakeFirstBatch());
+        _disk.MakeRoom();
+
+        Assert.Equal((ErrorCode.None, 3, 3), (TakeFirstBatch(), _partition.Log.LogEndOffset, _partition.Log.RecoveryPoint));
     }
 
     private static byte[] Batch(long baseOffset, int count, CompressionCodec codec = CompressionCodec.None)
