@@ -25,13 +25,14 @@ internal abstract class Client : SimulatedProcess
     /// <param name="action">The thing.</param>
     protected void Soon(int pause, Action action) => In(1 + _random.Next(2 * pause), action);
 
-    /// <summary>Returns the leader that some broker knows of; sometimes just any replica.</summary>
+    /// <summary>Returns the leader that some broker knows of; sometimes just any replica, or a process that the leader has replaced.</summary>
     protected SimulatedBroker SomeLeader(int othersOf10 = 0)
     {
         var registered = Cluster.Controller.Image.Topics.Partition(Cluster.TopicId, Partition)!;
         var source = Cluster.Brokers[registered.Replicas[_random.Next(registered.Replicas.Length)] - 1];
         int leader = source.HasJoined && _random.Next(10) >= othersOf10 ? source.Image.Topics.Partition(Cluster.TopicId, Partition)?.Leader ?? -1 : -1;
-        return leader < 0 ? source : Cluster.Brokers[leader - 1];
+        var chosen = leader < 0 ? source : Cluster.Brokers[leader - 1];
+        return Cluster.Replaced.Find(old => old.Id == chosen.Id && old is { IsRunning: true, IsUnreachable: false }) is { } connected && _random.Next(2) == 0 ? connected : chosen;
     }
 
     protected int Draw(int limit) => _random.Next(limit);

@@ -10,8 +10,14 @@ internal sealed class Consumer : Client
 {
     private const int Timeout = 1000;
 
-    public Consumer(int id, int partition, SimulatedCluster cluster, Random random)
-        : base(id, partition, cluster, random) => Soon(100, Fetch);
+    private readonly bool _readsCommitted;
+
+    public Consumer(int id, int partition, bool readsCommitted, SimulatedCluster cluster, Random random)
+        : base(id, partition, cluster, random)
+    {
+        _readsCommitted = readsCommitted;
+        Soon(100, Fetch);
+    }
 
     /// <summary>The next record that it wants.</summary>
     public long Position { get; private set; }
@@ -22,11 +28,12 @@ internal sealed class Consumer : Client
         {
             MaxWaitMs = 200,
             MinBytes = 1,
+            IsolationLevel = (sbyte)(_readsCommitted ? 1 : 0),
             MaxBytes = Cluster.Settings.FetchBytes,
             Topics = [new() { TopicId = Cluster.TopicId, Partitions = [new() { Partition = Partition, FetchOffset = Position, PartitionMaxBytes = Cluster.Settings.FetchBytes }] }],
         };
         var source = SomeLeader(othersOf10: 2);
-        Cluster.Network.Ask<FetchResponse>(this, source, "consume", reply => source.Serve(request, reply), response => Take(source, response), Timeout);
+        Cluster.Network.Ask<FetchResponse>(this, source, "consume", reply => source.Requests.Serve(request, reply), response => Take(source, response), Timeout);
     }
 
     private void Take(SimulatedBroker source, FetchResponse? response)
@@ -36,8 +43,8 @@ internal sealed class Consumer : Client
         {
             case ErrorCode.None:
                 Ledger.OnHighWatermark(data.HighWatermark);
-                Read(data.Records.Memory.Span);
-                Soon(20, Fetch);
+                Read(data.Records.Memory, data.AbortedTransactions ?? []);
+                Soon(_readsCommitted ? 50 : 20, Fetch);
                 break;
             case ErrorCode.OffsetOutOfRange:
                 FindStart(source);
@@ -48,21 +55,29 @@ internal sealed class Consumer : Client
         }
     }
 
-    private void Read(ReadOnlySpan<byte> records)
+    /// <summary>Tells aborted records from others as Kafka's clients do: a producer's records are aborted from the listed offset up to its next marker.</summary>
+    private void Read(ReadOnlyMemory<byte> records, List<FetchResponse.AbortedTransaction> aborted)
     {
-        var batches = new RecordBatchEnumerator(records);
+        var batches = new RecordBatchEnumerator(records.Span);
         while (batches.MoveNext())
         {
             var batch = batches.Current;
-            for (long offset = Math.Max(batch.BaseOffset, Position); offset <= batch.LastOffset; offset++)
+            var (producer, last) = (batch.ProducerId, batch.LastOffset);
+            bool HasBegun(FetchResponse.AbortedTransaction transaction) => transaction.ProducerId == producer && transaction.FirstOffset <= last;
+            if (batch.Attributes.IsControl)
             {
-                Ledger.OnConsumed(offset, new(batch.PartitionLeaderEpoch, batch.BaseTimestamp + offset - batch.BaseOffset, offset == batch.LastOffset));
-                if (offset != Position)
-                {
-                    throw new InvariantException($"a consumer asked for offset {Position} and got {offset}");
-                }
+                aborted.RemoveAll(HasBegun);
+            }
 
-                Position++;
+            var entries = LogEntry.Of(records.Slice(batches.Position, batch.SizeInBytes));
+            for (; Position <= last; Position++)
+            {
+                var entry = Position < batch.BaseOffset ? LogEntry.None : entries[Position - batch.BaseOffset];
+                Ledger.OnConsumed(Position, entry);
+                if (_readsCommitted)
+                {
+                    Ledger.OnDecided(entry.Value, isDelivered: !aborted.Exists(HasBegun));
+                }
             }
         }
     }
@@ -75,7 +90,7 @@ internal sealed class Consumer : Client
             ReplicaId = -1,
             Topics = [new() { Name = SimulatedCluster.Topic, Partitions = [new() { PartitionIndex = Partition, CurrentLeaderEpoch = -1, Timestamp = ListOffsetsTimestamp.Earliest }] }],
         };
-        Cluster.Network.Ask<ListOffsetsResponse>(this, source, "start", reply => source.Serve(request, reply), response =>
+        Cluster.Network.Ask<ListOffsetsResponse>(this, source, "start", reply => source.Requests.Serve(request, reply), response =>
         {
             if (response?.Topics[0].Partitions[0] is { ErrorCode: ErrorCode.None } start && start.Offset > Position)
             {

@@ -6,14 +6,10 @@ internal sealed class Faults(SimulatedCluster cluster, Random random)
     /// <summary>How many records are kept at least when others are deleted.</summary>
     private const int Kept = 5;
 
-    public void Begin() => cluster.Events.In(1 + random.Next(2 * cluster.Settings.MeanTimeBetweenFaults), () =>
+    public void Begin() => cluster.DuringChaos(1 + random.Next(2 * cluster.Settings.MeanTimeBetweenFaults), () =>
     {
-        if (!cluster.Network.IsHealed)
-        {
-            Happen();
-            cluster.Check();
-            Begin();
-        }
+        Happen();
+        Begin();
     });
 
     private void Happen()
@@ -21,7 +17,7 @@ internal sealed class Faults(SimulatedCluster cluster, Random random)
         var broker = Pick(cluster.Brokers);
         switch (random.Next(13))
         {
-            case 0 or 1 when broker.IsRunning && MayCrash(broker.Id):
+            case 0 or 1 when broker.IsRunning && cluster.MayCrash(broker.Id):
                 broker.Crash(losesPower: false);
                 break;
             case 2 or 3 when broker.IsRunning && MayLosePower(broker.Id):
@@ -49,7 +45,7 @@ internal sealed class Faults(SimulatedCluster cluster, Random random)
             case 9:
                 DeleteRecords(broker);
                 break;
-            case 10 when !broker.IsRunning && MayCrash(broker.Id) && IsOutOfEverything(broker.Id):
+            case 10 when !broker.IsRunning && cluster.MayCrash(broker.Id) && cluster.IsOutOfEverything(broker.Id):
                 broker.ReplaceDisk();
                 break;
             default:
@@ -78,32 +74,21 @@ internal sealed class Faults(SimulatedCluster cluster, Random random)
         }
     }
 
-    /// <summary>
-    /// With an ELR, nothing is lost while fewer than min.insync.replicas brokers end uncleanly and lack records. So if one of them does, the others stay until it has
-    /// caught up.
-    /// </summary>
-    private bool MayCrash(int broker) => Enumerable.Range(0, cluster.Ledgers.Count).All(index =>
-        !cluster.Registered(index).Replicas.Any(replica => replica != broker && cluster.Ledgers[index].HasLost(replica)));
-
     /// <summary>All others that may lead have to run. Without an ELR there is no promise for records that were not flushed.</summary>
-    private bool MayLosePower(int broker) => MayCrash(broker) && (cluster.Settings.FlushesEveryRecord
+    private bool MayLosePower(int broker) => cluster.MayCrash(broker) && (cluster.Settings.FlushesEveryRecord
         || (cluster.Settings is { HasElr: true, MinInSync: > 1 } && Enumerable.Range(0, cluster.Ledgers.Count).All(index =>
             cluster.Registered(index).Members().Where(member => member != broker).ToArray() is { Length: > 0 } others
                 && Array.TrueForAll(others, member => cluster.Brokers[member - 1].HasJoined))));
-
-    /// <summary>Whether the controller expects nothing from a broker any more, not even as the last leader of a partition that nobody else may lead.</summary>
-    private bool IsOutOfEverything(int broker) => cluster.Controller.Image.Cluster.Broker(broker) is { Fenced: true } && Enumerable.Range(0, cluster.Ledgers.Count).All(index =>
-        !cluster.Registered(index).Members().Concat(cluster.Registered(index).LastKnownElr).Contains(broker));
 
     /// <summary>Deletes records that everybody has read. What a producer still repeats must stay, because a new replica recognizes it only by its log.</summary>
     private void DeleteRecords(SimulatedBroker broker) => broker.Do(() =>
     {
         foreach (var (index, partition) in broker.Partitions.Where(static entry => entry.Value.Role.IsLeader))
         {
-            long limit = Math.Min(partition.HighWatermark, cluster.Consumers[index].Position) - Kept;
+            long limit = Math.Min(partition.HighWatermark, cluster.Consumers.Where(consumer => consumer.Partition == index).Min(static consumer => consumer.Position)) - Kept;
             foreach (var producer in cluster.Producers.Where(producer => producer.Partition == index))
             {
-                limit = cluster.Ledgers[index].OffsetOf(producer.Pending) is >= 0 and var offset ? Math.Min(limit, offset) : limit;
+                limit = cluster.Ledgers[index].Committed.OffsetOf(producer.Pending) is >= 0 and var offset ? Math.Min(limit, offset) : limit;
             }
 
             if (limit > partition.Log.LogStartOffset)

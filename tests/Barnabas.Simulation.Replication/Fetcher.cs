@@ -7,7 +7,7 @@ using Barnabas.Storage;
 namespace Barnabas.Simulation.Replication;
 
 /// <summary>Copies partitions from one leader, as the real <see cref="FetchPlan"/> and <see cref="FollowerLog"/> want it.</summary>
-internal sealed class Fetcher(SimulatedBroker broker, SimulatedBroker leader, SimulatedCluster cluster, FetchPlanOptions options)
+internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedCluster cluster, FetchPlanOptions options)
 {
     private const int RetryPause = 50;
 
@@ -17,6 +17,8 @@ internal sealed class Fetcher(SimulatedBroker broker, SimulatedBroker leader, Si
     private int _wakes;
 
     private int Timeout => 4 * options.MaxWaitMs;
+
+    private SimulatedBroker Leader => cluster.Brokers[leaderId - 1];
 
     public void Follow(Partition partition, int leaderEpoch)
     {
@@ -46,7 +48,8 @@ internal sealed class Fetcher(SimulatedBroker broker, SimulatedBroker leader, Si
         if (_plan.Next(cluster.Events.Now) is { } request)
         {
             _isAsking = true;
-            cluster.Network.Ask<FetchResponse>(broker, leader, "fetch", reply => leader.Serve(request, reply), Take, Timeout);
+            var leader = Leader;
+            cluster.Network.Ask<FetchResponse>(broker, leader, "fetch", reply => leader.Requests.Serve(request, reply), Take, Timeout);
         }
         else if (_plan.NextDueMs is { } due)
         {
@@ -107,10 +110,27 @@ internal sealed class Fetcher(SimulatedBroker broker, SimulatedBroker leader, Si
                 continue;
             }
 
-            Proceed(partition, followed, FollowerLog.Take(partition, followed, answer.Data));
+            Proceed(partition, followed, Apply(partition, followed, answer.Data));
         }
 
         GoOn();
+    }
+
+    private ErrorCode Apply(Partition partition, FollowedPartition followed, FetchResponse.PartitionData data)
+    {
+        long end = partition.Log.LogEndOffset;
+        if (cluster.Mistake == Mistake.MoveEpochStart && broker.LastLedFrom(followed.Index) == end)
+        {
+            LogSabotage.MoveEpochStart(partition.Log, data.Records.Memory.Span);
+        }
+
+        var error = FollowerLog.Take(partition, followed, data);
+        if (cluster.Mistake == Mistake.ReopenTransactions && partition.Log.LogEndOffset < end)
+        {
+            LogSabotage.ReopenTransactions(partition.Log);
+        }
+
+        return error;
     }
 
     private void Align(Partition partition, FollowedPartition followed, Action then) => AskOffset(partition, followed, ListOffsetsTimestamp.Latest, latest =>
@@ -143,7 +163,8 @@ internal sealed class Fetcher(SimulatedBroker broker, SimulatedBroker leader, Si
                 },
             ],
         };
-        cluster.Network.Ask<ListOffsetsResponse>(broker, leader, "offset", reply => leader.Serve(request, reply), response =>
+        var leader = Leader;
+        cluster.Network.Ask<ListOffsetsResponse>(broker, leader, "offset", reply => leader.Requests.Serve(request, reply), response =>
         {
             if (response is null)
             {
@@ -159,7 +180,7 @@ internal sealed class Fetcher(SimulatedBroker broker, SimulatedBroker leader, Si
 
     private void Proceed(Partition partition, FollowedPartition followed, ErrorCode error)
     {
-        cluster.Trace.Add(broker.Id, error == ErrorCode.None ? "has copied up to" : $"cannot copy: {error}", followed.Index, partition.Log.LogEndOffset);
+        broker.Trace(error == ErrorCode.None ? "has copied up to" : $"cannot copy: {error}", followed.Index, partition.Log.LogEndOffset);
         if (_plan.Find(followed.TopicId, followed.Index) != followed)
         {
             return;

@@ -16,7 +16,7 @@ internal sealed class IsrReporter(SimulatedBroker broker, SimulatedCluster clust
 
     public void Add(Partition partition, IsrChange change)
     {
-        cluster.Trace.Add(broker.Id, "proposes an ISR", partition.Id.Partition, change.Isr.Length);
+        broker.Trace("proposes an ISR", partition.Id.Partition, change.Isr.Length);
         _waiting[partition] = change;
         if (cluster.Mistake == Mistake.CountSmallerIsr && change.Isr.Length < cluster.Controller.Image.Topics.Partition(partition.TopicId, partition.Id.Partition)!.Isr.Length)
         {

@@ -4,24 +4,27 @@ using Barnabas.Storage;
 
 namespace Barnabas.Simulation.Replication;
 
-/// <summary>Everything that was ever committed in a partition. Every broker and client has to agree with it, whatever happens.</summary>
+/// <summary>Compares the brokers and clients of a partition with everything that was ever committed in it. They have to agree with that, whatever happens.</summary>
 internal sealed class Ledger(int partition, SimulatedCluster cluster)
 {
-    private readonly List<LogEntry> _committed = [];
-    private readonly Dictionary<long, int> _offsets = [];
-    private readonly SortedDictionary<int, Replica> _replicas = [];
+    /// <summary>By process, because two may have the same broker id.</summary>
+    private readonly Dictionary<SimulatedBroker, Replica> _replicas = [];
 
-    public int End => _committed.Count;
+    public CommittedLog Committed { get; } = new();
+
+    public int End => Committed.End;
+
+    private bool IsCompacted => cluster.Settings.Has(Situations.Compaction);
 
     /// <summary>Looks at a replica after its broker has done something.</summary>
     public void Observe(SimulatedBroker broker, Partition real)
     {
-        var replica = ReplicaOf(broker.Id);
+        var replica = ReplicaOf(broker);
         int before = replica.End;
-        replica.Update(real.Log, broker.Life);
+        replica.Update(real.Log);
         if (replica.End < before)
         {
-            cluster.Trace.Add(broker.Id, "truncates", partition, replica.End);
+            broker.Trace("truncates", partition, replica.End);
         }
 
         int highWatermark = (int)real.HighWatermark;
@@ -30,10 +33,19 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
             Commit(broker, replica, highWatermark);
         }
 
-        Require(highWatermark <= End, $"broker {broker.Id} takes offset {highWatermark - 1} for committed, but only {End} records are");
-        int agreed = replica.AgreesWith(_committed);
-        Require(agreed >= highWatermark, $"broker {broker.Id} has another record at offset {agreed} than was committed there");
-        if (agreed == End && !HasSecretlyLost(broker.Id))
+        if (highWatermark > End)
+        {
+            throw Broken($"broker {broker.Id} takes offset {highWatermark - 1} for committed, but only {End} records are");
+        }
+
+        int agreed = replica.AgreesWith(Committed, IsCompacted);
+        if (agreed < highWatermark)
+        {
+            throw Broken($"broker {broker.Id} has another record at offset {agreed} than was committed there");
+        }
+
+        CheckStableOffset(broker, replica, real);
+        if (agreed == End && !HasSecretlyLost(replica, broker.Id))
         {
             replica.LostIn = Replica.Complete;
         }
@@ -58,25 +70,54 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
     {
         for (int i = 0; i < count; i++)
         {
-            Require(_offsets.TryGetValue(firstValue + i, out int offset), $"record {firstValue + i} was acknowledged, but is not committed");
-            Require(baseOffset < 0 || offset == baseOffset + i, $"record {firstValue + i} was acknowledged at offset {baseOffset + i}, but is at {offset}");
+            int offset = Committed.OffsetOf(firstValue + i);
+            if (offset < 0)
+            {
+                throw Broken($"record {firstValue + i} was acknowledged, but is not committed");
+            }
+
+            if (baseOffset >= 0 && offset != baseOffset + i)
+            {
+                throw Broken($"record {firstValue + i} was acknowledged at offset {baseOffset + i}, but is at {offset}");
+            }
         }
     }
 
-    /// <summary>A consumer has read a record.</summary>
-    public void OnConsumed(long offset, LogEntry entry) =>
-        Require(offset < End && _committed[(int)offset] == entry, $"a consumer got record {entry.Value} at offset {offset}, where it was not committed");
+    /// <summary>A consumer has passed an offset, with or without a record.</summary>
+    public void OnConsumed(long offset, LogEntry entry)
+    {
+        if (entry.HasRecord && (offset >= End || Committed[(int)offset] != entry))
+        {
+            throw Broken($"a consumer got record {entry.Value} at offset {offset}, where it was not committed");
+        }
+
+        if (!entry.HasRecord && (offset >= End || !IsCompacted || !Committed.IsObsolete((int)offset)))
+        {
+            throw Broken($"a consumer got no record at offset {offset}");
+        }
+    }
+
+    /// <summary>A read_committed consumer has delivered a record, or dropped it because the broker listed its transaction as aborted.</summary>
+    public void OnDecided(long value, bool isDelivered)
+    {
+        if (Committed.TransactionOf(value) is { } transaction && transaction.IsCommit != isDelivered)
+        {
+            string state = transaction.IsCommit switch { null => "open", true => "committed", false => "aborted" };
+            throw Broken($"a read_committed consumer {(isDelivered ? "delivered" : "dropped")} record {value}, whose transaction is {state}");
+        }
+    }
 
     /// <summary>A consumer was told that everything below an offset is committed.</summary>
-    public void OnHighWatermark(long offset) => Require(offset <= End, $"a consumer was told of the high watermark {offset}, but only {End} records are committed");
-
-    /// <summary>Where a record was committed, or -1.</summary>
-    public int OffsetOf(long value) => _offsets.GetValueOrDefault(value, -1);
-
-    public int EndOf(int broker) => ReplicaOf(broker).End;
+    public void OnHighWatermark(long offset)
+    {
+        if (offset > End)
+        {
+            throw Broken($"a consumer was told of the high watermark {offset}, but only {End} records are committed");
+        }
+    }
 
     /// <summary>Returns where the log of a broker may end after its power has failed.</summary>
-    public long EndAfterPowerCut(int broker, Random random)
+    public int EndAfterPowerCut(SimulatedBroker broker, Random random)
     {
         var replica = ReplicaOf(broker);
         int end = random.Next(replica.Flushed, replica.End + 1);
@@ -88,68 +129,103 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
         return end;
     }
 
-    public void OnLoss(SimulatedBroker broker, PartitionLog real)
+    /// <summary>The power of a broker has failed, and its log has nothing from an offset on.</summary>
+    public void OnLoss(SimulatedBroker broker, int end)
     {
-        var replica = ReplicaOf(broker.Id);
-        int end = replica.End;
-        replica.Update(real, broker.Life);
-        if (replica.End < end)
+        var replica = ReplicaOf(broker);
+        if (end < replica.End)
         {
-            cluster.Trace.Add(broker.Id, "has lost records", partition, replica.End);
+            replica.Truncate(end);
+            broker.Trace("has lost records", partition, end);
             replica.LostIn = EpochOf(broker.Id);
         }
     }
 
-    public void OnEmptyDisk(SimulatedBroker broker)
+    public void OnEmptyDisk(SimulatedBroker broker) => _replicas[broker] = new(broker.Id) { LostIn = EpochOf(broker.Id) };
+
+    /// <summary>A new process has a copy of the disk of another.</summary>
+    public void OnCopiedDisk(SimulatedBroker original, SimulatedBroker successor)
     {
-        var replica = ReplicaOf(broker.Id);
-        replica.Clear();
-        replica.LostIn = EpochOf(broker.Id);
+        var copy = _replicas[successor] = ReplicaOf(original).Copy();
+        copy.LostIn = ReplicaOf(original).LostIn;
+    }
+
+    public void OnCompacted(SimulatedBroker broker, PartitionLog real)
+    {
+        var replica = ReplicaOf(broker);
+        replica.ReadAgain();
+        replica.Update(real);
     }
 
     /// <summary>A broker has deleted a log that it was told to give up. Nobody may count on that log any more.</summary>
-    public void OnDeleted(SimulatedBroker broker) => _replicas.Remove(broker.Id);
+    public void OnDeleted(SimulatedBroker broker) => _replicas.Remove(broker);
 
     /// <summary>Whether the broker has lost records, and has not caught up since.</summary>
     public bool HasLost(int broker) => ReplicaOf(broker).LostIn != Replica.Complete;
 
     /// <summary>Whether the broker has lost records, and the controller does not know it yet, because the broker has not registered again.</summary>
-    private bool HasSecretlyLost(int broker) => HasLost(broker) && ReplicaOf(broker).LostIn == EpochOf(broker);
+    private bool HasSecretlyLost(Replica replica, int broker) => replica.LostIn != Replica.Complete && replica.LostIn == EpochOf(broker);
 
     private void Commit(SimulatedBroker broker, Replica replica, int highWatermark)
     {
         for (int offset = End; offset < highWatermark; offset++)
         {
             var entry = replica[offset];
-            cluster.Trace.Add(broker.Id, "commits", partition, offset);
-            _committed.Add(entry);
-            Require(_offsets.TryAdd(entry.Value, offset), $"record {entry.Value} is at two offsets, {_offsets[entry.Value]} and {offset}");
+            broker.Trace("commits", partition, offset);
+            if (!entry.HasRecord)
+            {
+                throw Broken($"broker {broker.Id} commits offset {offset}, where it has no record");
+            }
+
+            if (Committed.OffsetOf(entry.Value) is >= 0 and var earlier)
+            {
+                throw Broken($"record {entry.Value} is at two offsets, {earlier} and {offset}");
+            }
+
+            Committed.Add(entry);
         }
+    }
+
+    private void CheckStableOffset(SimulatedBroker broker, Replica replica, Partition real)
+    {
+        long stable = real.Log.LastStableOffset;
+        int decided = Committed.StableOffsetAt((int)real.HighWatermark);
+        if (stable < replica.Stable)
+        {
+            throw Broken($"the last stable offset of broker {broker.Id} fell from {replica.Stable} to {stable}");
+        }
+
+        if (stable < decided)
+        {
+            throw Broken($"the last stable offset of broker {broker.Id} is {stable}, although every transaction below {decided} has ended");
+        }
+
+        replica.Stable = stable;
     }
 
     private void CheckMember(int member, string set)
     {
-        int agreed = ReplicaOf(member).AgreesWith(_committed);
-        Require(agreed == End || HasSecretlyLost(member), $"broker {member} is in the {set}, but lacks the committed record at offset {agreed}");
+        var replica = ReplicaOf(member);
+        int agreed = replica.AgreesWith(Committed, IsCompacted);
+        if (agreed < End && !HasSecretlyLost(replica, member))
+        {
+            throw Broken($"broker {member} is in the {set}, but lacks the committed record at offset {agreed}");
+        }
     }
 
     private long EpochOf(int broker) => cluster.Controller.Image.Cluster.Broker(broker)?.Epoch ?? -1;
 
-    private Replica ReplicaOf(int broker)
+    private Replica ReplicaOf(int broker) => ReplicaOf(cluster.Brokers[broker - 1]);
+
+    private Replica ReplicaOf(SimulatedBroker broker)
     {
         if (!_replicas.TryGetValue(broker, out var replica))
         {
-            _replicas[broker] = replica = new();
+            _replicas[broker] = replica = new(broker.Id);
         }
 
         return replica;
     }
 
-    private void Require(bool condition, string otherwise)
-    {
-        if (!condition)
-        {
-            throw new InvariantException($"partition {partition}: {otherwise}");
-        }
-    }
+    private InvariantException Broken(string promise) => new($"partition {partition}: {promise}");
 }

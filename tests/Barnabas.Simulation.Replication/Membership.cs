@@ -62,6 +62,11 @@ internal sealed class Membership(SimulatedBroker broker, SimulatedCluster cluste
         _isAsking = true;
         if (_machine.State == MembershipState.Unregistered)
         {
+            if (broker.IsReplaced)
+            {
+                throw new InvariantException($"a replaced process of broker {broker.Id} registers again, which could displace its successor");
+            }
+
             var request = Registration();
             cluster.Network.Ask<BrokerRegistrationResponse>(
                 broker,
@@ -92,7 +97,7 @@ internal sealed class Membership(SimulatedBroker broker, SimulatedCluster cluste
             cluster.Controller,
             "heartbeat",
             reply => reply(cluster.Controller.Decide((controller, context) => controller.Heartbeat(heartbeat, context))),
-            response => Continue(response is null ? _machine.OnSilence("silence", Now) : _machine.OnHeartbeat(response, Now)),
+            response => Continue(response is null ? _machine.OnSilence("silence", Now) : _machine.OnHeartbeat(response, Now, broker.Image.Cluster.Broker(broker.Id) is not null)),
             Timeout);
     }
 

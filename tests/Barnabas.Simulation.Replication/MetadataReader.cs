@@ -42,7 +42,7 @@ internal sealed class MetadataReader(SimulatedBroker broker, SimulatedCluster cl
     private void Read()
     {
         _isPlanned = false;
-        if (!cluster.Network.IsCut(SimulatedController.ProcessId, broker.Id))
+        if (!cluster.Network.IsCut(cluster.Controller, broker))
         {
             for (int i = random.Next(MostAtOnce); i >= 0 && _next < cluster.Controller.Log.Count; i--)
             {

@@ -40,4 +40,13 @@ internal enum Mistake
 
     /// <summary>The controller takes the new replicas of a move for in sync at once.</summary>
     TrustNewReplicas,
+
+    /// <summary>A follower that has led an epoch without records moves the start of the epoch before it when more records of that one arrive.</summary>
+    MoveEpochStart,
+
+    /// <summary>A process takes its broker epoch from the metadata, and goes on when another process has taken its id.</summary>
+    BorrowBrokerEpoch,
+
+    /// <summary>After a truncation, the transactions that were replayed count as undecided until the high watermark rises.</summary>
+    ReopenTransactions,
 }

@@ -4,7 +4,7 @@ namespace Barnabas.Simulation.Replication;
 
 /// <summary>
 /// The second part of a run: just enough brokers get a perfect world, the others are gone for good. Producers and consumers have to get on, every replica that is
-/// left has to join the ISR, and moves to those brokers have to end.
+/// left has to join the ISR, moves to those brokers have to end, and replaced processes have to exit.
 /// </summary>
 internal sealed class Recovery(SimulatedCluster cluster, Random random)
 {
@@ -37,10 +37,15 @@ internal sealed class Recovery(SimulatedCluster cluster, Random random)
             cluster.Events.RunUntil(cluster.Events.Now + Step);
             bool produces = cluster.Producers.Select((producer, i) => producer.Acknowledged >= acknowledged[i] + BatchesToAcknowledge).All(static done => done);
             bool consumes = cluster.Consumers.TrueForAll(consumer => consumer.Position >= ends[consumer.Partition]);
-            if (produces && consumes && Partitions().All(partition => HasSettled(partition, core)))
+            if (produces && consumes && !cluster.Replaced.Exists(IsBack) && Partitions().All(partition => HasSettled(partition, core)))
             {
                 return;
             }
+        }
+
+        if (cluster.Replaced.Find(IsBack) is { } replaced)
+        {
+            throw new InvariantException($"a process of broker {replaced.Id} goes on although another one has taken its id");
         }
 
         throw new InvariantException($"brokers {string.Join(',', core)} made no progress without faults: " + string.Join("; ", Partitions().Select((partition, i) =>
@@ -49,6 +54,8 @@ internal sealed class Recovery(SimulatedCluster cluster, Random random)
             + $"committed {cluster.Ledgers[i].End} consumed {cluster.Consumers[i].Position} "
             + $"acknowledged {string.Join(',', cluster.Producers.Select((producer, p) => producer.Acknowledged - acknowledged[p]))}")));
     }
+
+    private static bool IsBack(SimulatedBroker replaced) => replaced is { IsRunning: true, IsUnreachable: false };
 
     private static bool HasSettled(PartitionRegistration partition, HashSet<int> core) =>
         partition.Replicas.All(replica => partition.Isr.Contains(replica) == core.Contains(replica))

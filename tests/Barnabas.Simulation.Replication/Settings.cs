@@ -5,8 +5,9 @@ namespace Barnabas.Simulation.Replication;
 /// <summary>The circumstances of a run. They are drawn from the seed too, so that runs differ in kind and not only in luck.</summary>
 internal sealed record Settings
 {
-    public Settings(Random random, bool hasMoves)
+    public Settings(Random random, bool hasMoves, Situations situations)
     {
+        Situations = situations;
         HasMoves = hasMoves;
         Brokers = (random.Next(4) == 0 ? 4 : 3) + (hasMoves ? 1 : 0);
         Partitions = 1 + random.Next(2);
@@ -28,6 +29,8 @@ internal sealed record Settings
 
     /// <summary>Whether an <see cref="Operator"/> is at work.</summary>
     public bool HasMoves { get; }
+
+    public Situations Situations { get; }
 
     public int Brokers { get; }
 
@@ -72,4 +75,6 @@ internal sealed record Settings
 
     /// <summary><c>replica.fetch.wait.max.ms</c></summary>
     public int MaxWait { get; }
+
+    public bool Has(Situations situation) => (Situations & situation) != 0;
 }

@@ -1,17 +1,9 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Membership;
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Offsets;
 using Barnabas.Broker.Partitions;
-using Barnabas.Broker.Producing;
 using Barnabas.Broker.Replication;
-using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
-using Barnabas.Protocol.Messages;
-using Barnabas.Protocol.Records;
-using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Simulation.Replication;
 
@@ -19,48 +11,65 @@ namespace Barnabas.Simulation.Replication;
 internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random random) : SimulatedProcess(id, cluster.Events), IMetadataPublisher
 {
     private const int CheckpointInterval = 1500;
-    private const int SessionSlots = 3;
-    private const string Directory = "/logs";
+    private const int CleanerBackoff = 2000, LongestFlush = 3000, OpenRetry = 1000;
 
     private readonly SimulatedCluster _cluster = cluster;
-    private readonly SortedDictionary<int, PartitionLog> _logs = [];
     private readonly SortedDictionary<int, Partition> _partitions = [];
     private readonly SortedDictionary<int, Fetcher> _fetchers = [];
-    private StorageContext _storage = null!;
+    private readonly Dictionary<int, long> _epochStarts = [];
+    private BrokerLogs _logs = null!;
     private ReplicationContext _context = null!;
     private PartitionTable _table = null!;
-    private FetchHandler _fetch = null!;
-    private ProduceHandler _produce = null!;
-    private ListOffsetsHandler _offsets = null!;
     private Membership _membership = null!;
+    private OwnRegistration _registration = null!;
     private MetadataReader _metadata = null!;
 
     public BrokerDisk Disk { get; private set; } = new(new SimulatedClock(cluster.Events, static _ => { }));
 
     public IReadOnlyDictionary<int, Partition> Partitions => _partitions;
 
+    public RequestHandlers Requests { get; private set; } = null!;
+
     public MetadataImage Image => _metadata.Image;
 
-    /// <summary>The epoch of its registration, as far as it knows it.</summary>
-    public long RegisteredEpoch => Image.Cluster.Broker(Id)?.Epoch ?? -1;
+    /// <summary>The broker epoch that it sends in Fetch and AlterPartition.</summary>
+    public long RegisteredEpoch => _cluster.Mistake == Mistake.BorrowBrokerEpoch ? Image.Cluster.Broker(Id)?.Epoch ?? -1 : _registration.Epoch;
 
     public bool HasJoined => IsRunning && _membership.HasJoined;
+
+    public Guid Incarnation => _membership.Incarnation;
+
+    /// <summary>Whether a newer process has the same broker id.</summary>
+    public bool IsReplaced { get; set; }
+
+    /// <summary>A replaced process appears in the trace with a negative number.</summary>
+    public void Trace(string what, long one = 0, long two = 0) => _cluster.Trace.Add(IsReplaced ? -Id : Id, what, one, two);
+
+    /// <summary>Where the log ended when this incarnation last became the leader of a partition, or -1.</summary>
+    public long LastLedFrom(int partition) => _epochStarts.GetValueOrDefault(partition, -1);
 
     public void Start()
     {
         Begin();
-        _cluster.Trace.Add(Id, "starts", Life);
+        Trace("starts", Life);
         int life = Life;
         var clock = new SimulatedClock(Events, action => Do(life, action));
-        _storage = new(clock, new Random(random.Next())) { Disk = Disk.Files, Background = Post, Threads = new(new OneThread(Post), "disk", static () => 1) };
+        var storage = new StorageContext(clock, new Random(random.Next())) { Disk = Disk.Files, Background = InBackground, Threads = new(new OneThread(Post), "disk", static () => 1) };
+        _logs = new(this, _cluster, storage);
         _table = new();
-        _fetch = new(new(_table), new(SessionSlots, clock, new Random(random.Next())), new(NullLogger<FetchDownConverter>.Instance), int.MaxValue, clock);
-        _produce = new(_table);
-        _offsets = new(_table);
+        Requests = new(this, _cluster, _table, storage, new Random(random.Next()));
         _membership = new(this, _cluster, new Random(random.Next()), Disk.CleanEpoch);
-        var own = new OwnRegistration(Id, _membership.Incarnation, static failure => throw failure);
-        var gate = new RegistrationGate(own, waits: true, this);
-        _metadata = new(this, _cluster, new Random(random.Next()), (Action<MetadataChange>)own.OnMetadataChange + gate.OnMetadataChange);
+        _registration = new(Id, _membership.Incarnation, _ => Post(Exit));
+        var gate = new RegistrationGate(_registration, waits: true, this);
+        _metadata = new(this, _cluster, new Random(random.Next()), change =>
+        {
+            if (_cluster.Mistake != Mistake.BorrowBrokerEpoch || _registration.Epoch == OwnRegistration.NoEpoch)
+            {
+                _registration.OnMetadataChange(change);
+            }
+
+            gate.OnMetadataChange(change);
+        });
         var proposals = new IsrReporter(this, _cluster);
         _context = new()
         {
@@ -72,17 +81,24 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
         };
         Do(() =>
         {
-            foreach (int index in Enumerable.Range(0, _cluster.Ledgers.Count).Where(index => Disk.Files.DirectoryExists(PathOf(index))))
+            if (!_logs.TryLoad())
             {
-                OpenLog(index);
+                Crash(losesPower: false);
+                return;
             }
 
+            // As the log manager does, because recovery may have cut logs off below their recovery points.
+            _logs.WriteCheckpoints(_partitions);
             _metadata.Start(Disk.MetadataRead);
             Disk.CleanEpoch = -1;
             _membership.Start();
         });
         In(CheckpointInterval, WriteCheckpoints);
         In(CheckpointInterval, CheckFollowers);
+        if (_cluster.Settings.Has(Situations.Compaction))
+        {
+            In(random.Next(CleanerBackoff), Compact);
+        }
     }
 
     public void OnMetadata()
@@ -96,77 +112,54 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
     /// <summary>Begins a controlled shutdown.</summary>
     public void Leave() => Do(_membership.Leave);
 
-    /// <summary>Ends properly.</summary>
+    /// <summary>Shuts down, which is clean unless the disk is full.</summary>
     public void Stop()
     {
-        _cluster.Trace.Add(Id, "stops");
-        foreach (var log in _logs.Values)
+        Trace("stops");
+        if (!_cluster.MayCrash(Id))
         {
-            log.Close();
+            Disk.Files.MakeRoom();
         }
 
+        bool isClean = _logs.Close();
         WriteCheckpoints();
-        Disk.CleanEpoch = _membership.BrokerEpoch;
+        Disk.CleanEpoch = isClean ? _membership.BrokerEpoch : -1;
         Forget();
     }
 
     /// <summary>The process is killed. If the power fails too, any part of what was not flushed is gone.</summary>
     public void Crash(bool losesPower)
     {
-        _cluster.Trace.Add(Id, losesPower ? "loses power" : "crashes");
-        foreach (var (index, log) in _logs)
+        Trace(losesPower ? "loses power" : "crashes");
+        if (losesPower)
         {
-            if (losesPower)
-            {
-                log.TruncateTo(_cluster.Ledgers[index].EndAfterPowerCut(Id, random));
-                _cluster.Ledgers[index].OnLoss(this, log);
-            }
-
-            log.CloseHandles();
+            _logs.LosePower(random);
         }
 
+        _logs.CloseHandles();
         Forget();
+    }
+
+    /// <summary>A process that has not started yet gets a copy of the disk of another.</summary>
+    public void CopyDiskOf(SimulatedBroker original)
+    {
+        Trace("gets a copy of the disk");
+        Disk = original.Disk.Copy();
+        foreach (var ledger in _cluster.Ledgers)
+        {
+            ledger.OnCopiedDisk(original, this);
+        }
     }
 
     /// <summary>The disk of a broker that does not run is replaced by an empty one.</summary>
     public void ReplaceDisk()
     {
-        _cluster.Trace.Add(Id, "gets an empty disk");
+        Trace("gets an empty disk");
         Disk = new(new SimulatedClock(Events, static _ => { }));
         foreach (var ledger in _cluster.Ledgers)
         {
             ledger.OnEmptyDisk(this);
         }
-    }
-
-    public void Serve(FetchRequest request, Action<FetchResponse> reply)
-    {
-        if (_cluster.Mistake == Mistake.ServeUncommitted && request.ReplicaState.ReplicaId < 0)
-        {
-            request.ReplicaState.ReplicaId = -2;
-        }
-
-        _ = AnswerAsync<FetchResponse>(_fetch, request, response =>
-        {
-            foreach (var data in response.Responses.SelectMany(static topic => topic.Partitions))
-            {
-                data.Records = new(BytesOf(data.Records));
-            }
-
-            reply(response);
-        });
-    }
-
-    public void Serve(ListOffsetsRequest request, Action<ListOffsetsResponse> reply) => _ = AnswerAsync(_offsets, request, reply);
-
-    public void Serve(ProduceRequest request, Action<ProduceResponse> reply)
-    {
-        if (_cluster.Mistake == Mistake.AcknowledgeEarly)
-        {
-            request.Acks = 1;
-        }
-
-        _ = AnswerAsync(_produce, request, reply);
     }
 
     /// <summary>Compares the partitions with what was committed.</summary>
@@ -184,52 +177,31 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
         _cluster.Check();
     }
 
-    private static string PathOf(int partition) => $"{Directory}/{SimulatedCluster.Topic}-{partition}";
-
-    private static byte[] BytesOf(RecordData records)
+    /// <summary>The metadata shows that another process has taken the id.</summary>
+    private void Exit()
     {
-        if (records.Source is not FileRegionSource file)
-        {
-            return records.IsNull ? [] : records.Memory.ToArray();
-        }
-
-        using (file)
-        {
-            byte[] bytes = new byte[file.Length];
-            return file.Read(0, bytes) == bytes.Length ? bytes : throw new InvariantException("a log file ends within its records");
-        }
+        Trace("exits");
+        _logs.CloseHandles();
+        Forget();
     }
 
     private void Forget()
     {
         End();
-        _logs.Clear();
+        _epochStarts.Clear();
         _partitions.Clear();
         _fetchers.Clear();
     }
 
-    /// <summary>Requests go through their bytes, as in a connection. Before a broker has joined, it does not listen.</summary>
-    private async Task AnswerAsync<TResponse>(IApiHandler handler, IRequest request, Action<TResponse> reply)
-        where TResponse : class
+    private void InBackground(Action work)
     {
-        if (!_membership.HasJoined)
+        if (_cluster.Settings.Has(Situations.TornWrites))
         {
-            return;
+            In(random.Next(LongestFlush), work);
         }
-
-        try
+        else
         {
-            using var body = new MessageWriter();
-            request.Encode(body, handler.HighestVersion);
-            var context = new RequestContext(handler.Key, handler.HighestVersion, 1, "simulation", new("PLAINTEXT", null)) { Threads = _storage.Threads };
-            if (await handler.HandleAsync(context, body.WrittenMemory.ToArray()).ConfigureAwait(false) is TResponse response)
-            {
-                reply(response);
-            }
-        }
-        catch (Exception failure)
-        {
-            _cluster.Fail(failure);
+            Post(work);
         }
     }
 
@@ -241,39 +213,52 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
             return;
         }
 
-        foreach (int index in _logs.Keys.Where(index => !change.Image.Topics.Partition(SimulatedCluster.Topic, index)!.Replicas.Contains(Id)).ToArray())
+        foreach (int index in _logs.Indexes.Where(index => !change.Image.Topics.Partition(SimulatedCluster.Topic, index)!.Replicas.Contains(Id)).ToArray())
         {
             Delete(index);
         }
 
         foreach (var replica in changes.Followers.Concat(changes.Leaders))
         {
-            if (!_partitions.TryGetValue(replica.Partition, out var partition))
-            {
-                _partitions[replica.Partition] = partition = Open(replica);
-                _table.Put(replica.Topic, replica.TopicId, [partition], []);
-            }
+            Host(replica.Partition, change.Image);
+        }
+    }
 
-            _cluster.Trace.Add(Id, replica.New.Leader == Id ? "leads" : $"follows {replica.New.Leader}", replica.Partition, replica.New.LeaderEpoch);
-            if (replica.New.Leader == Id)
+    private void Host(int index, MetadataImage image)
+    {
+        var assigned = image.Topics.Partition(SimulatedCluster.Topic, index)!;
+        if ((_partitions.GetValueOrDefault(index) ?? TryOpen(index, image.Topics.Find(SimulatedCluster.Topic)!.Id)) is not { } partition)
+        {
+            In(OpenRetry, () =>
             {
-                Unfollow(partition);
-                partition.Lead(replica.New);
-            }
-            else if (partition.Follow(replica.New))
-            {
-                Unfollow(partition);
-                if (change.Image.Cluster.Broker(replica.New.Leader) is not null)
+                if (!_partitions.ContainsKey(index) && Image.Topics.Partition(SimulatedCluster.Topic, index)!.Replicas.Contains(Id))
                 {
-                    FetcherOf(replica.New.Leader).Follow(partition, replica.New.LeaderEpoch);
+                    Host(index, Image);
                 }
+            });
+            return;
+        }
+
+        Trace(assigned.Leader == Id ? "leads" : $"follows {assigned.Leader}", index, assigned.LeaderEpoch);
+        if (assigned.Leader == Id)
+        {
+            Unfollow(partition);
+            partition.Lead(assigned);
+            _epochStarts[index] = partition.Role.EpochStart;
+        }
+        else if (partition.Follow(assigned))
+        {
+            Unfollow(partition);
+            if (image.Cluster.Broker(assigned.Leader) is not null)
+            {
+                FetcherOf(assigned.Leader).Follow(partition, assigned.LeaderEpoch);
             }
         }
     }
 
     private void Delete(int index)
     {
-        _cluster.Trace.Add(Id, "deletes its log", index);
+        Trace("deletes its log", index);
         if (_partitions.Remove(index, out var partition))
         {
             _table.Remove(partition.TopicId, [index]);
@@ -281,48 +266,28 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
             partition.OnRemoved(isDeleted: false);
         }
 
-        _logs[index].CloseHandles();
-        _logs.Remove(index);
-        Disk.Files.DeleteDirectory(PathOf(index));
-        Disk.Checkpoints.Remove(index);
-        _cluster.Ledgers[index].OnDeleted(this);
+        _logs.Delete(index);
     }
 
-    private Partition Open(LocalReplicaChanges.ChangedReplica replica)
+    private Partition? TryOpen(int index, Guid topicId)
     {
-        var log = _logs.GetValueOrDefault(replica.Partition) ?? OpenLog(replica.Partition);
-        long highWatermark = _cluster.Mistake == Mistake.HighWatermarkFromLogEnd ? log.LogEndOffset : Disk.Checkpoints.GetValueOrDefault(replica.Partition).HighWatermark;
-        var partition = new Partition(log.TopicPartition, replica.TopicId, log, highWatermark, _context);
-        partition.Configure(log.Config, _cluster.Settings.MinInSync);
-        return partition;
-    }
-
-    private PartitionLog OpenLog(int index)
-    {
-        var checkpoint = Disk.Checkpoints.GetValueOrDefault(index);
-        Disk.Files.CreateDirectory(Directory);
-        return _logs[index] = PartitionLog.Open(new()
+        if (_logs.TryOpen(index) is not { } log)
         {
-            TopicPartition = new(SimulatedCluster.Topic, index),
-            Directory = PathOf(index),
-            Context = _storage,
-            Config = new()
-            {
-                SegmentBytes = _cluster.Settings.SegmentBytes,
-                SegmentMs = long.MaxValue / 2,
-                FlushMessages = _cluster.Settings.FlushesEveryRecord ? 1 : long.MaxValue,
-            },
-            RecoveryPoint = checkpoint.RecoveryPoint,
-            LogStartOffset = checkpoint.LogStart,
-            HadCleanShutdown = Disk.CleanEpoch >= 0,
-        });
+            return null;
+        }
+
+        long highWatermark = _cluster.Mistake == Mistake.HighWatermarkFromLogEnd ? log.LogEndOffset : Disk.Checkpoints.GetValueOrDefault(index).HighWatermark;
+        var partition = _partitions[index] = new Partition(log.TopicPartition, topicId, log, highWatermark, _context);
+        partition.Configure(log.Config, _cluster.Settings.MinInSync);
+        _table.Put(SimulatedCluster.Topic, topicId, [partition], []);
+        return partition;
     }
 
     private Fetcher FetcherOf(int leader)
     {
         if (!_fetchers.TryGetValue(leader, out var fetcher))
         {
-            _fetchers[leader] = fetcher = new(this, _cluster.Brokers[leader - 1], _cluster, new()
+            _fetchers[leader] = fetcher = new(this, leader, _cluster, new()
             {
                 BrokerId = Id,
                 BrokerEpoch = () => RegisteredEpoch,
@@ -345,14 +310,14 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
 
     private void WriteCheckpoints()
     {
-        foreach (var (index, log) in _logs)
-        {
-            // The checkpoint stands until the partition is opened.
-            long highWatermark = _partitions.GetValueOrDefault(index)?.HighWatermark ?? Disk.Checkpoints.GetValueOrDefault(index).HighWatermark;
-            Disk.Checkpoints[index] = new(log.RecoveryStart, log.LogStartOffset, highWatermark);
-        }
-
+        _logs.WriteCheckpoints(_partitions);
         In(CheckpointInterval, WriteCheckpoints);
+    }
+
+    private void Compact()
+    {
+        _logs.Compact();
+        In(random.Next(2 * CleanerBackoff), Compact);
     }
 
     private void CheckFollowers()

@@ -12,26 +12,33 @@ internal sealed class SimulatedCluster
     public const string Topic = "t";
 
     private const int ReplicationFactor = 3;
-    private const int FirstClient = 100;
+    private const int FirstClient = 100, FirstTransactionalClient = 200;
     private const long JoinLimit = 60_000;
     private const long Chaos = 30_000;
 
     private readonly Random _random;
+
+    /// <summary>Everything that <see cref="Situations"/> add draws from this, so a seed without them always runs the same way.</summary>
+    private readonly Random _situationRandom;
+
     private readonly Faults _faults;
+    private readonly SimulatedBroker[] _brokers;
     private Exception? _failure;
     private long _values = 1;
     private long _producerIds;
 
-    private SimulatedCluster(int seed, Mistake mistake, TextWriter? log, bool hasMoves)
+    private SimulatedCluster(int seed, Mistake mistake, TextWriter? log, bool hasMoves, Situations? situations)
     {
         _random = new Random(seed);
-        Settings = new Settings(_random, hasMoves);
+        _situationRandom = new Random(new Random(seed).Next());
+        var drawn = (Situations)_situationRandom.Next((int)Situations.All + 1);
+        Settings = new Settings(_random, hasMoves, situations ?? drawn);
         Mistake = mistake;
         Trace = new Trace(Events, log);
         log?.WriteLine(Settings);
         Network = new SimulatedNetwork(Events, Settings, Trace, new Random(_random.Next()));
         // A stream of random numbers for each process: one more draw in one of them leaves the others alone.
-        Brokers = [.. Enumerable.Range(1, Settings.Brokers).Select(id => new SimulatedBroker(id, this, new Random(_random.Next())))];
+        _brokers = [.. Enumerable.Range(1, Settings.Brokers).Select(id => new SimulatedBroker(id, this, new Random(_random.Next())))];
         Ledgers = [.. Enumerable.Range(0, Settings.Partitions).Select(index => new Ledger(index, this))];
         Controller = new SimulatedController(this, new Random(_random.Next()));
         _faults = new Faults(this, new Random(_random.Next()));
@@ -49,7 +56,11 @@ internal sealed class SimulatedCluster
 
     public SimulatedController Controller { get; }
 
-    public IReadOnlyList<SimulatedBroker> Brokers { get; }
+    /// <summary>The newest process of each broker id, in the order of the ids.</summary>
+    public IReadOnlyList<SimulatedBroker> Brokers => _brokers;
+
+    /// <summary>Processes that have a successor with the same id.</summary>
+    public List<SimulatedBroker> Replaced { get; } = [];
 
     /// <summary>By partition.</summary>
     public IReadOnlyList<Ledger> Ledgers { get; }
@@ -68,12 +79,13 @@ internal sealed class SimulatedCluster
     /// <param name="mistake">A mistake that is built in.</param>
     /// <param name="log">Takes a line for everything that happens.</param>
     /// <param name="hasMoves">Whether partitions are moved between brokers meanwhile.</param>
-    public static Outcome Run(int seed, Mistake mistake = Mistake.None, TextWriter? log = null, bool hasMoves = false)
+    /// <param name="situations">Null to let the seed choose them.</param>
+    public static Outcome Run(int seed, Mistake mistake = Mistake.None, TextWriter? log = null, bool hasMoves = false, Situations? situations = null)
     {
         var context = SynchronizationContext.Current;
         // The real handlers await, and go on at once on this thread only if there is no context.
         SynchronizationContext.SetSynchronizationContext(null);
-        var cluster = new SimulatedCluster(seed, mistake, log, hasMoves);
+        var cluster = new SimulatedCluster(seed, mistake, log, hasMoves, situations);
         try
         {
             cluster.Live();
@@ -103,6 +115,46 @@ internal sealed class SimulatedCluster
     }
 
     public long NextProducerId() => _producerIds++;
+
+    /// <summary>
+    /// With an ELR, nothing is lost while fewer than min.insync.replicas brokers end uncleanly and lack records. So if one of them does, the others stay until it has
+    /// caught up.
+    /// </summary>
+    public bool MayCrash(int broker) => Enumerable.Range(0, Ledgers.Count).All(index =>
+        !Registered(index).Replicas.Any(replica => replica != broker && Ledgers[index].HasLost(replica)));
+
+    /// <summary>Whether the controller expects nothing from a broker any more, not even as the last leader of a partition that nobody else may lead.</summary>
+    public bool IsOutOfEverything(int broker) => Controller.Image.Cluster.Broker(broker) is { Fenced: true } && Enumerable.Range(0, Ledgers.Count).All(index =>
+        !Registered(index).Members().Concat(Registered(index).LastKnownElr).Contains(broker));
+
+    /// <summary>Does something later, unless the chaos is over by then.</summary>
+    public void DuringChaos(long delay, Action action) => Events.In(delay, () =>
+    {
+        if (!Network.IsHealed)
+        {
+            action();
+            Check();
+        }
+    });
+
+    /// <summary>Starts another process with the id of one that goes on running. Requests for that id go to the new one.</summary>
+    public void Replace(SimulatedBroker broker, bool copiesDisk)
+    {
+        broker.Trace("is replaced");
+        broker.IsReplaced = true;
+        Replaced.Add(broker);
+        var successor = _brokers[broker.Id - 1] = new(broker.Id, this, NextSituationRandom());
+        if (copiesDisk)
+        {
+            successor.CopyDiskOf(broker);
+        }
+        else
+        {
+            successor.ReplaceDisk();
+        }
+
+        successor.Start();
+    }
 
     /// <summary>Ends the run because of something that nobody would see otherwise.</summary>
     public void Fail(Exception failure) => _failure ??= failure;
@@ -140,7 +192,7 @@ internal sealed class SimulatedCluster
             }
         }
 
-        foreach (var broker in Brokers)
+        foreach (var broker in Brokers.Concat(Replaced))
         {
             broker.OnMetadata();
         }
@@ -167,9 +219,9 @@ internal sealed class SimulatedCluster
         TopicId = Controller.Image.Topics.Find(Topic)!.Id;
         for (int i = 0; i < Ledgers.Count; i++)
         {
-            Producers.Add(new(FirstClient + (3 * i), i, acks: -1, this, new Random(_random.Next())));
-            Producers.Add(new(FirstClient + (3 * i) + 1, i, acks: 1, this, new Random(_random.Next())));
-            Consumers.Add(new(FirstClient + (3 * i) + 2, i, this, new Random(_random.Next())));
+            Producers.Add(new IdempotentProducer(FirstClient + (3 * i), i, acks: -1, this, new Random(_random.Next())));
+            Producers.Add(new IdempotentProducer(FirstClient + (3 * i) + 1, i, acks: 1, this, new Random(_random.Next())));
+            Consumers.Add(new(FirstClient + (3 * i) + 2, i, readsCommitted: false, this, new Random(_random.Next())));
         }
 
         _faults.Begin();
@@ -178,7 +230,36 @@ internal sealed class SimulatedCluster
             new Operator(this, new Random(_random.Next())).Begin();
         }
 
+        BeginSituations();
         Events.RunUntil(Events.Now + Chaos);
         new Recovery(this, new Random(_random.Next())).Run();
     }
+
+    private void BeginSituations()
+    {
+        for (int i = 0; i < Ledgers.Count && Settings.Has(Situations.Transactions); i++)
+        {
+            // Two producers, so that transactions overlap.
+            Producers.Add(new TransactionalProducer(FirstTransactionalClient + (3 * i), i, this, NextSituationRandom()));
+            Producers.Add(new TransactionalProducer(FirstTransactionalClient + (3 * i) + 1, i, this, NextSituationRandom()));
+            Consumers.Add(new(FirstTransactionalClient + (3 * i) + 2, i, readsCommitted: true, this, NextSituationRandom()));
+        }
+
+        if (Settings.Has(Situations.IdleLeaders))
+        {
+            new Elections(this, NextSituationRandom()).Begin();
+        }
+
+        if (Settings.Has(Situations.ReplacedProcesses))
+        {
+            new Replacements(this, NextSituationRandom()).Begin();
+        }
+
+        if (Settings.Has(Situations.FullDisks))
+        {
+            new FullDisks(this, NextSituationRandom()).Begin();
+        }
+    }
+
+    private Random NextSituationRandom() => new(_situationRandom.Next());
 }

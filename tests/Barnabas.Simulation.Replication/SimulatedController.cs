@@ -13,8 +13,7 @@ namespace Barnabas.Simulation.Replication;
 /// <summary>The real controller over a quorum that never fails: what it decides is committed at once. Brokers learn of it later, see <see cref="MetadataReader"/>.</summary>
 internal sealed class SimulatedController : SimulatedProcess
 {
-    public const int ProcessId = 0;
-
+    private const int ProcessId = 0;
     private const int FenceInterval = 250;
     private const int LateCopy = 3000;
 
@@ -79,6 +78,13 @@ internal sealed class SimulatedController : SimulatedProcess
 
         return Decide((controller, _) => controller.AlterPartition(request));
     }
+
+    public void ElectPreferredLeader(int partition) =>
+        Decide((controller, _) => controller.ElectLeaders(new() { TopicPartitions = [new() { Topic = SimulatedCluster.Topic, Partitions = [partition] }] }));
+
+    /// <summary>Moves a partition, or cancels its move if there is no target.</summary>
+    public void Reassign(int partition, List<int>? target) => Decide((controller, _) => controller.AlterPartitionReassignments(
+        new() { Topics = [new() { Name = SimulatedCluster.Topic, Partitions = [new() { PartitionIndex = partition, Replicas = target }] }] }));
 
     public void CreateTopic(int[][] replicas)
     {

@@ -11,7 +11,7 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
 
     public void Cut(int from, int to) => _cut.Add((from, to));
 
-    public bool IsCut(int from, int to) => _cut.Contains((from, to));
+    public bool IsCut(SimulatedProcess from, SimulatedProcess to) => from.IsUnreachable || to.IsUnreachable || _cut.Contains((from.Id, to.Id));
 
     public void Restore() => _cut.Clear();
 
@@ -45,7 +45,7 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
         int copies = !IsHealed && random.NextDouble() < settings.Doubling ? 2 : 1;
         for (int copy = 0; copy < copies; copy++)
         {
-            Deliver(from.Id, to.Id, () =>
+            Deliver(from, to, () =>
             {
                 if (IsHealed && (!from.IsRunning || life != from.Life))
                 {
@@ -54,11 +54,11 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
 
                 if (to.IsRunning)
                 {
-                    to.Do(() => serve(response => Deliver(to.Id, from.Id, () => Finish(response))));
+                    to.Do(() => serve(response => Deliver(to, from, () => Finish(response))));
                 }
                 else
                 {
-                    Deliver(to.Id, from.Id, () => Finish(null));
+                    Deliver(to, from, () => Finish(null));
                 }
             });
         }
@@ -66,7 +66,7 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
         events.In(timeout, () => Finish(null));
     }
 
-    private void Deliver(int from, int to, Action arrival)
+    private void Deliver(SimulatedProcess from, SimulatedProcess to, Action arrival)
     {
         if (Environment.CurrentManagedThreadId != _thread)
         {
@@ -76,7 +76,7 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
         bool isLost = !IsHealed && random.NextDouble() < settings.Loss;
         // Most messages take about the average, and a few take many times as long.
         long delay = (long)(-Math.Log(1 - random.NextDouble()) * settings.MeanDelay);
-        if (!isLost && !_cut.Contains((from, to)))
+        if (!isLost && !IsCut(from, to))
         {
             events.In(delay, arrival);
         }

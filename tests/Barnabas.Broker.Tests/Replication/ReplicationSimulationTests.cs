@@ -16,24 +16,37 @@ public sealed class ReplicationSimulationTests
         Assert.Empty(Enumerable.Range(1, 50).AsParallel().Select(seed => SimulatedCluster.Run(seed, hasMoves: hasMoves)).Where(static outcome => outcome.Failure is not null));
 
     [Fact]
-    public void Seed_7_a_broker_that_registers_again_leaves_the_isr() => Assert.Null(SimulatedCluster.Run(7).Failure);
+    public void Seed_7_a_broker_that_registers_again_leaves_the_isr() => Assert.Null(SimulatedCluster.Run(7, situations: Situations.None).Failure);
 
     [Fact]
-    public void Seed_44_a_follower_starts_over_in_the_middle_of_a_batch() => Assert.Null(SimulatedCluster.Run(44).Failure);
+    public void Seed_44_a_follower_starts_over_in_the_middle_of_a_batch() => Assert.Null(SimulatedCluster.Run(44, situations: Situations.None).Failure);
 
     [Fact]
-    public void Seed_507_a_restarted_broker_leads_nothing_before_it_has_registered() => Assert.Null(SimulatedCluster.Run(507).Failure);
+    public void Seed_507_a_restarted_broker_leads_nothing_before_it_has_registered() => Assert.Null(SimulatedCluster.Run(507, situations: Situations.None).Failure);
 
     [Fact]
-    public void Seed_940_a_leader_that_proposes_two_isrs_keeps_their_answers_apart() => Assert.Null(SimulatedCluster.Run(940).Failure);
+    public void Seed_940_a_leader_that_proposes_two_isrs_keeps_their_answers_apart() => Assert.Null(SimulatedCluster.Run(940, situations: Situations.None).Failure);
 
     [Fact]
-    public void Seed_739_a_cancelled_move_keeps_the_second_copy() => Assert.Null(SimulatedCluster.Run(739, hasMoves: true).Failure);
+    public void Seed_739_a_cancelled_move_keeps_the_second_copy() => Assert.Null(SimulatedCluster.Run(739, hasMoves: true, situations: Situations.None).Failure);
 
     [Theory]
     [MemberData(nameof(Mistakes))]
-    public void A_mistake_is_noticed(string mistake) => Assert.Contains(
-        Enumerable.Range(1, SeedsToNotice), seed => SimulatedCluster.Run(seed, Enum.Parse<Mistake>(mistake), hasMoves: mistake == nameof(Mistake.TrustNewReplicas)).Failure is not null);
+    public void A_mistake_is_noticed(string name)
+    {
+        var mistake = Enum.Parse<Mistake>(name);
+        var failures = Enumerable.Range(1, SeedsToNotice).Select(seed => SimulatedCluster.Run(seed, mistake, hasMoves: mistake == Mistake.TrustNewReplicas).Failure);
+
+        // These three rarely cost a record within one run, so they must be noticed by the check that sees the damage itself.
+        string finding = mistake switch
+        {
+            Mistake.MoveEpochStart => "the epoch cache of",
+            Mistake.BorrowBrokerEpoch => "is in the ISR, but lacks the committed record",
+            Mistake.ReopenTransactions => "the last stable offset of",
+            _ => "FAILED",
+        };
+        Assert.Contains(failures, failure => failure?.Contains(finding, StringComparison.Ordinal) == true);
+    }
 
     /// <summary>Two processes hash strings differently, which a run must not depend on.</summary>
     [Fact]
