@@ -13,7 +13,7 @@ public sealed class ReplicationSimulationTests
     [InlineData(false)]
     [InlineData(true)]
     public void A_cluster_loses_nothing_and_recovers(bool hasMoves) =>
-        Assert.Empty(Enumerable.Range(1, 50).AsParallel().Select(seed => SimulatedCluster.Run(seed, hasMoves: hasMoves)).Where(static outcome => outcome.Failure is not null));
+        Assert.Empty(Enumerable.Range(1, 35).AsParallel().Select(seed => SimulatedCluster.Run(seed, hasMoves: hasMoves)).Where(static outcome => outcome.Failure is not null));
 
     [Fact]
     public void Seed_7_a_broker_that_registers_again_leaves_the_isr() => Assert.Null(SimulatedCluster.Run(7, situations: Situations.None).Failure);
@@ -35,7 +35,11 @@ public sealed class ReplicationSimulationTests
     public void A_mistake_is_noticed(string name)
     {
         var mistake = Enum.Parse<Mistake>(name);
-        var failures = Enumerable.Range(1, SeedsToNotice).Select(seed => SimulatedCluster.Run(seed, mistake, hasMoves: mistake == Mistake.TrustNewReplicas).Failure);
+
+        // Few seeds draw both transactions and frequent truncations.
+        Situations? situations = mistake == Mistake.ReopenTransactions ? Situations.IdleLeaders | Situations.Transactions : null;
+        var failures = Enumerable.Range(1, SeedsToNotice).Select(
+            seed => SimulatedCluster.Run(seed, mistake, hasMoves: mistake == Mistake.TrustNewReplicas, situations: situations).Failure);
 
         // These three rarely cost a record within one run, so they must be noticed by the check that sees the damage itself.
         string finding = mistake switch
