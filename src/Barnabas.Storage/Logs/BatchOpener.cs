@@ -50,9 +50,6 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
         }
     }
 
-    public static InvalidRecordsException OutOfOrder(long offsetDelta) =>
-        new($"A record has the offset delta {offsetDelta}, which does not fit its position in the batch. The producer must number its records from 0.");
-
     private void CloseLarge()
     {
         _hasGarbage = true;
@@ -71,7 +68,9 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
             long last = header.LastOffset;
             foreach (Record record in records)
             {
-                previous = record.Offset > previous && record.Offset <= last ? record.Offset : throw OutOfOrder(record.Offset - header.BaseOffset);
+                previous = record.Offset > previous && record.Offset <= last
+                    ? record.Offset
+                    : throw new InvalidRecordsException($"A record has the offset delta {record.Offset - header.BaseOffset}, which does not fit its position in the batch.");
             }
         }
 

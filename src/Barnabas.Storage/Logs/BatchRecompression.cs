@@ -3,7 +3,10 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.Storage.Logs;
 
-/// <summary>Recompresses batches with the topic's codec if <c>compression.type</c> names one. Stateless and thread-safe.</summary>
+/// <summary>
+/// Rebuilds batches with the topic's codec if <c>compression.type</c> names one, and numbers their records by position, because some clients send wrong offset
+/// deltas. Stateless and thread-safe.
+/// </summary>
 internal static class BatchRecompression
 {
     /// <summary>Whether any batch has a codec other than the topic's. Control batches are left as they are.</summary>
@@ -27,7 +30,7 @@ internal static class BatchRecompression
     }
 
     /// <summary>
-    /// Returns the batches with the topic's codec in a new buffer. Returns null if their records cannot be read or a batch becomes too
+    /// Returns the rebuilt batches in a new buffer. Returns null if their records cannot be read or a batch becomes too
     /// large; <paramref name="refusal"/> then says why.
     /// </summary>
     public static byte[]? Rebuild(ReadOnlyMemory<byte> batches, LogConfig config, BatchOpener opener, out AppendResult refusal)
@@ -39,7 +42,7 @@ internal static class BatchRecompression
         while (walk.MoveNext())
         {
             ReadOnlyMemory<byte> batch = batches.Slice(walk.Position, walk.CurrentBytes.Length);
-            if (!NeedsOther(walk.Current, config))
+            if (walk.Current.Attributes.IsControl)
             {
                 target.Write(batch.Span);
                 continue;
@@ -77,7 +80,7 @@ internal static class BatchRecompression
         var header = new RecordBatchHeader(batch.Span);
         builder.Reset(RecordBatchOptions.Of(header) with
         {
-            Codec = (CompressionCodec)config.CompressionType,
+            Codec = config.CompressionType == TopicCompression.Producer ? header.Attributes.Codec : (CompressionCodec)config.CompressionType,
             CompressionLevel = config.CompressionType switch
             {
                 TopicCompression.Gzip => config.CompressionGzipLevel,
@@ -87,10 +90,10 @@ internal static class BatchRecompression
             },
         });
         using BatchOpener.OpenBatch records = opener.Open(batch);
-        records.RequireOrder(header);
+        long offset = header.BaseOffset;
         foreach (Record record in records)
         {
-            builder.Append(record);
+            builder.Append(record, offset++);
         }
     }
 }

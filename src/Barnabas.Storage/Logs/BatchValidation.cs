@@ -13,8 +13,11 @@ internal static class BatchValidation
     private const long NoTimestamp = -1;
 
     /// <summary>Returns false if the batches are refused; <paramref name="refusal"/> then says why.</summary>
-    public static bool TryAccept(Memory<byte> batches, AppendOrigin origin, LogConfig config, BatchOpener opener, long now, out AppendResult refusal)
+    /// <remarks><paramref name="isMisnumbered"/>: the records were decoded, and their offset deltas do not count up from 0.</remarks>
+    public static bool TryAccept(
+        Memory<byte> batches, AppendOrigin origin, LogConfig config, BatchOpener opener, long now, out bool isMisnumbered, out AppendResult refusal)
     {
+        isMisnumbered = false;
         ReadOnlySpan<byte> bytes = batches.Span;
         int position = 0;
         int count = 0;
@@ -38,7 +41,7 @@ internal static class BatchValidation
                 return false;
             }
 
-            if (origin == AppendOrigin.Client && !TryAcceptRecords(batches.Slice(position, size), config, opener, now, out refusal))
+            if (origin == AppendOrigin.Client && !TryAcceptRecords(batches.Slice(position, size), config, opener, now, ref isMisnumbered, out refusal))
             {
                 return false;
             }
@@ -69,7 +72,7 @@ internal static class BatchValidation
     /// </summary>
     private static bool IsMaxTimestampWrong(in RecordBatchHeader header) => header.Attributes.IsLogAppendTime || header.MaxTimestamp < header.BaseTimestamp;
 
-    private static bool TryAcceptRecords(Memory<byte> batch, LogConfig config, BatchOpener opener, long now, out AppendResult refusal)
+    private static bool TryAcceptRecords(Memory<byte> batch, LogConfig config, BatchOpener opener, long now, ref bool isMisnumbered, out AppendResult refusal)
     {
         refusal = default;
         var header = new RecordBatchHeader(batch.Span);
@@ -92,7 +95,7 @@ internal static class BatchValidation
 
         try
         {
-            bool accepted = TryAcceptEachRecord(batch, config, opener, now, out long maxTimestamp, out refusal);
+            bool accepted = TryAcceptEachRecord(batch, config, opener, now, ref isMisnumbered, out long maxTimestamp, out refusal);
             if (accepted && config.MessageTimestampType == TimestampType.CreateTime && maxTimestamp != header.MaxTimestamp)
             {
                 BinaryPrimitives.WriteInt64BigEndian(batch.Span[RecordBatchHeader.MaxTimestampOffset..], maxTimestamp);
@@ -109,7 +112,7 @@ internal static class BatchValidation
     }
 
     private static bool TryAcceptEachRecord(
-        ReadOnlyMemory<byte> batch, LogConfig config, BatchOpener opener, long now, out long maxTimestamp, out AppendResult refusal)
+        ReadOnlyMemory<byte> batch, LogConfig config, BatchOpener opener, long now, ref bool isMisnumbered, out long maxTimestamp, out AppendResult refusal)
     {
         List<RecordError>? errors = null;
         bool checksTime = config.MessageTimestampType == TimestampType.CreateTime;
@@ -120,11 +123,7 @@ internal static class BatchValidation
         foreach (Record record in records)
         {
             // The base offset of a produced batch is 0.
-            if (record.Offset != index)
-            {
-                throw BatchOpener.OutOfOrder(record.Offset);
-            }
-
+            isMisnumbered |= record.Offset != index;
             if (config.IsCompacted && !record.HasKey)
             {
                 (errors ??= []).Add(new RecordError(index, "Compacted topic cannot accept message without key."));

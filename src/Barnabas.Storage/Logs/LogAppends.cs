@@ -66,12 +66,12 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     {
         LogConfig config = state.Config;
         long now = state.Context.Now;
-        if (!BatchValidation.TryAccept(batches, origin, config, state.Context.Batches, now, out result))
+        if (!BatchValidation.TryAccept(batches, origin, config, state.Context.Batches, now, out bool isMisnumbered, out result))
         {
             return true;
         }
 
-        if (origin != AppendOrigin.RaftLeader && BatchRecompression.IsNeeded(batches.Span, config))
+        if (isMisnumbered || (origin != AppendOrigin.RaftLeader && BatchRecompression.IsNeeded(batches.Span, config)))
         {
             if (BatchRecompression.Rebuild(batches, config, state.Context.Batches, out result) is not { } rebuilt)
             {

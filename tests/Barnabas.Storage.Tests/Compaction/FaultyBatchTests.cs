@@ -12,12 +12,15 @@ public sealed class FaultyBatchTests
     [InlineData(9, CleanupPolicy.Compact, TopicCompression.Producer)]
     [InlineData(0, CleanupPolicy.Delete, TopicCompression.Gzip)]
     [InlineData(9, CleanupPolicy.Delete, TopicCompression.Gzip)]
-    public void Wrong_offset_delta_is_refused_wherever_records_are_decoded(int delta, CleanupPolicy policy, TopicCompression compression)
+    public void Wrong_offset_delta_is_corrected_wherever_records_are_decoded(int delta, CleanupPolicy policy, TopicCompression compression)
     {
         using var fixture = new LogFixture(new LogConfig { CleanupPolicy = policy, CompressionType = compression });
 
-        Assert.Equal(ErrorCode.InvalidRecord, fixture.Append(WithSecondDelta(delta)).ErrorCode);
         Assert.Equal(ErrorCode.None, fixture.Append(WithSecondDelta(1)).ErrorCode);
+        Assert.Equal(ErrorCode.None, fixture.Append(WithSecondDelta(delta)).ErrorCode);
+
+        fixture.Log.UpdateHighWatermark(fixture.Log.LogEndOffset);
+        Assert.Equal([(0, "a", "1"), (1, "b", "1"), (2, "a", "1"), (3, "b", "1")], fixture.Log.Committed());
     }
 
     [Theory]
