@@ -10,8 +10,11 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>The leader that is asked leads in this epoch.</summary>
     public int LeaderEpoch { get; } = leaderEpoch;
 
-    /// <summary>The end of this broker's log.</summary>
+    /// <summary>The end of this broker's log, or <see cref="UnconfirmedFrom"/>.</summary>
     public long Offset { get; set; }
+
+    /// <summary>Where the records without an epoch begin that this leader may not have. Null if there are none.</summary>
+    public long? UnconfirmedFrom { get; set; }
 
     /// <summary>The epoch of the last record below it, by which the leader notices that the logs have diverged; -1 if there is none.</summary>
     public int LastEpoch { get; set; } = -1;

@@ -9,12 +9,17 @@ namespace Barnabas.Broker.Replication;
 internal static class FollowerLog
 {
     /// <summary>Returns what to ask the leader of an epoch for first.</summary>
-    public static FollowedPartition Begin(Partition partition, int leaderEpoch) => new(partition.TopicId, partition.Id.Partition, leaderEpoch)
+    public static FollowedPartition Begin(Partition partition, int leaderEpoch)
     {
-        Offset = partition.Log.LogEndOffset,
-        LastEpoch = LastEpochIn(partition),
-        LogStart = partition.Log.LogStartOffset,
-    };
+        long? unconfirmed = UnconfirmedIn(partition, from: 0);
+        return new(partition.TopicId, partition.Id.Partition, leaderEpoch)
+        {
+            Offset = unconfirmed ?? partition.Log.LogEndOffset,
+            UnconfirmedFrom = unconfirmed,
+            LastEpoch = LastEpochIn(partition),
+            LogStart = partition.Log.LogStartOffset,
+        };
+    }
 
     /// <summary>Takes the leader's answer to a fetch, unless that is OffsetOutOfRange: see <see cref="AlignEnd"/>.</summary>
     public static ErrorCode Take(Partition partition, FollowedPartition followed, FetchResponse.PartitionData data)
@@ -36,14 +41,13 @@ internal static class FollowerLog
         {
             var own = partition.Log.OffsetForLeaderEpoch(data.DivergingEpoch.Epoch);
             long shared = Math.Min(own.Epoch >= 0 ? own.EndOffset : partition.Log.LogEndOffset, data.DivergingEpoch.EndOffset);
-            return partition.TruncateAsFollower(shared, followed.LeaderEpoch);
+            var truncated = partition.TruncateAsFollower(shared, followed.LeaderEpoch);
+            followed.UnconfirmedFrom = truncated == ErrorCode.None ? UnconfirmedIn(partition, from: 0) : null;
+            return truncated;
         }
 
         var records = data.Records.IsNull ? default : data.Records.Memory;
-        var error = FirstOffsetBefore(partition, records, data.LogStartOffset) is { } first ? partition.StartOverAsFollower(first, followed.LeaderEpoch) : ErrorCode.None;
-        error = error != ErrorCode.None ? error : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
-        followed.NeedsFlush = error == ErrorCode.KafkaStorageError && partition.Log.LogEndOffset > followed.Offset;
-        return error;
+        return followed.UnconfirmedFrom is { } from ? Confirm(partition, followed, from, records, data) : Append(partition, followed, records, data);
     }
 
     /// <summary>
@@ -55,11 +59,61 @@ internal static class FollowerLog
 
     /// <summary>Starts over where the log of the leader begins, if the records before that were deleted while this follower was away.</summary>
     public static ErrorCode AlignStart(Partition partition, FollowedPartition followed, long leaderStart) =>
-        leaderStart > partition.Log.LogEndOffset ? partition.StartOverAsFollower(leaderStart, followed.LeaderEpoch) : ErrorCode.None;
+        leaderStart > (followed.UnconfirmedFrom ?? partition.Log.LogEndOffset) ? partition.StartOverAsFollower(leaderStart, followed.LeaderEpoch) : ErrorCode.None;
 
     /// <summary>Asks for what comes next, now that the log has changed.</summary>
-    public static void Proceed(FetchPlan plan, Partition partition, FollowedPartition followed) =>
-        plan.Move(followed, partition.Log.LogEndOffset, LastEpochIn(partition), partition.Log.LogStartOffset);
+    public static void Proceed(FetchPlan plan, Partition partition, FollowedPartition followed)
+    {
+        followed.UnconfirmedFrom = followed.UnconfirmedFrom is { } from ? UnconfirmedIn(partition, from) : null;
+        plan.Move(followed, followed.UnconfirmedFrom ?? partition.Log.LogEndOffset, LastEpochIn(partition), partition.Log.LogStartOffset);
+    }
+
+    private static ErrorCode Append(Partition partition, FollowedPartition followed, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data)
+    {
+        var error = FirstOffsetBefore(partition, records, data.LogStartOffset) is { } first ? partition.StartOverAsFollower(first, followed.LeaderEpoch) : ErrorCode.None;
+        error = error != ErrorCode.None ? error : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
+        followed.NeedsFlush = error == ErrorCode.KafkaStorageError && partition.Log.LogEndOffset > followed.Offset;
+        return error;
+    }
+
+    /// <summary>
+    /// Messages of formats v0 and v1 have no epoch by which the leader could notice that the logs have diverged. Returns the first of them that is not known to be
+    /// committed, or null if the log does not end with such messages.
+    /// </summary>
+    private static long? UnconfirmedIn(Partition partition, long from)
+    {
+        from = Math.Max(from, Math.Max(partition.HighWatermark, partition.Log.LogStartOffset));
+        return from < partition.Log.LogEndOffset && LastEpochIn(partition) < 0 ? from : null;
+    }
+
+    /// <summary>
+    /// Compares the unconfirmed records with the leader's, and truncates the log where they differ. Truncating at the high watermark without asking would lose
+    /// committed records if this replica had to lead next.
+    /// </summary>
+    private static ErrorCode Confirm(Partition partition, FollowedPartition followed, long from, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data)
+    {
+        var (error, shared, end) = FetchedBatches.SharedWith(partition.Log, from, records.Span);
+        if (error != ErrorCode.None)
+        {
+            return error;
+        }
+
+        // An answer may also be empty because of a size limit or a throttle.
+        if (FetchedBatches.HasBatch(records.Span[shared..]) || (records.IsEmpty && data.HighWatermark <= from))
+        {
+            error = partition.TruncateAsFollower(end, followed.LeaderEpoch);
+            error = error != ErrorCode.None ? error : Append(partition, followed, records[shared..], data);
+            end = partition.Log.LogEndOffset;
+        }
+        else
+        {
+            error = partition.AppendAsFollower(default, followed.LeaderEpoch, Math.Min(data.HighWatermark, end), data.LogStartOffset);
+        }
+
+        // After an error, the same offset is asked for again.
+        followed.UnconfirmedFrom = error == ErrorCode.None ? end : from;
+        return error;
+    }
 
     /// <summary>
     /// DeleteRecords can leave the start of the leader's log within a batch. A follower whose log ends there gets the whole batch, so its log has to begin with the batch.

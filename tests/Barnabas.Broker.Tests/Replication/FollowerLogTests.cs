@@ -109,6 +109,58 @@ public sealed class FollowerLogTests : IDisposable
         Assert.Equal((ErrorCode.None, 3, 3), (TakeFirstBatch(), _partition.Log.LogEndOffset, _partition.Log.RecoveryPoint));
     }
 
+    [Fact]
+    public void Old_messages_above_the_high_watermark_give_way_to_those_of_a_new_leader()
+    {
+        FollowedPartition followed = BeginWithOldMessages();
+        Assert.Equal((2, -1), (followed.Offset, followed.LastEpoch));
+
+        Take(followed, highWatermark: 7, [.. Old(2, 1), .. Batch(3, 4)]);
+
+        Assert.Equal((7, 7), (followed.Offset, _partition.HighWatermark));
+        Assert.Equal([.. Old(0, 3), .. Batch(3, 4)], Bytes());
+    }
+
+    [Fact]
+    public void Old_messages_stay_while_they_may_be_committed()
+    {
+        FollowedPartition followed = BeginWithOldMessages();
+
+        Take(followed, highWatermark: 5, []);
+        Assert.Equal((2, 2, 5), (followed.Offset, _partition.HighWatermark, _partition.Log.LogEndOffset));
+        Take(followed, highWatermark: 5, [.. Old(2, 1), .. Old(3, 1)[..20]]);
+        Assert.Equal((3, 3, 5), (followed.Offset, _partition.HighWatermark, _partition.Log.LogEndOffset));
+        Take(followed, highWatermark: 5, Old(3, 3));
+
+        Assert.Equal((6, 5), (followed.Offset, _partition.HighWatermark));
+        Assert.Equal(Old(0, 6), Bytes());
+    }
+
+    [Fact]
+    public void Old_messages_go_if_the_leader_has_nothing_in_their_place()
+    {
+        FollowedPartition followed = BeginWithOldMessages();
+
+        Take(followed, highWatermark: 2, []);
+
+        Assert.Equal(Old(0, 2), Bytes());
+    }
+
+    [Fact]
+    public void Old_messages_that_the_leader_has_partly_deleted_are_copied_again()
+    {
+        FollowedPartition followed = BeginWithOldMessages();
+
+        Assert.Equal(ErrorCode.None, FollowerLog.AlignStart(_partition, followed, leaderStart: 4));
+        Proceed(followed);
+        Take(followed, highWatermark: 6, Old(4, 2));
+
+        Assert.Equal(Old(4, 2), Bytes());
+    }
+
+    /// <summary>Messages of format 1, each in a batch of its own.</summary>
+    private static byte[] Old(long offset, int count) => LegacyConverter.DownConvert(Batch(offset, count), magic: 1, fetchOffset: 0, maxBytes: 1000);
+
     private static byte[] Batch(long baseOffset, int count, CompressionCodec codec = CompressionCodec.None)
     {
         using var batch = new RecordBatchBuilder(new() { BaseOffset = baseOffset, PartitionLeaderEpoch = Epoch, Codec = codec });
@@ -118,5 +170,29 @@ public sealed class FollowerLogTests : IDisposable
         }
 
         return batch.ToArray();
+    }
+
+    /// <summary>The log has five messages, of which two are known to be committed.</summary>
+    private FollowedPartition BeginWithOldMessages()
+    {
+        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(Old(0, 5), Epoch, highWatermark: 2, logStart: 0));
+        return FollowerLog.Begin(_partition, Epoch);
+    }
+
+    private void Take(FollowedPartition followed, long highWatermark, byte[] records)
+    {
+        Assert.Equal(ErrorCode.None, FollowerLog.Take(_partition, followed, new() { HighWatermark = highWatermark, Records = new(records) }));
+        Proceed(followed);
+    }
+
+    private void Proceed(FollowedPartition followed) => FollowerLog.Proceed(new(new() { BrokerId = 2, BrokerEpoch = static () => 1 }), _partition, followed);
+
+    private byte[] Bytes()
+    {
+        var (_, memory, length) = _partition.Log.ReadToMemory(_partition.Log.LogStartOffset, 10_000, minOneMessage: true, long.MaxValue);
+        using (memory)
+        {
+            return memory!.Memory[..length].ToArray();
+        }
     }
 }
