@@ -220,6 +220,8 @@ public sealed class LogManager : IDisposable
             Guarded(directory, () => directory.WriteCleanShutdown(brokerEpoch));
         }
 
+        // Last, because it only saves time, and must not take the space that the marker needs.
+        _checkpoints.Write(LogDirectory.CheckedEpochsFile);
         Dispose();
     }
 

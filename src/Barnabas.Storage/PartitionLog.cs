@@ -31,7 +31,7 @@ public sealed class PartitionLog
         _flusher = new LogFlusher(_state, loaded.IsAsClosed);
         _writer = new LogWriter(_state, _flusher);
         _appends = new LogAppends(_state, _writer, _flusher);
-        _truncation = new LogTruncation(_state, _writer, _flusher, loaded.Gap);
+        _truncation = new LogTruncation(_state, _writer, _flusher, loaded.Gap, loaded.AnyGap);
         _compaction = new LogCompaction(_state, _flusher);
         Relocation = new LogRelocation(_state, _writer, _flusher, _compaction);
         Recovery = loaded.Recovery;
@@ -88,6 +88,18 @@ public sealed class PartitionLog
 
     /// <summary>The disk failed: nothing is read or written any more.</summary>
     public bool IsFailed => _state.IsFailed;
+
+    /// <summary>How often records were removed from the end. Waits for a truncation that has begun.</summary>
+    internal int Truncations
+    {
+        get
+        {
+            lock (_state.AppendLock)
+            {
+                return _state.Truncations;
+            }
+        }
+    }
 
     /// <summary>Lets the log move to another directory.</summary>
     internal LogRelocation Relocation { get; }
@@ -284,6 +296,9 @@ public sealed class PartitionLog
 
     /// <summary>Finishes the recovery, now that the log has its topic's real cleanup policy. Call it before the log is used.</summary>
     internal ErrorCode SettleGap() => _truncation.HasGap ? Relocation.WhileStill(() => _state.Change(_truncation.SettleGap)) : ErrorCode.None;
+
+    /// <summary>Finishes the recovery of a copy whose original is at hand, and can fill it again.</summary>
+    internal ErrorCode CutAtAnyGap() => _truncation.HasAnyGap ? Relocation.WhileStill(() => _state.Change(_truncation.CutAtAnyGap)) : ErrorCode.None;
 
     /// <summary>Writes <c>partition.metadata</c> if the topic id is not known yet.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>

@@ -29,6 +29,9 @@ public sealed record PartitionLogOptions
     /// <summary>Whether the log was closed cleanly, so that it needs no recovery.</summary>
     public bool HadCleanShutdown { get; init; }
 
+    /// <summary>The fingerprint of leader epochs that are known to fit the batches. Others are checked.</summary>
+    internal long? CheckedEpochs { get; init; }
+
     /// <summary>
     /// Syncs names in the log directory. With it, the name of a new partition directory is synced only when the first records are flushed; without it, at once.
     /// </summary>

@@ -88,6 +88,70 @@ public sealed class FollowerAppendTests
     }
 
     [Fact]
+    public void Recovery_does_not_give_old_messages_the_epoch_of_the_batches_before_them()
+    {
+        using var fixture = new LogFixture();
+        fixture.Log.AppendAsFollower((byte[])[.. Batch.Of(3, leaderEpoch: 1), .. Old(1, CompressionCodec.None, 3)]);
+
+        PartitionLog recovered = fixture.OpenAfterKill(recoveryPoint: 0);
+        recovered.CloseHandles();
+
+        Assert.Empty(recovered.Epochs.Entries);
+    }
+
+    [Fact]
+    public void Copy_of_a_log_that_has_returned_to_an_old_format_gets_to_the_end()
+    {
+        using var original = new LogFixture();
+        using var copy = new LogFixture();
+        original.Log.AppendAsFollower((byte[])[.. Fetch(0, 1, 2), .. Old(1, CompressionCodec.Gzip, 3)]);
+
+        for (int i = 0; i < 4; i++)
+        {
+            Assert.Equal(ErrorCode.None, LogCopy.Next(original.Log, copy.Log, 1).Error);
+        }
+
+        Assert.Equal(BytesOf(original), BytesOf(copy));
+    }
+
+    [Fact]
+    public void Copy_drops_old_messages_that_the_original_has_replaced()
+    {
+        using var original = new LogFixture();
+        using var copy = new LogFixture();
+        original.Log.AppendAsFollower((byte[])[.. Old(1, CompressionCodec.Gzip, 0), .. Old(1, CompressionCodec.Gzip, 3)]);
+        LogCopy.Next(original.Log, copy.Log, 1000);
+        original.Log.TruncateTo(3);
+        original.Log.AppendAsFollower(Fetch(3, 4, 5, 6));
+
+        Assert.Equal(ErrorCode.None, LogCopy.Next(original.Log, copy.Log, 1000).Error);
+
+        Assert.Equal(BytesOf(original), BytesOf(copy));
+    }
+
+    [Fact]
+    public void Copy_takes_nothing_that_was_read_while_the_original_was_truncated()
+    {
+        var disk = new FaultyDisk();
+        using var original = new LogFixture();
+        using var copy = new LogFixture(disk: disk);
+        original.Log.AppendAsFollower((byte[])[.. Old(1, CompressionCodec.Gzip, 0), .. Old(1, CompressionCodec.Gzip, 3)]);
+        LogCopy.Next(original.Log, copy.Log, 1000);
+        disk.HasRead = _ =>
+        {
+            disk.HasRead = null;
+            original.Log.TruncateTo(3);
+            original.Log.AppendAsFollower(Fetch(3, 4, 5, 6));
+        };
+
+        LogCopy.Next(original.Log, copy.Log, 1000);
+        LogCopy.Next(original.Log, copy.Log, 1000);
+
+        Assert.Equal(7, copy.Log.LogEndOffset);
+        Assert.Equal(BytesOf(original), BytesOf(copy));
+    }
+
+    [Fact]
     public void Fetch_that_is_larger_than_a_segment_is_spread_over_several()
     {
         using var fixture = new LogFixture(new LogConfig { SegmentBytes = 3 * Size });

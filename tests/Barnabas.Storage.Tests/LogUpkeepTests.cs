@@ -155,6 +155,53 @@ public sealed class LogUpkeepTests : IDisposable
         Assert.Equal(end + 3, Fill(manager, 0, OneBatchPerSegment).LogEndOffset);
     }
 
+    /// <summary>Apache Kafka starts a follower's segment with the first batch that it gets, so a topic that was once compacted has gaps between segments.</summary>
+    [Theory]
+    [InlineData(new long[] { 2, 4 }, new long[] { 8, 9 })]
+    [InlineData(new long[] { 2, 3 }, new long[] { 7, 9 })]
+    public void Gap_beside_other_traces_of_compaction_stays(long[] before, long[] after)
+    {
+        using (LogManager first = Open())
+        {
+            PartitionLog log = Fill(first, 0, LogConfig.Default, batches: 2);
+            log.Flush();
+            first.CheckpointRecoveryPoints();
+            log.AppendAsFollower(BatchesAt(before));
+        }
+
+        File.WriteAllBytes(_root.Combine("t-0", $"{after[0]:D20}.log"), BatchesAt(after));
+        using LogManager manager = Open();
+
+        Assert.Equal(10, Fill(manager, 0, LogConfig.Default, batches: 0).LogEndOffset);
+
+        static byte[] BatchesAt(long[] offsets) => [.. offsets.SelectMany(static offset => Batch.Of(1, baseOffset: offset, leaderEpoch: 0))];
+    }
+
+    [Fact]
+    public void Epochs_that_a_clean_stop_has_left_are_checked_again_only_if_they_have_changed()
+    {
+        using (LogManager first = Open())
+        {
+            PartitionLog log = Fill(first, 0, OneBatchPerSegment, batches: 0);
+            for (int offset = 0; offset < 10; offset++)
+            {
+                log.AppendAsLeader(Batch.Of(1), leaderEpoch: offset / 2);
+            }
+
+            log.BeginLeaderEpoch(5);
+            first.Shutdown(1);
+        }
+
+        var read = new HashSet<string>();
+        _disk.HasRead = name => read.Add(name);
+        Open().Shutdown(1);
+        Assert.Equal(["00000000000000000009.log"], read.Where(static name => name.EndsWith(".log", StringComparison.Ordinal)));
+
+        File.WriteAllText(_root.Combine("t-0", "leader-epoch-checkpoint"), "0\n5\n0 0\n1 3\n2 4\n3 6\n4 8\n");
+        using LogManager manager = Open();
+        Assert.Equal(1, manager.Get(new TopicPartition("t", 0))!.Epochs.EpochOf(2));
+    }
+
     private static PartitionLog Fill(LogManager manager, int partition, LogConfig config, int batches = 3)
     {
         PartitionLog log = manager.GetOrCreate(new TopicPartition("t", partition), TopicId, config);

@@ -122,6 +122,29 @@ public sealed class MovingLogsTests : IDisposable
         Assert.Equal(11, manager.Get(Partition)!.LogEndOffset);
     }
 
+    [Fact]
+    public void Copy_with_a_gap_keeps_all_its_records_if_the_original_is_gone()
+    {
+        LeaveCopyWithGap();
+        Directory.Delete(_root.Combine("a"), recursive: true);
+
+        using LogManager manager = Open();
+
+        Assert.Equal(20, manager.GetOrCreate(Partition, TopicId, Config with { CleanupPolicy = CleanupPolicy.Compact }, Other(manager)).LogEndOffset);
+    }
+
+    [Fact]
+    public void Gap_in_a_copy_is_filled_from_the_original()
+    {
+        LeaveCopyWithGap();
+        using LogManager manager = Open();
+        (PartitionLog original, PartitionLog copy) = (manager.Get(Partition)!, manager.Moving.Find(Partition)!);
+
+        CopyAll(original, copy);
+
+        Assert.Equal(LogFixture.ReadAll(original), LogFixture.ReadAll(copy));
+    }
+
     private static void CopyAll(PartitionLog original, PartitionLog copy)
     {
         (ErrorCode Error, int Bytes) step;
@@ -146,6 +169,21 @@ public sealed class MovingLogsTests : IDisposable
     }
 
     private static LogDirectory Other(LogManager manager) => manager.Directories[1];
+
+    /// <summary>Kills the broker when the copy is complete, and empties its second segment, as compaction or a loss of power may.</summary>
+    private void LeaveCopyWithGap()
+    {
+        string path;
+        using (LogManager manager = Open())
+        {
+            PartitionLog original = Fill(manager, 20);
+            PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+            CopyAll(original, copy);
+            path = copy.DirectoryPath;
+        }
+
+        File.WriteAllBytes(Directory.GetFiles(path, "*.log").Order(StringComparer.Ordinal).ElementAt(1), []);
+    }
 
     private LogManager Open() => LogManager.Open(new LogManagerOptions
     {

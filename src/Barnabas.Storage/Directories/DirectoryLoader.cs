@@ -69,6 +69,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, LogManagerOptions 
         Dictionary<TopicPartition, long> recoveryPoints = directory.ReadCheckpoint(LogDirectory.RecoveryPointFile);
         Dictionary<TopicPartition, long> logStarts = directory.ReadCheckpoint(LogDirectory.LogStartOffsetFile);
         Dictionary<TopicPartition, long> cleanedUpTo = directory.ReadCheckpoint(LogDirectory.CleanerOffsetFile);
+        Dictionary<TopicPartition, long> checkedEpochs = directory.HadCleanShutdown ? directory.ReadCheckpoint(LogDirectory.CheckedEpochsFile) : [];
         var logs = new ConcurrentBag<PartitionLog>();
         var buffers = new ConcurrentBag<ScanBuffer>();
         try
@@ -93,10 +94,10 @@ internal sealed class DirectoryLoader(LogDirectory directory, LogManagerOptions 
                             LogStartOffset = logStarts.GetValueOrDefault(partition),
                             CleanedUpTo = cleanedUpTo.GetValueOrDefault(partition),
                             HadCleanShutdown = directory.HadCleanShutdown,
+                            CheckedEpochs = checkedEpochs.TryGetValue(partition, out long fingerprint) ? fingerprint : null,
 
                             // Without a recovery point the whole log is read, including parts that were compacted before the topic's policy changed.
-                            // A copy on its way from another directory can always be cut, because the original fills it again.
-                            IsWithoutGaps = (!config.IsCompacted && recoveryPoint > 0) || name.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal),
+                            IsWithoutGaps = !config.IsCompacted && recoveryPoint > 0,
                         },
                         buffer));
                     buffers.Add(buffer);

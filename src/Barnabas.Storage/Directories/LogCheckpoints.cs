@@ -51,6 +51,7 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
         LogDirectory.RecoveryPointFile => log.RecoveryStart,
         LogDirectory.HighWatermarkFile => log.HighWatermark,
         LogDirectory.CleanerOffsetFile => log.CleanedUpTo > 0 ? log.CleanedUpTo : null,
+        LogDirectory.CheckedEpochsFile => log.Epochs.Fingerprint(log.LogEndOffset),
         _ => log.LogStartOffset > log.FirstSegmentBaseOffset ? log.LogStartOffset : null,
     };
 
@@ -65,6 +66,10 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
             }
         }
 
-        directory.WriteCheckpoint(name, _offsets);
+        // Outdated fingerprints do no harm, so an empty file is not worth a sync.
+        if (_offsets.Count > 0 || name != LogDirectory.CheckedEpochsFile)
+        {
+            directory.WriteCheckpoint(name, _offsets);
+        }
     }
 }

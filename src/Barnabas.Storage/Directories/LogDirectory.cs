@@ -14,6 +14,9 @@ public sealed class LogDirectory
     public const string HighWatermarkFile = "replication-offset-checkpoint";
     public const string CleanerOffsetFile = "cleaner-offset-checkpoint";
 
+    /// <summary>Fingerprints of the leader epochs at a clean stop. Apache Kafka and earlier releases ignore the file, and what they change no longer matches it.</summary>
+    internal const string CheckedEpochsFile = "checked-epochs-checkpoint";
+
     private const string LockFile = ".lock";
 
     private readonly StorageContext _context;

@@ -16,7 +16,8 @@ internal sealed class EpochCheck(SegmentSet segments, long start)
 
     /// <summary>
     /// Returns the entries that fit the batches. Goes backwards from <paramref name="end"/>, and keeps the claimed entries wherever batches prove nothing: for
-    /// epochs that compaction has emptied, and from a batch on that is unreadable, has no epoch (formats 0 and 1) or breaks the order of epochs.
+    /// epochs that compaction has emptied, and from a batch on that is unreadable, has no epoch or breaks the order of epochs. No entry reaches across a message
+    /// of format 0 or 1.
     /// </summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public List<EpochEntry> Correct(IReadOnlyList<EpochEntry> claimed, long end)
@@ -43,7 +44,7 @@ internal sealed class EpochCheck(SegmentSet segments, long start)
             found.Add(later = new EpochEntry(last.LeaderEpoch, from));
         }
 
-        KeepClaimed(aboveEpoch: LeaderEpochCache.UndefinedEpoch, aboveOffset: start - 1);
+        KeepClaimed(aboveEpoch: LeaderEpochCache.UndefinedEpoch, aboveOffset: around.Before is { IsLegacy: true } old ? old.LastOffset : start - 1);
         found.Reverse();
         return found;
 

@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Disk;
 
@@ -154,6 +156,25 @@ public sealed class LeaderEpochCache
         CheckpointFile.WriteEpochs(_disk, _path, saved);
         _saved = saved;
         return true;
+    }
+
+    /// <summary>Identifies a log end offset with the epochs below it. Null for so few epochs that checking them is as cheap as remembering that they are right.</summary>
+    internal long? Fingerprint(long endOffset)
+    {
+        const int Few = 2;
+        ReadOnlySpan<EpochEntry> entries = Below(endOffset);
+        if (entries.Length <= Few)
+        {
+            return null;
+        }
+
+        long[] numbers = new long[2 * entries.Length];
+        for (int i = 0; i < entries.Length; i++)
+        {
+            (numbers[2 * i], numbers[(2 * i) + 1]) = (entries[i].Epoch, entries[i].StartOffset);
+        }
+
+        return (long)(XxHash3.HashToUInt64(MemoryMarshal.AsBytes(numbers.AsSpan()), seed: endOffset) >> 1);
     }
 
     internal void RelocateTo(string directory) => _path = Path.Combine(directory, FileName);

@@ -29,7 +29,7 @@ internal static class EpochLoading
     {
         epochs.TruncateFromEnd(end);
         epochs.BeginAt(start);
-        if (start >= end)
+        if (start >= end || (options.CheckedEpochs is { } known && known == epochs.Fingerprint(end)))
         {
             return false;
         }

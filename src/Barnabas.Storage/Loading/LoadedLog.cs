@@ -8,7 +8,7 @@ namespace Barnabas.Storage.Loading;
 /// <summary>The parts of a log as they were found on disk, handed to its <see cref="PartitionLog"/>.</summary>
 /// <remarks>
 /// <c>IsAsClosed</c>: every file is flushed and still as a clean shutdown left it. <c>Gap</c>: the first offsets that recovery has missed between two segments.
-/// They were lost, unless the topic turns out to be compacted.
+/// They were lost, unless the topic turns out to be compacted. <c>AnyGap</c>: where the first gap between recovered segments begins, whatever its cause.
 /// </remarks>
 internal sealed record LoadedLog(
     SegmentSet Segments,
@@ -21,4 +21,5 @@ internal sealed record LoadedLog(
     ProducerStateManager Producers,
     ProducerSnapshots Snapshots,
     RecoveryReport? Recovery,
-    (long Start, long End)? Gap);
+    (long Start, long End)? Gap,
+    long? AnyGap);

@@ -27,6 +27,10 @@ internal sealed class LogLoader
     private int _recovered;
     private long _scanned;
     private (long Start, long End)? _gap;
+    private long? _anyGap;
+
+    /// <summary>The last segment in which recovery has found traces of compaction.</summary>
+    private LogSegment? _compacted;
 
     public LogLoader(PartitionLogOptions options, ScanBuffer buffer)
     {
@@ -81,7 +85,7 @@ internal sealed class LogLoader
 
         bool asClosed = _options.HadCleanShutdown && _recovered == 0;
         long recoveryPoint = asClosed ? end : Math.Min(_options.RecoveryPoint, end);
-        return new LoadedLog(segments, start, end, recoveryPoint, asClosed, identity, _epochs, _producers, _snapshots, report, _gap);
+        return new LoadedLog(segments, start, end, recoveryPoint, asClosed, identity, _epochs, _producers, _snapshots, report, _gap, _anyGap);
     }
 
     /// <summary>Returns the names of the files in the partition directory. Creates the directory if it does not exist.</summary>
@@ -226,6 +230,7 @@ internal sealed class LogLoader
         {
             fault = _options.IsWithoutGaps ? $"the next segment starts at offset {next}" : null;
             _gap ??= fault is null && MayBeLost(segment, lastOffset + 1, next) ? (lastOffset + 1, next) : null;
+            _anyGap ??= fault is null ? lastOffset + 1 : null;
         }
 
         if (fault is not null)
@@ -249,7 +254,11 @@ internal sealed class LogLoader
     /// compacted before the topic's policy changed.
     /// </summary>
     private bool MayBeLost(LogSegment segment, long start, long end) =>
-        _options.RecoveryPoint > 0 && start >= Math.Max(_options.RecoveryPoint, _options.CleanedUpTo) && end > _options.LogStartOffset && segment.CanHold(end - 1);
+        _options.RecoveryPoint > 0
+        && start >= Math.Max(_options.RecoveryPoint, _options.CleanedUpTo)
+        && end > _options.LogStartOffset
+        && segment.CanHold(end - 1)
+        && segment != _compacted;
 
     /// <summary>
     /// Reads the batches of a segment and rebuilds its indexes. Stops at the first batch that is incomplete or damaged. Returns the total size and the last
@@ -271,6 +280,12 @@ internal sealed class LogLoader
             {
                 fault = $"offset {frame.BaseOffset} cannot follow offset {lastOffset} in the segment with base offset {segment.BaseOffset}";
                 break;
+            }
+
+            if (!frame.IsLegacy && new RecordBatchHeader(scanner.Batch.Span).RecordCount < frame.LastOffset - lastOffset)
+            {
+                // Compaction has come this far, perhaps on another replica and under an earlier policy, and explains the gaps before.
+                (_compacted, _gap) = (segment, null);
             }
 
             segment.Rebuild(frame, valid, ref lastIndexed, _options.Config.IndexIntervalBytes);

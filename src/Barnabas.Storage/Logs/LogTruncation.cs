@@ -8,12 +8,16 @@ namespace Barnabas.Storage.Logs;
 /// <summary>
 /// Removes records: from the start for retention and DeleteRecords, from the end for truncation. Every method is called under the append lock.
 /// </summary>
-internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher flusher, (long Start, long End)? gap)
+internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher flusher, (long Start, long End)? gap, long? anyGap)
 {
     private (long Start, long End)? _gap = gap;
+    private long? _anyGap = anyGap;
 
     /// <summary>Whether recovery found a gap that <see cref="SettleGap"/> has not seen yet. Needs no lock.</summary>
     public bool HasGap => _gap.HasValue;
+
+    /// <summary>Whether recovery found a gap that <see cref="CutAtAnyGap"/> has not seen yet. Needs no lock.</summary>
+    public bool HasAnyGap => _anyGap.HasValue;
 
     public void AdvanceLogStart(long offset)
     {
@@ -67,17 +71,21 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         if (_gap is var (start, end) && !state.Config.IsCompacted && start < state.LogEndOffset)
         {
             StorageLog.CutAtGap(state.Context.Logger, state.TopicPartition.ToString(), start, end - 1);
-            if (start < state.LogStartOffset)
-            {
-                StartOver(state.LogStartOffset);
-            }
-            else
-            {
-                Truncate(start);
-            }
+            CutAt(start);
         }
 
         _gap = null;
+    }
+
+    /// <summary>Cuts the log off at the first gap that recovery found, even if compaction may explain it.</summary>
+    public void CutAtAnyGap()
+    {
+        if (_anyGap is { } start && start < state.LogEndOffset)
+        {
+            CutAt(start);
+        }
+
+        (_gap, _anyGap) = (null, null);
     }
 
     public void Truncate(long offset)
@@ -127,6 +135,18 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
 
         SaveEpochs(hasDeletedSegments: true);
         StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
+    }
+
+    private void CutAt(long offset)
+    {
+        if (offset < state.LogStartOffset)
+        {
+            StartOver(state.LogStartOffset);
+        }
+        else
+        {
+            Truncate(offset);
+        }
     }
 
     private void RestoreProducers(long end)

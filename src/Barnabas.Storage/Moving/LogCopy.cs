@@ -14,6 +14,7 @@ internal static class LogCopy
     /// <summary>Copies the next batches. Returns how many bytes that were; 0 if there was nothing to copy.</summary>
     public static (ErrorCode Error, int Bytes) Next(PartitionLog from, PartitionLog to, int maxBytes)
     {
+        int truncations = from.Truncations;
         ErrorCode aligned = Align(from, to);
         if (aligned != ErrorCode.None)
         {
@@ -23,7 +24,8 @@ internal static class LogCopy
         (ErrorCode error, IMemoryOwner<byte>? memory, int length) = from.ReadToMemory(to.LogEndOffset, maxBytes, minOneMessage: true, long.MaxValue);
         using (memory)
         {
-            if (error != ErrorCode.None || length == 0)
+            // After a truncation, these batches may not continue those of the copy. The next call aligns it again.
+            if (error != ErrorCode.None || length == 0 || from.Truncations != truncations)
             {
                 return (error, 0);
             }
@@ -51,19 +53,24 @@ internal static class LogCopy
     /// </summary>
     private static ErrorCode Align(PartitionLog from, PartitionLog to)
     {
-        ErrorCode error;
-        do
+        ErrorCode error = to.CutAtAnyGap();
+        while (error == ErrorCode.None)
         {
             long end = to.LogEndOffset;
             int last = to.Epochs.EpochOf(end - 1);
             int latest = from.Epochs.LatestEpoch;
-            if (end < from.LogStartOffset || (last >= 0 && latest < 0))
+            if (end < from.LogStartOffset)
             {
                 return to.TruncateFullyAndStartAt(from.LogStartOffset);
             }
 
-            EpochEndOffset shared = last < 0 || last > latest ? new(latest, from.LogEndOffset) : from.OffsetForLeaderEpoch(last);
-            if ((last < 0 || last == shared.Epoch) && end <= shared.EndOffset)
+            if (last < 0 || latest < 0)
+            {
+                return AlignWithoutEpochs(from, to);
+            }
+
+            EpochEndOffset shared = last > latest ? new(latest, from.LogEndOffset) : from.OffsetForLeaderEpoch(last);
+            if (last == shared.Epoch && end <= shared.EndOffset)
             {
                 return ErrorCode.None;
             }
@@ -73,7 +80,30 @@ internal static class LogCopy
             // The original may have lost the epoch since it was asked for its latest one. Then ask again.
             error = shared.EndOffset < 0 ? ErrorCode.None : to.TruncateTo(own.Epoch < 0 ? shared.EndOffset : Math.Min(own.EndOffset, shared.EndOffset));
         }
-        while (error == ErrorCode.None);
+
         return error;
+    }
+
+    /// <summary>Messages of formats v0 and v1 have no epochs. The copy starts over unless the original still has its last batch.</summary>
+    private static ErrorCode AlignWithoutEpochs(PartitionLog from, PartitionLog to)
+    {
+        ErrorCode error = to.LogEndOffset > from.LogEndOffset ? to.TruncateTo(from.LogEndOffset) : ErrorCode.None;
+        long last = to.LogEndOffset - 1;
+        if (error != ErrorCode.None || last < to.LogStartOffset)
+        {
+            return error;
+        }
+
+        (error, IMemoryOwner<byte>? memory, int length) = to.ReadToMemory(last, 1, minOneMessage: true, long.MaxValue);
+        using (memory)
+        {
+            if (error != ErrorCode.None)
+            {
+                return error;
+            }
+
+            (error, int shared, _) = FetchedBatches.SharedWith(from, last, length == 0 ? [] : memory!.Memory.Span[..length]);
+            return error == ErrorCode.OffsetOutOfRange || (error == ErrorCode.None && shared == 0) ? to.TruncateFullyAndStartAt(from.LogStartOffset) : error;
+        }
     }
 }
