@@ -77,7 +77,11 @@ public sealed class LogManager : IDisposable
     /// in the online directory with the fewest logs.
     /// </summary>
     /// <exception cref="IOException">No directory is online, or the disk failed or is full.</exception>
-    public PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory = null)
+    public PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory = null) =>
+        GetOrCreate(partition, topicId, config, directory, isOnlyReplica: false);
+
+    /// <summary>Like the other overload. The only replica of a partition keeps its records after a gap, because nobody could restore them.</summary>
+    internal PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory, bool isOnlyReplica)
     {
         if (!_logs.TryGetValue(partition, out PartitionLog? log))
         {
@@ -95,7 +99,7 @@ public sealed class LogManager : IDisposable
         }
 
         log.UpdateConfig(config);
-        if (log.SettleGap() != ErrorCode.None)
+        if (log.SettleGap(isOnlyReplica) != ErrorCode.None)
         {
             throw new IOException($"{log.DirectoryPath} lacks records after a loss of power, and could not be cut off there. Check the disk and its free space.");
         }

@@ -295,7 +295,8 @@ public sealed class PartitionLog
     public void UpdateConfig(LogConfig config) => _state.Config = config;
 
     /// <summary>Finishes the recovery, now that the log has its topic's real cleanup policy. Call it before the log is used.</summary>
-    internal ErrorCode SettleGap() => _truncation.HasGap ? Relocation.WhileStill(() => _state.Change(_truncation.SettleGap)) : ErrorCode.None;
+    internal ErrorCode SettleGap(bool isOnlyReplica) =>
+        _truncation.HasGap ? Relocation.WhileStill(() => _state.Change(() => _truncation.SettleGap(isOnlyReplica))) : ErrorCode.None;
 
     /// <summary>Finishes the recovery of a copy whose original is at hand, and can fill it again.</summary>
     internal ErrorCode CutAtAnyGap() => _truncation.HasAnyGap ? Relocation.WhileStill(() => _state.Change(_truncation.CutAtAnyGap)) : ErrorCode.None;

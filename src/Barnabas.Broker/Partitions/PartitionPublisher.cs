@@ -214,7 +214,8 @@ internal sealed partial class PartitionPublisher(
         }
 
         long highWatermark = logs.Get(id) is { } log ? Math.Max(log.HighWatermark, logs.HighWatermarks.GetValueOrDefault(id)) : 0;
-        var partition = new Partition(id, replica.TopicId, logs.GetOrCreate(id, replica.TopicId, topic.Log, directory), highWatermark, context);
+        var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory, isOnlyReplica: replica.New.Replicas.Length == 1);
+        var partition = new Partition(id, replica.TopicId, opened, highWatermark, context);
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
         return partition;
     }

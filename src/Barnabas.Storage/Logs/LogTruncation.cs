@@ -64,14 +64,22 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
     }
 
     /// <summary>
-    /// Cuts the log off at the gap that recovery found, unless compaction explains it. A follower would otherwise join the ISR without these records.
+    /// Cuts the log off at the gap that recovery found, unless compaction explains it or there is no other replica. A follower would otherwise join the ISR without
+    /// these records.
     /// </summary>
-    public void SettleGap()
+    public void SettleGap(bool isOnlyReplica)
     {
         if (_gap is var (start, end) && !state.Config.IsCompacted && start < state.LogEndOffset)
         {
-            StorageLog.CutAtGap(state.Context.Logger, state.TopicPartition.ToString(), start, end - 1);
-            CutAt(start);
+            if (isOnlyReplica)
+            {
+                StorageLog.GapKept(state.Context.Logger, state.TopicPartition.ToString(), start, end - 1);
+            }
+            else
+            {
+                StorageLog.CutAtGap(state.Context.Logger, state.TopicPartition.ToString(), start, end - 1);
+                CutAt(start);
+            }
         }
 
         _gap = null;
