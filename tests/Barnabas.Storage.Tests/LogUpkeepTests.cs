@@ -152,6 +152,10 @@ public sealed class LogUpkeepTests : IDisposable
         PartitionLog log = Fill(manager, 0, OneBatchPerSegment with { CleanupPolicy = policy }, batches: 0);
 
         Assert.Equal(end, log.LogEndOffset);
+
+        // A gap that stays must not be judged again after the next crash, perhaps under another policy.
+        _background.ToList().ForEach(static work => work());
+        Assert.Equal(policy == CleanupPolicy.Compact, log.RecoveryPoint == 5);
         Assert.Equal(end + 3, Fill(manager, 0, OneBatchPerSegment).LogEndOffset);
     }
 

@@ -82,6 +82,12 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
             }
         }
 
+        if (_gap?.Start < state.LogEndOffset)
+        {
+            // Move the recovery point past a gap that stays. After a later crash, the policy or the replicas may have changed, and newer records would be cut off.
+            state.Context.Post($"Flushing {state.TopicPartition}", () => flusher.FlushUpTo(state.LogEndOffset));
+        }
+
         _gap = null;
     }
 
