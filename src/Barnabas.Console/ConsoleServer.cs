@@ -26,7 +26,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
     public static async Task<ConsoleServer> StartAsync(HttpAddress address, BrokerConfiguration configuration, Func<KafkaBroker?> broker, TimeProvider time, ILoggerFactory logging)
     {
         var tls = address.HasTls ? new HttpsLayer(configuration, time, logging.CreateLogger<HttpsLayer>()) : null;
-        var server = new ConsoleServer(new(address, tls, broker, time)) { Monitoring = new(logging.CreateLogger<MonitoringPages>()) };
+        var server = new ConsoleServer(new(address, tls, broker, time, logging.CreateLogger<ConsoleServer>())) { Monitoring = new(logging.CreateLogger<MonitoringPages>()) };
         server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, logging);
         return server;
     }

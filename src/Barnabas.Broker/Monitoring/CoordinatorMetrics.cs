@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Transactions;
 using Barnabas.Coordination.Transactions;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Monitoring;
 
@@ -10,7 +11,7 @@ namespace Barnabas.Broker.Monitoring;
 /// The groups and transactions that this broker coordinates. Their state belongs to the shards and instruments cannot wait, so they report a census.
 /// Our exporters take a new one before they collect; other listeners see the one that their previous collection started. Thread-safe.
 /// </summary>
-internal sealed class CoordinatorMetrics(GroupCoordinator groups, TransactionCoordinator transactions, GroupLag lag, TimeProvider time)
+internal sealed partial class CoordinatorMetrics(GroupCoordinator groups, TransactionCoordinator transactions, GroupLag lag, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan ShelfLife = TimeSpan.FromSeconds(5);
 
@@ -23,7 +24,7 @@ internal sealed class CoordinatorMetrics(GroupCoordinator groups, TransactionCoo
         {
             if (Volatile.Read(ref _running) == 0 && (_census.TakenAt is not { } taken || time.GetElapsedTime(taken) > ShelfLife))
             {
-                _ = RefreshAsync();
+                _ = RefreshInBackgroundAsync();
             }
 
             return _census;
@@ -59,6 +60,18 @@ internal sealed class CoordinatorMetrics(GroupCoordinator groups, TransactionCoo
         }
     }
 
+    private async Task RefreshInBackgroundAsync()
+    {
+        try
+        {
+            await RefreshAsync().ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            LogFailed(failure);
+        }
+    }
+
     private async Task<Census> TakeAsync()
     {
         // The samples do not travel in the replies, because those wait for the shard's last write to be replicated.
@@ -85,6 +98,9 @@ internal sealed class CoordinatorMetrics(GroupCoordinator groups, TransactionCoo
     }
 
     private IEnumerable<Measurement<long>> Each(Func<GroupSample, long> read) => Latest.Groups.Select(group => Instruments.Series(read(group), "consumergroup", group.Id));
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The metrics of groups and transactions could not be updated; the next collection tries again")]
+    private partial void LogFailed(Exception failure);
 
     private sealed record Census(long? TakenAt, GroupSample[] Groups, Measurement<long>[] Lags, int UnknownLags, long[] OpenForMs);
 }

@@ -24,6 +24,7 @@ internal sealed class NodeMonitor : IMetadataPublisher, IAsyncDisposable
     public const string MeterName = "Barnabas.Broker";
 
     private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly INodeMetadata _metadata;
     private readonly PeerLinks _links;
     private readonly PeerQuestions _peers;
@@ -39,7 +40,8 @@ internal sealed class NodeMonitor : IMetadataPublisher, IAsyncDisposable
     {
         (Configuration, History, _time, _metadata) = (options.Configuration, history, options.Time, metadata);
         string listener = Configuration.InterBrokerListenerName;
-        var link = links.To(listener, $"broker-{identity.NodeId}-monitor", options.Logging.CreateLogger<NodeMonitor>());
+        _logger = options.Logging.CreateLogger<NodeMonitor>();
+        var link = links.To(listener, $"broker-{identity.NodeId}-monitor", _logger);
         _links = new(listener, link with { Connection = new() { Threads = options.Threads } }, new Random(options.Seed));
         _peers = new(identity.NodeId, _links, () => metadata.Image, _time);
         _lag = new(partitions, _peers, () => metadata.Image);
@@ -75,7 +77,7 @@ internal sealed class NodeMonitor : IMetadataPublisher, IAsyncDisposable
         if (Configuration.IsBroker)
         {
             _replicas.Declare(Instruments, logs);
-            _coordinators = new(groups, transactions, _lag, _time);
+            _coordinators = new(groups, transactions, _lag, _time, _logger);
             _coordinators.Declare(Instruments);
         }
 

@@ -10,16 +10,17 @@ using Barnabas.WebConsole.Records;
 using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Topics;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.WebConsole.Serving;
 
 /// <summary>Serves the web app and routes the calls of its JSON API. Thread-safe.</summary>
-internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<KafkaBroker?> broker, TimeProvider time) : IAsyncDisposable
+internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<KafkaBroker?> broker, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     private static readonly TimeSpan PageInterval = TimeSpan.FromSeconds(2), TailInterval = TimeSpan.FromSeconds(0.5);
 
     private readonly EventStreams _streams = new(time);
-    private readonly SessionTable _sessions = new(address.HasTls, broker, time);
+    private readonly SessionTable _sessions = new(address.HasTls, broker, time, logger);
     private readonly ReadBudget _budget = new(time);
 
     private KafkaBroker Node => broker() ?? throw new Refusal("The node is starting. Try again in a moment.", HttpStatusCode.ServiceUnavailable);

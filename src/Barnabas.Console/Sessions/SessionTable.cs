@@ -7,11 +7,12 @@ using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.WebConsole.Sessions;
 
 /// <summary>Signs users in and out, and finds their sessions by cookie. Thread-safe.</summary>
-internal sealed class SessionTable : IAsyncDisposable
+internal sealed partial class SessionTable : IAsyncDisposable
 {
     private const int MostSessions = 64, MostOfOneUser = 8, MostLoginsAtOnce = 2, LongestLoginBytes = 8192;
     private const string AnonymousToken = "";
@@ -26,11 +27,11 @@ internal sealed class SessionTable : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ITimer _sweeper;
 
-    public SessionTable(bool hasTls, Func<KafkaBroker?> node, TimeProvider time)
+    public SessionTable(bool hasTls, Func<KafkaBroker?> node, TimeProvider time, ILogger logger)
     {
         (_node, _time) = (node, time);
         _cookie = new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = hasTls };
-        _sweeper = time.CreateTimer(state => _ = SweepAsync(), null, SweepInterval, SweepInterval);
+        _sweeper = time.CreateTimer(state => _ = SweepAsync(logger), null, SweepInterval, SweepInterval);
     }
 
     /// <summary>POST signs in and DELETE signs out. Every method answers with who is signed in.</summary>
@@ -128,18 +129,28 @@ internal sealed class SessionTable : IAsyncDisposable
         }
     }
 
-    private Task SweepAsync()
+    private async Task SweepAsync(ILogger logger)
     {
-        lock (_gate)
+        try
         {
-            foreach (var session in _sessions.Values)
+            lock (_gate)
             {
-                session.Surveys.ForgetIfUnused();
+                foreach (var session in _sessions.Values)
+                {
+                    session.Surveys.ForgetIfUnused();
+                }
             }
-        }
 
-        return CloseAsync(IsExpired);
+            await CloseAsync(IsExpired);
+        }
+        catch (Exception failure)
+        {
+            LogSweepFailed(logger, failure);
+        }
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "Expired sessions of the console could not be closed; the next sweep is in a minute")]
+    private static partial void LogSweepFailed(ILogger logger, Exception failure);
 
     private async Task CloseAsync(Func<Session, bool> ends)
     {
