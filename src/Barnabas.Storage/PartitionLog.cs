@@ -24,6 +24,7 @@ public sealed class PartitionLog
     private readonly LogFlusher _flusher;
     private readonly LogTruncation _truncation;
     private readonly LogCompaction _compaction;
+    private readonly (long Checkpointed, long Local) _loadedStart;
 
     private PartitionLog(PartitionLogOptions options, LoadedLog loaded)
     {
@@ -35,6 +36,7 @@ public sealed class PartitionLog
         _compaction = new LogCompaction(_state, _flusher);
         Relocation = new LogRelocation(_state, _writer, _flusher, _compaction);
         Recovery = loaded.Recovery;
+        _loadedStart = (options.LogStartOffset, LogStartOffset);
     }
 
     public TopicPartition TopicPartition => _state.TopicPartition;
@@ -76,6 +78,15 @@ public sealed class PartitionLog
     public int SegmentCount => _state.Segments.Count;
 
     public long FirstSegmentBaseOffset => _state.Segments.First.BaseOffset;
+
+    /// <summary>
+    /// The start offset for the checkpoint; null if the first segment tells it. An entry below that segment is kept until the start moves, because the log may be
+    /// the local end of a tiered one.
+    /// </summary>
+    internal long? StartToCheckpoint =>
+        LogStartOffset > FirstSegmentBaseOffset ? LogStartOffset
+        : _loadedStart.Checkpointed > 0 && _loadedStart.Checkpointed < LogStartOffset && _loadedStart.Local == LogStartOffset ? _loadedStart.Checkpointed
+        : null;
 
     public long ActiveSegmentBaseOffset => _state.Segments.Active.BaseOffset;
 

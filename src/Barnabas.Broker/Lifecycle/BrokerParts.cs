@@ -18,6 +18,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Wire;
 using Barnabas.Raft;
+using Barnabas.Raft.Log;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
@@ -134,9 +135,10 @@ internal sealed class BrokerParts
         var random = new Random(options.Seed);
         var history = new NodeHistory(configuration.NodeId, options.Time);
         var remembered = new HistoryLogging(options.Logging, history);
+        var disk = new ReserveDisk(options.Disk, MetadataLog.PathIn(LogDirectory.FullPath(configuration.MetadataLogDir)));
         var storage = new StorageContext(options.Time, new Random(random.Next()))
         {
-            Disk = options.Disk,
+            Disk = disk,
             Logger = remembered.CreateLogger<LogManager>(),
             ProducerIdExpirationMs = () => current.Value.ProducerIdExpirationMs,
             CachedBytes = configuration.LogCacheBytes >= 0 ? configuration.LogCacheBytes : WriteBehindQueue.Unlimited,
@@ -169,7 +171,13 @@ internal sealed class BrokerParts
                 ? new ZooKeeperMetadata(options, links, node, logs, withdrawn, storage, new Random(random.Next()))
                 : new QuorumMetadata(options, links, node, logs, storage, new Random(random.Next()), incarnation);
             sasl.Image = () => metadata.Image;
-            IMetadataPublisher Guarded(IMetadataPublisher subscriber) => new GuardedPublisher(subscriber, logger);
+            List<GuardedPublisher> guards = [];
+            IMetadataPublisher Guarded(IMetadataPublisher subscriber)
+            {
+                guards.Add(new(subscriber, logger));
+                return guards[^1];
+            }
+
             var own = new OwnRegistration(identity.NodeId, incarnation, failed.Fail);
             metadata.Subscribe(own);
             metadata.Subscribe(Guarded(current));
@@ -242,11 +250,17 @@ internal sealed class BrokerParts
             var offline = new OfflineReplicas(options, partitions, withdrawn, logs, metadata, failed.Fail);
             var storageLoop = new StorageLoop(
                 logs,
-                () =>
+                async () =>
                 {
-                    replication.Handover.Check(metadata.Image.Topics, publisher.Tiered, publisher.Waiting);
+                    if (metadata is QuorumMetadata { IsAlone: false })
+                    {
+                        storage.Try("Reserving space for the metadata log", disk.Replenish);
+                    }
+
+                    replication.Handover.Check(metadata.Image.Topics, publisher.Waiting);
                     replication.Directories.ReportAll();
-                    return offline.CheckAsync(publisher.Waiting);
+                    await offline.CheckAsync(publisher.Waiting).ConfigureAwait(false);
+                    await (guards.Exists(static guard => guard.IsBehind) ? metadata.PublishAgainAsync([]) : Task.CompletedTask).ConfigureAwait(false);
                 },
                 configuration.ReplicaHighWatermarkCheckpointIntervalMs,
                 options.Threads,

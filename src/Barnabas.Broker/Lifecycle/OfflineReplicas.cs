@@ -28,7 +28,10 @@ internal sealed class OfflineReplicas(
             waiting = [.. waiting, .. failed.Where(static partition => partition.Role.LeaderId >= 0).Select(static partition => (partition.TopicId, partition.Id.Partition))];
         }
 
-        var full = withdrawn.All.Select(id => table.FindTopic(id.Topic, Guid.Empty)?.Find(id.Partition)).OfType<Partition>();
+        // A broker with a full disk still serves reads, so it stops only if that is the one way to a new leader.
+        var full = metadata.Image.Features.MetadataVersion.SupportsDirectoryAssignment
+            ? []
+            : withdrawn.Unwritable.Select(id => table.FindTopic(id.Topic, Guid.Empty)?.Find(id.Partition)).OfType<Partition>();
         LimitBlocking(failed.Concat(full).FirstOrDefault(BlocksNewLeader));
         return waiting.Count > 0 ? metadata.PublishAgainAsync(waiting) : Task.CompletedTask;
     }

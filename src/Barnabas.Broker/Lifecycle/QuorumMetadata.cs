@@ -84,7 +84,7 @@ internal sealed class QuorumMetadata : INodeMetadata
                 options.Threads,
                 options.Time,
                 options.Logging.CreateLogger<DeadBrokerWatch>());
-            Loop.Subscribe(_watch);
+            Loop.Subscribe(new GuardedPublisher(_watch, _logger));
         }
 
         if (configuration.IsController && configuration.ZooKeeper.IsMigrating)

@@ -79,6 +79,7 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
                 {
                     BrokerId = brokerId,
                     BrokerEpoch = Epoch,
+                    IsWithdrawn = withdrawn.Contains,
                     MaxWaitMs = configuration.ReplicaFetchWaitMaxMs,
                     MinBytes = configuration.ReplicaFetchMinBytes,
                     MaxBytes = configuration.ReplicaFetchResponseMaxBytes,
@@ -92,16 +93,17 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
             logger);
         _reminders = new(Followers.Hurry, time);
         Directories = new(brokerId, Epoch, partitions, withdrawn, logs, metadata.ActiveController, logger);
+        var disks = new FullDisks(logs, options.Disk);
         Handover = new(
             brokerId,
             partitions,
+            disks,
             withdrawn,
             replicas =>
             {
                 Directories.Report(replicas);
                 metadata.ReportLostDirectory();
             },
-            time,
             logger);
         Publisher = new(
             new()
@@ -118,13 +120,14 @@ internal sealed partial class ReplicationParts : IAsyncDisposable
                 History = monitor.History,
                 Hurry = Followers.Hurry,
                 Reminders = _reminders,
-                OnRefused = Handover.OnRefused,
+                OnRefused = disks.OnRefused,
                 Throttle = Throttles.Leader,
                 ReplicaNear = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass)
                     ? (rack, followers) => RackAwareSelection.Choose(Image().Cluster, rack, brokerId, followers)
                     : null,
             },
             partitions,
+            withdrawn,
             logs,
             _fetchers,
             current,

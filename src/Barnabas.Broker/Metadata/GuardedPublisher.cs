@@ -12,7 +12,10 @@ internal sealed partial class GuardedPublisher(IMetadataPublisher subscriber, IL
     private bool _hasStarted;
 
     /// <summary>The last image that the subscriber has applied, while it is behind.</summary>
-    private MetadataImage? _stuckAt;
+    private volatile MetadataImage? _stuckAt;
+
+    /// <summary>Whether the subscriber waits for the next change. An idle cluster has none, so somebody has to publish an empty one. Thread-safe.</summary>
+    public bool IsBehind => _stuckAt is not null;
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -30,6 +33,6 @@ internal sealed partial class GuardedPublisher(IMetadataPublisher subscriber, IL
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "{Subscriber} could not apply the metadata at offset {Offset}, and tries again with the next change. If this repeats, restart the node and please report it")]
+        Message = "{Subscriber} could not apply the metadata at offset {Offset}, and tries again. If this repeats, restart the node and please report it")]
     private partial void LogFailed(Exception failure, string subscriber, long offset);
 }

@@ -87,7 +87,7 @@ internal sealed partial class DirectoryReporter(
 
     /// <summary>Only the table still knows the logs of a failed directory, and the controller must hear of those above all.</summary>
     private Guid? DirectoryOf(Guid topicId, TopicPartition id) =>
-        withdrawn.All.Contains(id) ? KafkaUuid.LostDirectory
+        withdrawn.Contains(id) ? KafkaUuid.LostDirectory
         : (logs.Get(id) ?? table.FindTopic(id.Topic, topicId)?.Find(id.Partition)?.Log) is { } log ? logs.DirectoryOf(log).Meta?.DirectoryId
         : null;
 

@@ -224,6 +224,15 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
     }
 
+    /// <inheritdoc cref="Partition.HasSuccessor"/>
+    public bool HasSuccessor()
+    {
+        lock (_gate)
+        {
+            return _leading?.Having(_leading.End).Any() == true;
+        }
+    }
+
     /// <summary>Removes followers from the ISR that have been behind for too long.</summary>
     public void CheckFollowers() => Change(static _ => { });
 

@@ -3,7 +3,6 @@ using System.ComponentModel;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
-using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Moving;
@@ -25,7 +24,7 @@ public sealed class Partition
     private readonly FetchWaitList _consumers = new();
     private readonly FetchWaitList _followers = new();
     private volatile PartitionLog _log;
-    private volatile RefusedAppends? _refused;
+    private volatile bool _hasRefusedRecords;
     private int _replicas;
 
     public Partition(TopicPartition id, Guid topicId, int replicas, PartitionLog log)
@@ -66,8 +65,11 @@ public sealed class Partition
 
     internal PartitionRole Role => _leadership.Role;
 
-    /// <summary>Null unless the disk has refused the latest append.</summary>
-    internal RefusedAppends? Refused => _refused;
+    /// <summary>Whether the disk has refused the latest records from the current leader.</summary>
+    internal bool HasRefusedRecords => _hasRefusedRecords;
+
+    /// <summary>Whether this broker leads, and a follower in the ISR has all its records.</summary>
+    internal bool HasSuccessor => _leadership.HasSuccessor();
 
     /// <summary>Whether a record is committed only when other brokers have fetched it.</summary>
     internal bool IsReplicated => Volatile.Read(ref _replicas) > 1;
@@ -98,6 +100,7 @@ public sealed class Partition
             return false;
         }
 
+        _hasRefusedRecords = false;
         ChangeLog(log => log.Follow(partition.LeaderEpoch));
         _leadership.Leave(role, ErrorCode.NotLeaderOrFollower);
         EndPolls();
@@ -258,9 +261,11 @@ public sealed class Partition
         if (!batches.IsEmpty)
         {
             var result = Log.AppendAsFollower(batches, leaderEpoch);
-            NoteOutcome(result.ErrorCode);
-            if (result.ErrorCode == ErrorCode.KafkaStorageError)
+            _hasRefusedRecords = result.ErrorCode == ErrorCode.KafkaStorageError;
+            if (_hasRefusedRecords)
             {
+                _context.OnRefused(Log);
+
                 // Deleting records is how an operator makes room.
                 FollowLogStart(logStart);
             }
@@ -381,7 +386,6 @@ public sealed class Partition
     /// <summary>Called when the records are as durable as configured. Without followers they are committed, so that consumers can read them.</summary>
     private AppendResult Conclude(in AppendResult result, ReadOnlySpan<byte> batches)
     {
-        NoteOutcome(result.ErrorCode);
         if (result.ErrorCode == ErrorCode.None && !result.IsDuplicate)
         {
             _context.Traffic?.OnAppended(TopicId, result.SizeInBytes, result.LastOffset - result.BaseOffset + 1);
@@ -390,23 +394,13 @@ public sealed class Partition
         else
         {
             _context.History?.OnNotAppended(Id, batches, result);
+            if (result.ErrorCode == ErrorCode.KafkaStorageError)
+            {
+                _context.OnRefused(Log);
+            }
         }
 
         return result;
-    }
-
-    private void NoteOutcome(ErrorCode append)
-    {
-        if (append == ErrorCode.KafkaStorageError)
-        {
-            long now = _context.Time.MonotonicMs;
-            _refused = new(_refused?.FirstMs ?? now, now);
-            _context.OnRefused();
-        }
-        else if (append == ErrorCode.None && _refused is not null)
-        {
-            _refused = null;
-        }
     }
 
     private void FollowLogStart(long logStart)

@@ -16,11 +16,19 @@ namespace Barnabas.Broker.Partitions;
 /// loop, after <see cref="CurrentConfiguration"/>. The only writer of the <see cref="PartitionTable"/>.
 /// </summary>
 internal sealed partial class PartitionPublisher(
-    ReplicationContext context, PartitionTable table, LogManager logs, ReplicaFetchers fetchers, CurrentConfiguration configuration, RetainedLogs? retained, ILogger logger)
-    : IMetadataPublisher
+    ReplicationContext context,
+    PartitionTable table,
+    WithdrawnReplicas withdrawn,
+    LogManager logs,
+    ReplicaFetchers fetchers,
+    CurrentConfiguration configuration,
+    RetainedLogs? retained,
+    ILogger logger) : IMetadataPublisher
 {
+    /// <summary>The ids of the tiered topics that have replicas on this broker, all of them offline.</summary>
+    private readonly HashSet<Guid> _tiered = [];
+
     private volatile ImmutableSortedSet<(Guid TopicId, int Partition)> _waiting = [];
-    private volatile ImmutableSortedSet<Guid> _tiered = [];
     private bool _hasMetadata;
 
     /// <summary>
@@ -28,9 +36,6 @@ internal sealed partial class PartitionPublisher(
     /// (<see cref="ControllerLoop.PublishAgainAsync"/>). Readable from any thread.
     /// </summary>
     public IReadOnlyCollection<(Guid TopicId, int Partition)> Waiting => _waiting;
-
-    /// <summary>The ids of the tiered topics that have replicas on this broker, all of them offline. Readable from any thread.</summary>
-    public IEnumerable<Guid> Tiered => _tiered;
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -66,13 +71,14 @@ internal sealed partial class PartitionPublisher(
             Unhost(removed.Key, [.. removed.Select(static replica => replica.Partition)], isDeleted: image.Topics.Find(removed.Key) is null);
             if (table.FindTopic("", removed.Key) is null)
             {
-                _tiered = _tiered.Remove(removed.Key);
+                _tiered.Remove(removed.Key);
             }
 
             foreach (var replica in removed)
             {
                 var id = new TopicPartition(replica.Topic, replica.Partition);
                 _waiting = _waiting.Remove((replica.TopicId, replica.Partition));
+                withdrawn.Tiered = withdrawn.Tiered.Remove(id);
 
                 // If a change is applied a second time, the log may belong to a new topic of the same name by now.
                 if (retained?.TakeOrder(id, image) != false && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
@@ -106,7 +112,7 @@ internal sealed partial class PartitionPublisher(
         var topic = configuration.Value.ForTopic(image.Configurations.OfTopic(name));
         if (topic.IsTiered)
         {
-            Refuse(name, topicId, [.. replicas.Select(static replica => replica.Partition)]);
+            Refuse(name, topicId, replicas);
             return;
         }
 
@@ -157,23 +163,25 @@ internal sealed partial class PartitionPublisher(
     /// Keeps replicas of a tiered topic offline, and their logs as they are. A local log lacks the older records. As a leader, this broker would announce a later
     /// log start offset, and the next leader of Apache Kafka would delete the remote segments below it.
     /// </summary>
-    private void Refuse(string topic, Guid topicId, int[] indexes)
+    private void Refuse(string topic, Guid topicId, LocalReplicaChanges.ChangedReplica[] replicas)
     {
+        int[] indexes = [.. replicas.Select(static replica => replica.Partition)];
         Unhost(topicId, indexes, isDeleted: false);
         table.Put(topic, topicId, [], indexes);
-        foreach (int index in indexes)
+        foreach (var replica in replicas)
         {
-            _waiting = _waiting.Remove((topicId, index));
-            if (logs.Get(new(topic, index)) is { } log)
+            var id = new TopicPartition(topic, replica.Partition);
+            _waiting = _waiting.Remove((topicId, replica.Partition));
+            withdrawn.Tiered = replica.New.Replicas.Length > 1 ? withdrawn.Tiered.Add(id) : withdrawn.Tiered.Remove(id);
+            if (logs.Get(id) is { } log)
             {
                 RetainedLogs.Freeze(log);
                 logs.RestoreHighWatermark(log);
             }
         }
 
-        if (!_tiered.Contains(topicId))
+        if (_tiered.Add(topicId))
         {
-            _tiered = _tiered.Add(topicId);
             LogTiered(topic);
         }
     }
@@ -310,7 +318,8 @@ internal sealed partial class PartitionPublisher(
             var settings = configuration.Value.ForTopic(image.Configurations.OfTopic(topic.Name));
             if (settings.IsTiered != _tiered.Contains(topic.Id))
             {
-                _tiered = _tiered.Remove(topic.Id);
+                _tiered.Remove(topic.Id);
+                withdrawn.Tiered = [.. withdrawn.Tiered.Where(id => id.Topic != topic.Name)];
                 var partitions = Enumerable.Range(0, image.Topics.Find(topic.Id)!.Partitions.Length).Select(index => (topic.Id, index));
                 Apply(WholeImage.Repeat(image, [.. partitions]).Delta.Topics!.LocalChanges(context.BrokerId), image);
                 continue;
@@ -331,7 +340,8 @@ internal sealed partial class PartitionPublisher(
     [LoggerMessage(
         Level = LogLevel.Error,
         Message = "Topic {Topic} uses tiered storage (remote.storage.enable=true), which Barnabas does not support, so its replicas on this broker are offline and their "
-            + "files are left as they are. Keep the topic on brokers of Apache Kafka, or set remote.storage.enable=false to give up the records in the remote store")]
+            + "files are left as they are. Keep the topic on brokers of Apache Kafka, or give up its remote records with remote.storage.enable=false and "
+            + "remote.log.delete.on.disable=true")]
     private partial void LogTiered(string topic);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The log of {Partition} cannot be opened: the partition is offline, and the broker retries every second")]

@@ -4,16 +4,30 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// The replicas that this broker reports to the controller as if their disk had failed, so that they leave the ISR and others lead. <see cref="ReplicaHandover"/>
-/// decides which; any thread may read them.
+/// The replicas that this broker reports to the controller as if their disk had failed, so that they leave the ISR and others lead. Each set has one writer; any
+/// thread may read them.
 /// </summary>
 internal sealed class WithdrawnReplicas
 {
-    private volatile ImmutableHashSet<TopicPartition> _all = [];
+    private volatile ImmutableHashSet<TopicPartition> _unwritable = [];
+    private volatile ImmutableHashSet<TopicPartition> _tiered = [];
 
-    public ImmutableHashSet<TopicPartition> All
+    /// <summary>Replicas on a full disk, or without a log. Written by <see cref="ReplicaHandover"/>.</summary>
+    public ImmutableHashSet<TopicPartition> Unwritable
     {
-        get => _all;
-        set => _all = value;
+        get => _unwritable;
+        set => _unwritable = value;
     }
+
+    /// <summary>
+    /// Replicas of tiered topics that have other replicas. They fall behind for good, so they must not be elected even if no other is in sync. Written by
+    /// <see cref="PartitionPublisher"/>.
+    /// </summary>
+    public ImmutableHashSet<TopicPartition> Tiered
+    {
+        get => _tiered;
+        set => _tiered = value;
+    }
+
+    public bool Contains(TopicPartition id) => _unwritable.Contains(id) || _tiered.Contains(id);
 }

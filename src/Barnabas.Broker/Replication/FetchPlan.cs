@@ -57,7 +57,10 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         if (partition.Offset != offset || partition.LastEpoch != lastEpoch || partition.LogStart != logStart)
         {
             (partition.Offset, partition.LastEpoch, partition.LogStart, partition.LastMove) = (offset, lastEpoch, logStart, ++_moves);
-            Change(partition);
+            if (!partition.IsResting)
+            {
+                Change(partition);
+            }
         }
     }
 
@@ -69,9 +72,15 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         _paused.Enqueue(partition, nowMs + pause);
     }
 
-    /// <summary>Leaves a partition out because enough has been copied, until <see cref="Next"/> is told that more may be.</summary>
+    /// <summary>Leaves a partition out because it is throttled or withdrawn, until <see cref="Next"/> is told that more may be.</summary>
     public void Rest(FollowedPartition partition, long nowMs, long restMs)
     {
+        if (_changed is [.., var last] && last == partition)
+        {
+            // Otherwise a request could name it twice, if the rest ends before the next one.
+            _changed.RemoveAt(_changed.Count - 1);
+        }
+
         LeaveSession(partition);
         partition.IsResting = true;
         _paused.Enqueue(partition, nowMs + Math.Min(restMs, LongestRestMs));

@@ -1,3 +1,5 @@
+using Barnabas.Storage;
+
 namespace Barnabas.Broker.Replication;
 
 /// <summary>What the requests of a follower have in common. Immutable.</summary>
@@ -8,6 +10,9 @@ internal sealed record FetchPlanOptions
 
     /// <summary>Returns the epoch of its registration.</summary>
     public required Func<long> BrokerEpoch { get; init; }
+
+    /// <summary>Whether this broker has withdrawn its replica of a partition.</summary>
+    public Func<TopicPartition, bool> IsWithdrawn { get; init; } = static _ => false;
 
     /// <summary><c>replica.fetch.wait.max.ms</c></summary>
     public int MaxWaitMs { get; init; } = 500;

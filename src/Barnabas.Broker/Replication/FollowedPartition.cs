@@ -30,8 +30,11 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>Whether the log has records above <see cref="Offset"/> that the next fetch must not confirm yet, because their flush has failed.</summary>
     public bool NeedsFlush { get; set; }
 
-    /// <summary>Whether it is left out because enough has been copied.</summary>
+    /// <summary>Whether it is left out because enough has been copied, or because the replica is withdrawn.</summary>
     public bool IsResting { get; set; }
+
+    /// <summary>Until when it is left out if the replica is withdrawn.</summary>
+    public long WithdrawnUntilMs { get; set; }
 
     /// <summary>Whether a request has named it yet.</summary>
     public bool WasAsked { get; set; }

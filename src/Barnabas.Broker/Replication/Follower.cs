@@ -25,6 +25,9 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     /// <summary>The registration in which it fetched last; <see cref="Unknown"/> if its version does not say.</summary>
     public long BrokerEpoch { get; private set; } = Unknown;
 
+    /// <summary>Whether its broker has withdrawn the replica: it may fetch, but it can neither join the ISR nor be waited for.</summary>
+    public bool IsWithdrawn { get; set; }
+
     /// <summary>When the follower last had everything that the leader had at that time.</summary>
     public long CaughtUpMs { get; private set; } = caughtUpMs;
 

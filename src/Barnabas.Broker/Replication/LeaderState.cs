@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Replication;
 
@@ -64,6 +65,10 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             .. partition.Replicas.Where(replica => replica != brokerId).Select(
                 replica => Array.Find(_followers, follower => follower.BrokerId == replica) ?? new Follower(replica, _isr.Contains(replica) ? nowMs : Follower.Never)),
         ];
+        foreach (var follower in _followers)
+        {
+            follower.IsWithdrawn = partition.DirectoryOf(follower.BrokerId) == KafkaUuid.LostDirectory;
+        }
     }
 
     public void OnAppended(long end) => End = Math.Max(End, end);
@@ -127,7 +132,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     {
         foreach (var follower in _followers)
         {
-            if (activeEpochOf(follower.BrokerId) is not null)
+            if (activeEpochOf(follower.BrokerId) is not null && !follower.IsWithdrawn)
             {
                 logStart = Math.Min(logStart, follower.LogStart);
             }
@@ -222,7 +227,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
 
     /// <summary>A broker that has registered again since its last fetch may have lost records.</summary>
     private static bool IsEligible(Follower follower, Func<int, long?> activeEpochOf) =>
-        activeEpochOf(follower.BrokerId) is { } epoch && (follower.BrokerEpoch == Follower.Unknown || follower.BrokerEpoch == epoch);
+        !follower.IsWithdrawn && activeEpochOf(follower.BrokerId) is { } epoch && (follower.BrokerEpoch == Follower.Unknown || follower.BrokerEpoch == epoch);
 
     private long EpochOf(int member, long selfEpoch) =>
         member == brokerId ? selfEpoch : Array.Find(_followers, follower => follower.BrokerId == member)?.BrokerEpoch ?? Follower.Unknown;

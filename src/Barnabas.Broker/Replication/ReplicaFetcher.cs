@@ -25,6 +25,12 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     /// <summary>The pauses after this many errors add up to several seconds. Fewer are normal while the leader has not heard of a new topic or epoch yet.</summary>
     private const int UsualFailures = 10;
 
+    /// <summary>
+    /// A withdrawn replica fetches only this often, to learn which records are deleted. Any fetch may make a leader of Apache Kafka take it back into the ISR, where it
+    /// holds up acks=all.
+    /// </summary>
+    private const long WithdrawnPauseMs = 30_000;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Keeps an unexpected failure that repeats from flooding the log.</summary>
@@ -33,6 +39,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private readonly BrokerLink _link;
     private readonly FetchPlan _plan;
     private readonly ReplicationThrottle? _throttle;
+    private readonly Func<TopicPartition, bool> _isWithdrawn;
     private readonly int _brokerId;
     private readonly Threads _threads;
     private readonly TimeProvider _time;
@@ -58,6 +65,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         _link = link;
         _plan = new(options);
         _throttle = throttle;
+        _isWithdrawn = options.IsWithdrawn;
         _brokerId = options.BrokerId;
         _threads = threads;
         _time = time;
@@ -88,6 +96,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             var followed = FollowerLog.Begin(partition, leaderEpoch);
             _partitions.Add(followed, partition);
             _plan.Add(followed);
+            RestIfWithdrawn(partition, followed);
             _work.Complete();
         }
     }
@@ -126,7 +135,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     {
         await predecessors.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         bool hasBegun = false;
-        Func<FollowedPartition, long> restMsOf = followed => _throttle?.Covers(_partitions[followed].Id) == true ? _throttle.RestMs() : 0;
+        Func<FollowedPartition, long> restMsOf = RestMsOf;
         while (!_stopping.IsCancellationRequested)
         {
             try
@@ -174,6 +183,27 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 await RetryAfterAsync(FailurePause).ConfigureAwait(false);
             }
         }
+    }
+
+    private long RestMsOf(FollowedPartition followed)
+    {
+        var id = _partitions[followed].Id;
+        return _isWithdrawn(id) ? followed.WithdrawnUntilMs - _time.MonotonicMs
+            : _throttle?.Covers(id) == true ? _throttle.RestMs()
+            : 0;
+    }
+
+    /// <summary>Called under the lock.</summary>
+    private bool RestIfWithdrawn(Partition partition, FollowedPartition followed)
+    {
+        if (!_isWithdrawn(partition.Id))
+        {
+            return false;
+        }
+
+        followed.WithdrawnUntilMs = _time.MonotonicMs + WithdrawnPauseMs;
+        _plan.Rest(followed, _time.MonotonicMs, WithdrawnPauseMs);
+        return true;
     }
 
     private void AskFromLogEnds()
@@ -280,7 +310,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         long restMs = data.HighWatermark <= partition.Log.LogEndOffset ? 0 : throttle.RestMs();
         lock (_gate)
         {
-            if (restMs > 0 && _plan.Find(followed.TopicId, followed.Index) == followed)
+            if (restMs > 0 && !followed.IsResting && _plan.Find(followed.TopicId, followed.Index) == followed)
             {
                 _plan.Rest(followed, _time.MonotonicMs, restMs);
             }
@@ -374,12 +404,16 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             if (error == ErrorCode.None)
             {
                 FollowerLog.Proceed(_plan, partition, followed);
+                RestIfWithdrawn(partition, followed);
                 return;
             }
 
             // A replica on a full disk still deletes records, and DeleteRecords waits to hear of that.
             followed.LogStart = partition.Log.LogStartOffset;
-            _plan.Pause(followed, _time.MonotonicMs);
+            if (!RestIfWithdrawn(partition, followed))
+            {
+                _plan.Pause(followed, _time.MonotonicMs);
+            }
         }
 
         if (followed.Failures > UsualFailures)

@@ -1,6 +1,7 @@
 using Barnabas.Broker.History;
 using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Partitions;
+using Barnabas.Storage;
 
 namespace Barnabas.Broker.Replication;
 
@@ -43,7 +44,7 @@ internal sealed record ReplicationContext
     public FollowerReminders? Reminders { get; init; }
 
     /// <summary>Called when a log has refused an append, usually because its disk is full.</summary>
-    public Action OnRefused { get; init; } = static () => { };
+    public Action<PartitionLog> OnRefused { get; init; } = static _ => { };
 
     /// <summary>Asks the controller to change an ISR. Never waits.</summary>
     public Action<Partition, IsrChange> Propose { get; init; } = static (_, _) => { };

@@ -112,6 +112,10 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
         {
             Report(LogLevel.Information, $"interrupted. {failure.Message}");
         }
+        catch (Exception failure) when (failure is not (ZooKeeperException or BrokerStartException))
+        {
+            _logger.Failed(failure, "A step of the migration");
+        }
     }
 
     private async Task BeginTermAsync(ControllerClaim claim)

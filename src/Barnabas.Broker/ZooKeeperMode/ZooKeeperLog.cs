@@ -33,6 +33,9 @@ internal static partial class ZooKeeperLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Path} asks for something that the controller cannot do: {Reason}")]
     public static partial void RequestRefused(this ILogger logger, string path, string reason);
 
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Work} has failed unexpectedly, and will be tried again. If this repeats, please report it")]
+    public static partial void Failed(this ILogger logger, Exception failure, string work);
+
     [LoggerMessage(Message = "Migration from ZooKeeper: {Status}")]
     public static partial void Migration(this ILogger logger, LogLevel level, string status);
 }

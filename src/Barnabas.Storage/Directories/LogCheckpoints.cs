@@ -52,7 +52,7 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
         LogDirectory.HighWatermarkFile => log.HighWatermark,
         LogDirectory.CleanerOffsetFile => log.CleanedUpTo > 0 ? log.CleanedUpTo : null,
         LogDirectory.CheckedEpochsFile => log.Epochs.Fingerprint(log.LogEndOffset),
-        _ => log.LogStartOffset > log.FirstSegmentBaseOffset ? log.LogStartOffset : null,
+        _ => log.StartToCheckpoint,
     };
 
     private void Write(LogDirectory directory, string name)

@@ -23,11 +23,14 @@ public sealed class TieredTopicTests
             await site.StartBrokerAsync(1);
         }
 
-        // The first segment is only in the remote store, and Apache Kafka finds it there by its leader epoch.
+        // The first record is deleted. The second is only in the remote store, where Apache Kafka finds it by its leader epoch.
         await site[1].StopAsync();
         string directory = site.DirectoryOf($"1/{Topic}-0");
         Array.ForEach(Directory.GetFiles(directory, "00000000000000000000.*"), File.Delete);
         await site.SetAsync(Settings, """{"config":{"remote.storage.enable":"true","retention.ms":"1"}}""");
+        string starts = site.DirectoryOf("1/log-start-offset-checkpoint");
+        Array.ForEach(Directory.GetFiles(directory, "00000000000000000001.*"), File.Delete);
+        await File.WriteAllTextAsync(starts, $"0\n1\n{Topic} 0 1\n");
         var before = Contents();
         Assert.Contains("\n0 0\n", before["leader-epoch-checkpoint"]);
 
@@ -41,6 +44,7 @@ public sealed class TieredTopicTests
         await QuorumSite.UntilAsync(() => site[1].Partitions.Find("expiring", 0, out var expiring) == ErrorCode.None && expiring!.Log.LogStartOffset > 0);
         await site[1].StopAsync();
         Assert.Equal(before, Contents());
+        Assert.Contains($"{Topic} 0 1\n", await File.ReadAllTextAsync(starts));
 
         Dictionary<string, string> Contents() => Directory.GetFiles(directory)
             .Where(static path => path.EndsWith(".log", StringComparison.Ordinal) || path.EndsWith("checkpoint", StringComparison.Ordinal))
@@ -54,16 +58,31 @@ public sealed class TieredTopicTests
         await site.CreateTopicAsync(Topic, 1);
         await site.ProduceAsync(1, Topic);
 
-        await ConfigureAsync("true");
+        await ConfigureAsync(site, "true");
         await QuorumSite.UntilAsync(() => site[1].Partitions.Find(Topic, 0, out _) == ErrorCode.KafkaStorageError);
 
-        await ConfigureAsync("false");
+        await ConfigureAsync(site, "false");
         Assert.Equal(1, await site.ProduceAsync(1, Topic));
+    }
 
-        async Task ConfigureAsync(string isTiered)
-        {
-            await site.SetAsync(Settings, $$$"""{"config":{"remote.storage.enable":"{{{isTiered}}}"}}""");
-            await site.SetAsync($"/config/changes/config_change_000000090{isTiered.Length}", $$"""{"version":2,"entity_path":"topics/{{Topic}}"}""");
-        }
+    /// <summary>A broker of Apache Kafka that returns could not take the partition from a leader that serves no fetches.</summary>
+    [Fact]
+    public async Task Replica_that_is_not_the_only_one_is_never_the_leader()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 2);
+        await site.CreateTopicAsync(Topic, 1, 2);
+        await site.ProduceAsync(1, Topic);
+
+        await ConfigureAsync(site, "true");
+        await QuorumSite.UntilAsync(() => site[1].Image.Topics.Partition(Topic, 0)!.Leader < 0);
+
+        await ConfigureAsync(site, "false");
+        await QuorumSite.UntilAsync(() => site[1].Image.Topics.Partition(Topic, 0) is { Leader: >= 0, Isr.Length: 2 });
+    }
+
+    private static async Task ConfigureAsync(ZooKeeperSite site, string isTiered)
+    {
+        await site.SetAsync(Settings, $$$"""{"config":{"remote.storage.enable":"{{{isTiered}}}"}}""");
+        await site.SetAsync($"/config/changes/config_change_000000090{isTiered.Length}", $$"""{"version":2,"entity_path":"topics/{{Topic}}"}""");
     }
 }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Tests.Authentication;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client;
@@ -49,7 +50,8 @@ public sealed class FullDiskTests
         await using var site = await QuorumSite.StartAsync();
         var both = DataDisk.Create(out var disk);
         var leader = await site.StartBrokerAsync(1, settings: LongLag);
-        var full = await site.StartBrokerAsync(2, adjust: options => options with { Disk = both });
+        var time = new ShiftedTime();
+        var full = await site.StartBrokerAsync(2, adjust: options => options with { Disk = both, Time = time });
         await QuorumSite.CreateTopicAsync(leader, Topic, 1, 2);
         await QuorumSite.UntilWrittenAsync(leader, Topic);
         await QuorumSite.UntilWrittenAsync(leader, Topic);
@@ -61,7 +63,7 @@ public sealed class FullDiskTests
         var deletion = new DeleteRecordsRequest { TimeoutMs = 25_000, Topics = [new() { Name = Topic, Partitions = [new() { Offset = 1 }] }] };
         Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(leader, deletion, 2)).Topics[0].Partitions[0].ErrorCode);
         full.Partitions.FindReplica(Topic, 0, out var replica);
-        Assert.Equal(1, replica!.Log.LogStartOffset);
+        await Wait.UntilAsync(() => Task.FromResult(replica!.Log.LogStartOffset == 1), () => time.Skip(1), mostMoves: 31);
     }
 
     [Fact]
@@ -81,12 +83,13 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    public async Task Partition_keeps_a_leader_when_all_its_disks_are_full()
+    public async Task Partition_keeps_its_last_leader_when_all_its_disks_are_full()
     {
         await using var site = await QuorumSite.StartAsync();
         IDisk[] disks = [DataDisk.Create(out var first), DataDisk.Create(out var second)];
         KafkaBroker[] brokers = await Task.WhenAll(disks.Select((disk, index) => site.StartBrokerAsync(index + 1, adjust: options => options with { Disk = disk })));
         await QuorumSite.CreateTopicAsync(brokers[0], Topic, 1, 2);
+        await QuorumSite.CreateTopicAsync(brokers[0], "other", 2, 1);
         await QuorumSite.UntilWrittenAsync(brokers[0], Topic);
 
         first.Fill();
@@ -94,12 +97,44 @@ public sealed class FullDiskTests
         await Wait.UntilAsync(async () => await QuorumSite.ProduceAsync(brokers[0], Topic) == ErrorCode.NotLeaderOrFollower);
         await Wait.UntilAsync(async () => await QuorumSite.ProduceAsync(brokers[1], Topic) == ErrorCode.KafkaStorageError);
 
+        // Broker 2 finds its disk full too, and hands over what it still can.
+        await Wait.UntilAsync(async () => await QuorumSite.ProduceAsync(brokers[1], Topic) == ErrorCode.KafkaStorageError && site.PartitionOf("other").Leader == 1);
+        Assert.Equal([2], site.PartitionOf(Topic).Isr);
+
         first.MakeRoom();
         second.MakeRoom();
-        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic) is { Leader: >= 0, Isr.Length: 2 });
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic) is { Leader: 2, LeaderEpoch: 1, Isr.Length: 2 });
     }
 
-    /// <summary>The disk also holds the metadata log, so the node cannot even record the handover.</summary>
+    [Fact]
+    public async Task Broker_records_the_handover_on_the_full_disk_and_can_restart_there()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var disk = SmallDisk.Create(4 << 20);
+        var full = await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk });
+        var other = await site.StartBrokerAsync(2);
+        await QuorumSite.CreateTopicAsync(full, Topic, 1, 2);
+        await QuorumSite.CreateTopicAsync(full, "single", 1);
+        await QuorumSite.UntilWrittenAsync(full, "single");
+        await QuorumSite.UntilAsync(() => disk.FileExists($"{QuorumSite.MetadataDirectory}/{ReserveDisk.FileName}"));
+
+        using (var filler = disk.Open($"{QuorumSite.DataDirectory}/filler", create: true))
+        {
+            Assert.True(Assert.Throws<IOException>(() => filler.Fill(4 << 20)).IsDiskFull());
+        }
+
+        await Wait.UntilAsync(async () => await QuorumSite.ProduceAsync(full, Topic) == ErrorCode.NotLeaderOrFollower);
+        await QuorumSite.UntilWrittenAsync(other, Topic);
+        Assert.False(full.Failed.IsCompleted);
+        await full.StopAsync();
+        full = await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk });
+
+        disk.DeleteFile($"{QuorumSite.DataDirectory}/filler");
+        await QuorumSite.UntilWrittenAsync(full, "single");
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
+    }
+
+    /// <summary>The disk also holds the metadata log, and fills up before the node has made a reserve for that.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

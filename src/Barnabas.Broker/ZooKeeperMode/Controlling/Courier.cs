@@ -20,6 +20,7 @@ internal sealed class Courier(
     private const int SilentAttempts = 20;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _ended = new();
     private readonly Lock _gate = new();
@@ -64,18 +65,32 @@ internal sealed class Courier(
     {
         while (TakeNext() is var (next, repeats))
         {
-            string listener = options.Configuration.InterBrokerListenerName;
-            List<IRequest> requests = [.. new ControlRequests(broker, _told, next, listener).Create(), .. repeats ? new ControlRequests(broker, null, next, listener).Create() : []];
-            foreach (IRequest request in requests)
+            try
             {
-                await DeliverAsync(request).ConfigureAwait(false);
+                await SendAsync(next, repeats).ConfigureAwait(false);
             }
+            catch (Exception failure)
+            {
+                logger.Failed(failure, $"Sending the metadata to broker {broker.Id}");
+                Repeat();
+                await options.Threads.Delay(FailurePause, options.Time, _ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
 
-            _told = next;
-            if (requests.Count > 0)
-            {
-                delivered();
-            }
+    private async Task SendAsync(Briefing next, bool repeats)
+    {
+        string listener = options.Configuration.InterBrokerListenerName;
+        List<IRequest> requests = [.. new ControlRequests(broker, _told, next, listener).Create(), .. repeats ? new ControlRequests(broker, null, next, listener).Create() : []];
+        foreach (IRequest request in requests)
+        {
+            await DeliverAsync(request).ConfigureAwait(false);
+        }
+
+        _told = next;
+        if (requests.Count > 0)
+        {
+            delivered();
         }
     }
 

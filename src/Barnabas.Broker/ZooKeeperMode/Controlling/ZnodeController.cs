@@ -61,7 +61,14 @@ internal sealed class ZnodeController
             }
         }
 
-        await (Term?.StepAsync(_time.MonotonicMs) ?? Task.CompletedTask).ConfigureAwait(false);
+        try
+        {
+            await (Term?.StepAsync(_time.MonotonicMs) ?? Task.CompletedTask).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not ZooKeeperException)
+        {
+            _logger.Failed(failure, "The work of the controller");
+        }
     }
 
     /// <summary>Decides on the present image, and stores the records.</summary>

@@ -55,7 +55,7 @@ internal sealed class ControlReceiver(int brokerId, BrokerLoop loop, LogManager 
         };
     }
 
-    private bool IsLost(TopicPartition id) => withdrawn.All.Contains(id) || IsOnFailedDisk(id);
+    private bool IsLost(TopicPartition id) => withdrawn.Contains(id) || IsOnFailedDisk(id);
 
     private bool IsOnFailedDisk(TopicPartition id) => logs.Get(id) is { } log
         ? !logs.DirectoryOf(log).IsOnline

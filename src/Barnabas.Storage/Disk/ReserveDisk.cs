@@ -1,0 +1,151 @@
+using System.Runtime.ExceptionServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Barnabas.Storage.Disk;
+
+/// <summary>
+/// A disk on which one directory can still be written when the rest is full. A file holds the space for it, and is shortened whenever a write in that directory
+/// finds no room. The metadata log needs this, because everything that relieves a full disk has to be recorded there first. Thread-safe.
+/// </summary>
+/// <param name="disk">The real disk.</param>
+/// <param name="favoured">The directory that may use the reserve. The file lies beside it.</param>
+internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
+{
+    public const string FileName = ".metadata-reserve";
+
+    private const long LargestReserve = 16 << 20;
+
+    /// <summary>With more free space than this, there is time to make the reserve later.</summary>
+    private const long Plenty = 1 << 30;
+
+    /// <summary>Released beyond the bytes of a write, for the rest of its last block and for the file system's own needs.</summary>
+    private const int Slack = 16 << 10;
+
+    private readonly string _path = Path.Combine(Path.GetDirectoryName(favoured)!, FileName);
+    private readonly Lock _gate = new();
+
+    /// <summary>Makes the reserve, or fills it up again, if space is getting short but is not nearly gone. Call it about once a second.</summary>
+    /// <exception cref="IOException">The disk has failed, or has filled up meanwhile.</exception>
+    public void Replenish()
+    {
+        var (total, usable) = disk.Space(favoured);
+        long size = Math.Min(LargestReserve, total / 32);
+        if (usable >= Plenty || usable < 4 * size)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            using IDiskFile file = disk.Open(_path, create: true);
+            file.Fill(size);
+        }
+    }
+
+    public IDiskFile Open(string path, bool create)
+    {
+        if (!path.StartsWith(favoured, StringComparison.Ordinal))
+        {
+            return disk.Open(path, create);
+        }
+
+        while (true)
+        {
+            try
+            {
+                return new FavouredFile(this, disk.Open(path, create));
+            }
+            catch (IOException full) when (full.IsDiskFull())
+            {
+                ReleaseOrThrow(0, full);
+            }
+        }
+    }
+
+    public bool FileExists(string path) => disk.FileExists(path);
+
+    public long FileLength(string path) => disk.FileLength(path);
+
+    public long LastModified(string path) => disk.LastModified(path);
+
+    public void SetLastModified(string path, long milliseconds) => disk.SetLastModified(path, milliseconds);
+
+    public void DeleteFile(string path) => disk.DeleteFile(path);
+
+    public void MoveFile(string from, string to) => disk.MoveFile(from, to);
+
+    public bool DirectoryExists(string path) => disk.DirectoryExists(path);
+
+    public void CreateDirectory(string path) => disk.CreateDirectory(path);
+
+    public void MoveDirectory(string from, string to) => disk.MoveDirectory(from, to);
+
+    public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
+
+    public string[] Files(string directory) => disk.Files(directory);
+
+    public string[] Directories(string directory) => disk.Directories(directory);
+
+    public IDisposable? TryLock(string path) => disk.TryLock(path);
+
+    public (long Total, long Usable) Space(string path) => disk.Space(path);
+
+    public void SyncDirectory(string path) => disk.SyncDirectory(path);
+
+    /// <summary>Releases only what one write needs, because appends to partitions take whatever is left over.</summary>
+    private void ReleaseOrThrow(int bytes, IOException full)
+    {
+        lock (_gate)
+        {
+            if (!disk.FileExists(_path) || disk.FileLength(_path) == 0)
+            {
+                ExceptionDispatchInfo.Throw(full);
+            }
+
+            using IDiskFile file = disk.Open(_path, create: false);
+            file.SetLength(Math.Max(0, file.Length - bytes - Slack));
+
+            // A journaling file system hands the blocks out again only after the truncation is on the disk.
+            file.Flush();
+        }
+    }
+
+    private sealed class FavouredFile(ReserveDisk owner, IDiskFile file) : IDiskFile
+    {
+        public SafeFileHandle? Handle => file.Handle;
+
+        public long Length => file.Length;
+
+        public void Write(ReadOnlySpan<byte> bytes, long position)
+        {
+            while (true)
+            {
+                try
+                {
+                    file.Write(bytes, position);
+                    return;
+                }
+                catch (IOException full) when (full.IsDiskFull())
+                {
+                    owner.ReleaseOrThrow(bytes.Length, full);
+                }
+            }
+        }
+
+        public int Read(Span<byte> destination, long position) => file.Read(destination, position);
+
+        public void SetLength(long length) => file.SetLength(length);
+
+        public void Flush() => file.Flush();
+
+        public bool IsCached(long position, int length) => file.IsCached(position, length);
+
+        public void StartReading(long position, long length) => file.StartReading(position, length);
+
+        public void StartWriteBack(long position, long length) => file.StartWriteBack(position, length);
+
+        public void DropFromCache(long position, long length) => file.DropFromCache(position, length);
+
+        public void Dispose() => file.Dispose();
+    }
+}
