@@ -30,6 +30,27 @@ public sealed class DiskFailureTests
     }
 
     [Fact]
+    public void Empty_log_whose_files_were_lost_opens_on_a_full_disk()
+    {
+        var disk = new FaultyDisk();
+        using var fixture = new LogFixture(disk: disk);
+        fixture.Log.CloseHandles();
+        Array.ForEach(Directory.GetFiles(fixture.Path), File.Delete);
+        disk.Free = 0;
+
+        PartitionLog log = fixture.Open(clean: false);
+
+        Assert.Equal(ErrorCode.KafkaStorageError, log.AppendAsLeader(Batch.Of(2), leaderEpoch: 0).ErrorCode);
+        disk.Free = long.MaxValue;
+        Assert.Equal(0, log.AppendAsLeader(Batch.Of(2), leaderEpoch: 0).BaseOffset);
+        Assert.Equal(ErrorCode.None, log.Close());
+        Assert.Empty(fixture.FailedDirectories);
+        PartitionLog reopened = fixture.Open(clean: true);
+        Assert.Equal(2, LogFixture.ReadAll(reopened).Count);
+        reopened.CloseHandles();
+    }
+
+    [Fact]
     public void Records_can_be_deleted_on_a_full_disk()
     {
         var disk = new FaultyDisk();

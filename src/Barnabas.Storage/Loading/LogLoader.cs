@@ -24,6 +24,7 @@ internal sealed class LogLoader
     private readonly ProducerSnapshots _snapshots;
     private readonly List<LogSegment> _segments = [];
     private readonly List<RecoveryTruncation> _truncations = [];
+    private bool _isNew;
     private int _recovered;
     private long _scanned;
     private (long Start, long End)? _gap;
@@ -91,7 +92,8 @@ internal sealed class LogLoader
     /// <summary>Returns the names of the files in the partition directory. Creates the directory if it does not exist.</summary>
     private string[] OpenDirectory()
     {
-        if (!_disk.DirectoryExists(_options.Directory))
+        _isNew = !_disk.DirectoryExists(_options.Directory);
+        if (_isNew)
         {
             if (_options.Names is null)
             {
@@ -198,7 +200,7 @@ internal sealed class LogLoader
     }
 
     /// <summary>
-    /// Writes something that only saves time at the next start. A full disk is logged and otherwise ignored, because it must not keep a broker from serving
+    /// Writes something that can wait, or that only saves time at the next start. A full disk is logged and otherwise ignored, because it must not keep a broker from serving
     /// reads. Index entries stay in memory then and are written with the next flush.
     /// </summary>
     private void WhereThereIsSpace(Action write)
@@ -371,7 +373,17 @@ internal sealed class LogLoader
         }
 
         LogSegment first = NewSegment(_options.LogStartOffset);
-        first.Create(_options.Config.Preallocate ? _options.Config.SegmentBytes : 0);
+        void Create() => first.Create(_options.Config.Preallocate ? _options.Config.SegmentBytes : 0);
+        if (_isNew || _options.HadCleanShutdown || _options.LogStartOffset > 0)
+        {
+            Create();
+        }
+        else
+        {
+            // A loss of power took the files of an empty log. That must not take the whole log directory offline, and their first use creates them too.
+            WhereThereIsSpace(Create);
+        }
+
         _segments.Add(first);
         if (_options.LogStartOffset > 0)
         {
