@@ -86,10 +86,16 @@ internal sealed partial class DirectoryReporter(
     }
 
     /// <summary>Only the table still knows the logs of a failed directory, and the controller must hear of those above all.</summary>
-    private Guid? DirectoryOf(Guid topicId, TopicPartition id) =>
-        withdrawn.Contains(id) ? KafkaUuid.LostDirectory
-        : (logs.Get(id) ?? table.FindTopic(id.Topic, topicId)?.Find(id.Partition)?.Log) is { } log ? logs.DirectoryOf(log).Meta?.DirectoryId
-        : null;
+    private Guid? DirectoryOf(Guid topicId, TopicPartition id)
+    {
+        var log = logs.Get(id) ?? table.FindTopic(id.Topic, topicId)?.Find(id.Partition)?.Log;
+        if (withdrawn.Contains(id))
+        {
+            return log is null && !withdrawn.Tiered.Contains(id) ? WithdrawnReplicas.NoLogYet : KafkaUuid.LostDirectory;
+        }
+
+        return log is null ? null : logs.DirectoryOf(log).Meta?.DirectoryId;
+    }
 
     private async Task ReportAsync(long epoch, IReadOnlyCollection<(Guid TopicId, TopicPartition Id)> replicas)
     {

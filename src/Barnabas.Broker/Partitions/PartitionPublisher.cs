@@ -259,7 +259,7 @@ internal sealed partial class PartitionPublisher(
             return false;
         }
 
-        if (assigned != KafkaUuid.UnassignedDirectory && assigned != KafkaUuid.MigratingDirectory)
+        if (assigned != KafkaUuid.UnassignedDirectory && assigned != KafkaUuid.MigratingDirectory && assigned != WithdrawnReplicas.NoLogYet)
         {
             return true;
         }

@@ -12,6 +12,12 @@ internal sealed class WithdrawnReplicas
     private volatile ImmutableHashSet<TopicPartition> _unwritable = [];
     private volatile ImmutableHashSet<TopicPartition> _tiered = [];
 
+    /// <summary>
+    /// The directory id of a withdrawn replica whose log could not be created. Like LOST it is not online for any controller. But it hides no records, so the replica
+    /// may begin with an empty log even if it has become the last one in sync meanwhile. The metadata stores this id, so it must not change.
+    /// </summary>
+    public static Guid NoLogYet { get; } = new("6e6f2d6c-6f67-4d79-a574-000000000000");
+
     /// <summary>Replicas on a full disk, or without a log. Written by <see cref="ReplicaHandover"/>.</summary>
     public ImmutableHashSet<TopicPartition> Unwritable
     {

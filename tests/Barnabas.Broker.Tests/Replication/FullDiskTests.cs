@@ -1,11 +1,14 @@
+using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Authentication;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Records;
+using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing;
 using Barnabas.Testing.Disks;
@@ -80,6 +83,29 @@ public sealed class FullDiskTests
         await QuorumSite.UntilWrittenAsync(other, Topic);
         disk.MakeRoom();
         await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
+    }
+
+    [Fact]
+    public async Task New_partition_gets_its_log_although_the_other_replica_left_during_the_handover()
+    {
+        TaskCompletionSource arrived = new(TaskCreationOptions.RunContinuationsAsynchronously), released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var site = await QuorumSite.StartAsync(options => options with
+        {
+            Decorate = handler => handler.Key == ApiKey.AssignReplicasToDirs ? new HeldHandler(handler, arrived, released.Task) : handler,
+        });
+        var both = DataDisk.Create(out var disk);
+        var full = await site.StartBrokerAsync(1, adjust: options => options with { Disk = both });
+        var other = await site.StartBrokerAsync(2, settings: LongLag);
+        disk.Fill();
+        await QuorumSite.CreateTopicAsync(other, Topic, 1, 2);
+
+        await QuorumSite.UntilAsync(() => arrived.Task.IsCompleted);
+        await other.StopAsync();
+        released.SetResult();
+        await QuorumSite.UntilAsync(() => full.Image.Topics.Partition(Topic, 0)!.Leader < 0);
+        disk.MakeRoom();
+
+        await QuorumSite.UntilWrittenAsync(full, Topic);
     }
 
     [Fact]
@@ -173,5 +199,21 @@ public sealed class FullDiskTests
         Assert.Equal(1, await site.ProduceAsync(1, Topic));
         disk.MakeRoom();
         await QuorumSite.UntilAsync(() => site[1].Image.Topics.Partition(Topic, 0)!.Isr.Length == 2);
+    }
+
+    private sealed class HeldHandler(IApiHandler handler, TaskCompletionSource arrived, Task released) : IApiHandler
+    {
+        public ApiKey Key => handler.Key;
+
+        public short LowestVersion => handler.LowestVersion;
+
+        public short HighestVersion => handler.HighestVersion;
+
+        public async ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
+        {
+            arrived.TrySetResult();
+            await released;
+            return await handler.HandleAsync(context, body);
+        }
     }
 }
