@@ -1,18 +1,24 @@
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
+using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 namespace Barnabas.Simulation.Nodes;
 
 /// <summary>What the nodes have promised: to the client, and to each other.</summary>
-internal sealed class Ledger(World world)
+internal sealed class Ledger(World world, MetadataHome home)
 {
     private readonly Dictionary<long, (ulong Hash, string Node)> _images = [];
     private readonly Dictionary<string, long> _appeared = [];
     private readonly List<string> _acknowledged = [];
     private readonly PartitionLedger _partitions = new(world);
     private readonly SortedDictionary<string, MetadataImage> _latest = new(StringComparer.Ordinal);
+
+    /// <summary>Images share the topics that have not changed, so each is hashed once.</summary>
+    private readonly ConditionalWeakTable<TopicImage, object> _topicHashes = [];
 
     /// <summary>Whether a KRaft controller has taken over from ZooKeeper.</summary>
     public bool HasMigrated { get; private set; }
@@ -25,7 +31,7 @@ internal sealed class Ledger(World world)
         _acknowledged.Add(topic);
 
         // While a quorum takes over from ZooKeeper, brokers publish nothing. Such a run looks for its topics at the end.
-        if (_latest.Count == 0 && !_appeared.ContainsKey(topic))
+        if (home != MetadataHome.Migration && !_appeared.ContainsKey(topic))
         {
             world.Fail($"Topic {topic} was acknowledged, but no node has published it.");
         }
@@ -36,6 +42,7 @@ internal sealed class Ledger(World world)
     {
         long offset = image.Provenance.LastOffset;
         ulong hash = HashOf(image);
+        _latest[node] = image;
         if (!_images.TryAdd(offset, (hash, node)) && _images[offset].Hash != hash)
         {
             world.Fail($"The metadata up to offset {offset} is not the same on {node} and {_images[offset].Node}.");
@@ -61,16 +68,39 @@ internal sealed class Ledger(World world)
         _partitions.OnChange(node, change);
         _latest[node] = change.Image;
         HasMigrated |= change.Image.Features.ZkMigrationState == 1;
+        foreach (TopicDelta topic in change.Delta.Topics?.ChangedTopics.Values ?? [])
+        {
+            _appeared.TryAdd(topic.Name, 0);
+        }
     }
 
-    /// <summary>Of the topics that were acknowledged first, returns one that a node lacks or that has a replica out of sync; null if there is none.</summary>
-    public string? FindUnsettled(int count) => _acknowledged.Take(count).FirstOrDefault(name => _latest.Values.Any(
+    /// <summary>Returns the newest state of a partition that any node has published.</summary>
+    public PartitionRegistration? Find(string topic, int partition) =>
+        _latest.Values.Select(image => image.Topics.Partition(topic, partition)).MaxBy(static found => found?.PartitionEpoch);
+
+    /// <summary>Returns an acknowledged topic that a node lacks or that has a replica out of sync; null if there is none.</summary>
+    public string? FindUnsettled() => _acknowledged.Append(RecordWriter.Topic).FirstOrDefault(name => _latest.Values.Any(
         image => image.Topics.Find(name)?.Partitions.All(static partition => partition.Leader >= 0 && partition.Isr.Length == partition.Replicas.Length) != true));
 
-    private static ulong HashOf(MetadataImage image)
+    private ulong HashOf(MetadataImage image)
+    {
+        ulong hash = HashOf(ImageWriter.Write(image with { Topics = TopicsImage.Empty }));
+        foreach (TopicImage topic in image.Topics.ById.Values)
+        {
+            hash ^= (ulong)_topicHashes.GetValue(topic, topic => HashOf(RecordsOf(topic, image.Features.MetadataVersion)));
+        }
+
+        return hash;
+    }
+
+    private static IEnumerable<VersionedRecord> RecordsOf(TopicImage topic, MetadataVersion version) => topic.Partitions
+        .Select((partition, index) => new VersionedRecord(partition.ToRecord(topic.Id, index, version), version.PartitionRecordVersion))
+        .Prepend(new(new TopicRecord { Name = topic.Name, TopicId = topic.Id }, 0));
+
+    private static ulong HashOf(IEnumerable<VersionedRecord> records)
     {
         var hash = new XxHash3();
-        foreach (VersionedRecord record in ImageWriter.Write(image))
+        foreach (VersionedRecord record in records)
         {
             hash.Append(MetadataRecordCodec.Encode(record));
         }

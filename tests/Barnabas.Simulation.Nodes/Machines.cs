@@ -2,7 +2,7 @@ using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 namespace Barnabas.Simulation.Nodes;
 
-/// <summary>Three nodes, their network, ZooKeeper and the controller of a migration if they have them, and the faults that happen to them.</summary>
+/// <summary>Three brokers, their network, ZooKeeper and a separate controller if they have them, and the faults that happen to them.</summary>
 internal sealed class Machines
 {
     public const int Count = 3;
@@ -23,13 +23,24 @@ internal sealed class Machines
     {
         (_world, _settings, _random) = (world, settings, random);
         _network = new SimulatedNetwork(world, new Random(random.Next()), settings);
-        _nodes = [.. Enumerable.Range(1, settings.Home == MetadataHome.Migration ? Count + 1 : Count)
-            .Select(id => new Node(world, _network, ledger, settings, id, Count, new Random(random.Next())))];
+        _nodes = [.. Enumerable.Range(1, settings.Home == MetadataHome.Migration || settings.HasPlainBroker ? Count + 1 : Count)
+            .Select(id => new Node(world, _network, ledger, settings, id, new Random(random.Next())))];
         _zooKeeper = settings.Home == MetadataHome.KRaft ? null : new(world, _network, settings, new Random(random.Next()));
         _zooKeeper?.Start();
-        _nodes.ElementAtOrDefault(Count)?.Rest(TimeSpan.FromSeconds(15 * random.NextDouble()));
+        if (settings.Home == MetadataHome.Migration)
+        {
+            _nodes[Count].Rest(TimeSpan.FromSeconds(15 * random.NextDouble()));
+        }
+
+        if (settings.Mistake == NodeMistake.AssumesReplicaStays)
+        {
+            Array.ForEach(_nodes, node => node.Tap = handler => CarelessWaits.Tap(handler, (broker, response) => this[broker].OnDirectoriesAssigned(response)));
+        }
+
         Supervise();
     }
+
+    public Node this[int id] => _nodes[id - 1];
 
     public Client NewClient() => new(_world, _network, ++_clients, Count, new Random(_random.Next()));
 
@@ -41,6 +52,7 @@ internal sealed class Machines
         foreach (Node node in _nodes)
         {
             node.Rest(TimeSpan.Zero);
+            node.FullDirectory = null;
             foreach (Node other in _nodes)
             {
                 _network.Mend(node.Name, other.Name);
@@ -51,10 +63,26 @@ internal sealed class Machines
     /// <summary>Kills a node until the next <see cref="Heal"/>, and returns its index.</summary>
     public int KillOne()
     {
-        int index = _random.Next(Count);
+        int index = _settings.OnlyCrashingNode - 1 ?? _random.Next(Count);
         _dead = _nodes[index];
         _dead.Kill();
         return index;
+    }
+
+    /// <summary>Cuts the power of all machines at once.</summary>
+    public void KillAll()
+    {
+        Array.ForEach(_nodes, static node => node.Kill());
+        _zooKeeper?.Kill(TimeSpan.Zero);
+    }
+
+    /// <summary>Checks that each process whose id was taken stops itself. Call it after <see cref="Heal"/>.</summary>
+    public void AwaitReplacedProcesses(TimeSpan limit)
+    {
+        if (!_world.RunUntil(new TimeSpan(_world.Now) + limit, () => !Array.Exists(_nodes, static node => node.HasReplacedProcess)))
+        {
+            _world.Fail("A process still runs although another has taken its id.");
+        }
     }
 
     /// <summary>Lets one fault follow the other until <see cref="Heal"/>.</summary>
@@ -86,8 +114,20 @@ internal sealed class Machines
         Node node = _nodes[_random.Next(_nodes.Length)];
         Node other = _nodes[_random.Next(_nodes.Length)];
         TimeSpan duration = TimeSpan.FromSeconds(8 * _random.NextDouble() * _random.NextDouble());
-        switch (_random.Next(_zooKeeper is null ? 8 : 11))
+        if (Array.Find(_nodes, static node => node.MayBeReplaced) is { } plain && _random.Next(5) == 0)
         {
+            plain.Replace();
+            return;
+        }
+
+        switch (_random.Next(_zooKeeper is null ? 10 : 13))
+        {
+            // A full disk may end the process too.
+            case 0 or 1 or 2 or 8 or 9 when !node.MayCrash:
+            case 3:
+                node.Rest(duration);
+                node.Stop();
+                break;
             case 0 or 1:
                 node.Rest(duration);
                 node.Kill();
@@ -95,10 +135,6 @@ internal sealed class Machines
             case 2:
                 node.Rest(duration);
                 node.KillWhileWriting();
-                break;
-            case 3:
-                node.Rest(duration);
-                node.Stop();
                 break;
             case 4:
                 Cut(node, other, duration);
@@ -115,12 +151,19 @@ internal sealed class Machines
 
                 break;
             case 8:
-                _zooKeeper!.Kill(duration);
+                node.Rest(duration);
+                node.Crash();
                 break;
             case 9:
-                Cut(node.Name, ZooKeeperNode.Name, duration);
+                Fill(node, 2 * duration);
                 break;
             case 10:
+                _zooKeeper!.Kill(duration);
+                break;
+            case 11:
+                Cut(node.Name, ZooKeeperNode.Name, duration);
+                break;
+            case 12:
                 Cut(ZooKeeperNode.Name, node.Name, duration);
                 break;
             default:
@@ -128,6 +171,19 @@ internal sealed class Machines
                 Cut(other, node, duration);
                 break;
         }
+    }
+
+    private void Fill(Node node, TimeSpan duration)
+    {
+        string[] directories = [.. _settings.LogDirectories.Union([_settings.MetadataDirectory])];
+        node.FullDirectory = directories[_random.Next(directories.Length)];
+        _network.In(duration, () =>
+        {
+            if (!_isHealed)
+            {
+                node.FullDirectory = null;
+            }
+        });
     }
 
     private void Cut(Node from, Node to, TimeSpan duration) => Cut(from.Name, to.Name, duration);

@@ -1,49 +1,59 @@
 using Barnabas.Broker;
-using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Raft.Formatting;
+using Barnabas.Simulation.Nodes.Disks;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 using Barnabas.Storage;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Simulation.Nodes;
 
-/// <summary>A machine with a disk, on which a whole <see cref="KafkaBroker"/> runs, is killed, and starts again with what the disk had synced.</summary>
-internal sealed class Node : IMetadataPublisher
+/// <summary>A machine with its disks, on which a whole <see cref="KafkaBroker"/> runs, is killed, and starts again with what the disks had synced.</summary>
+internal sealed class Node
 {
     public const int ClientPort = 9092;
-    private const int ControllerPort = 9093;
-    private const string Directory = "/data";
     private const string ClusterId = "c2ltdWxhdGVkLWNsdXN0ZQ";
+
+    /// <summary>A part of the message with which a process has to stop if its id was taken.</summary>
+    private const string TakenId = "node.id";
 
     /// <summary>How long a process may go on that cannot write any more.</summary>
     private static readonly TimeSpan LongestAgony = TimeSpan.FromMilliseconds(500);
+
+    private static readonly TimeSpan Freeze = TimeSpan.FromMilliseconds(200);
 
     private readonly World _world;
     private readonly SimulatedNetwork _network;
     private readonly Ledger _ledger;
     private readonly Settings _settings;
+    private readonly NodeConfiguration _configuration;
     private readonly Random _random;
     private readonly int _id;
-    private readonly int _count;
     private PowerCutDisk _disk;
     private Process? _process;
+    private Witness? _witness;
     private KafkaBroker? _broker;
+
+    /// <summary>The process that another has taken the place of, until it stops.</summary>
+    private Process? _replaced;
+
     private long _restsUntil;
     private bool _hasServed;
     private bool _isMigrated;
 
-    public Node(World world, SimulatedNetwork network, Ledger ledger, Settings settings, int id, int count, Random random)
+    public Node(World world, SimulatedNetwork network, Ledger ledger, Settings settings, int id, Random random)
     {
-        (_world, _network, _ledger, _settings, _id, _count, _random) = (world, network, ledger, settings, id, count, random);
+        (_world, _network, _ledger, _settings, _id, _random) = (world, network, ledger, settings, id, random);
+        _configuration = new(settings, id);
         var time = new SimulatedTime(new Process(world, id, Name, random));
         _disk = new PowerCutDisk(time);
-        if (settings.Home != MetadataHome.KRaft && !IsMigrationController)
+        if (settings.Home != MetadataHome.KRaft && _configuration.IsBroker)
         {
             return;
         }
@@ -52,12 +62,13 @@ internal sealed class Node : IMetadataPublisher
             .Where(record => !settings.HasOldTransactions || record.Message is not FeatureLevelRecord { Name: FeatureName.TransactionVersion });
         new StorageFormatter(new StorageContext(time, random) { Disk = _disk }, random).Format(new()
         {
-            LogDirectories = [Directory],
+            LogDirectories = [.. settings.LogDirectories.Prepend(settings.MetadataDirectory).Distinct()],
+            MetadataDirectory = settings.MetadataDirectory,
             ClusterId = ClusterId,
             NodeId = id,
             BootstrapRecords = [.. features.Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
         });
-        _disk.Forgets = path => settings.HasForgetfulDisks && path.EndsWith(".log", StringComparison.Ordinal);
+        _disk.Forgets = settings.Forgets;
     }
 
     public string Name => NameOf(_id);
@@ -66,34 +77,75 @@ internal sealed class Node : IMetadataPublisher
 
     public bool MayStart => _world.Now >= _restsUntil;
 
-    private bool IsMigrationController => _id > _count;
+    /// <summary>See <see cref="Settings.OnlyCrashingNode"/>.</summary>
+    public bool MayCrash => !_configuration.IsBroker || (_settings.OnlyCrashingNode ?? _id) == _id;
+
+    /// <summary>See <see cref="Settings.HasPlainBroker"/>.</summary>
+    public bool MayBeReplaced => _settings.HasPlainBroker && !_configuration.IsController && MayCrash;
+
+    public bool HasReplacedProcess => _replaced is not null;
+
+    /// <summary>The directory whose disk is full, if any.</summary>
+    public string? FullDirectory
+    {
+        get;
+        set
+        {
+            if (field != value)
+            {
+                Log(value is null ? $"has room in {field} again" : $"has no room in {value}");
+                field = value;
+            }
+        }
+    }
+
+    /// <summary>Changes the handlers of each process, after <see cref="Settings.Decorate"/>.</summary>
+    public Func<IApiHandler, IApiHandler> Tap { get; set; } = static handler => handler;
+
+    /// <summary>A disk that is not about to lose its power counts down from <see cref="int.MaxValue"/>.</summary>
+    private bool IsLosingPower => _disk.ChangesLeft < int.MaxValue / 2;
 
     public static string NameOf(int id) => $"node{id}";
+
+    /// <summary>Returns the log directory that has a replica, or null if the node does not serve it.</summary>
+    public string? DirectoryOf(string topic, int partition) => _broker?.Partitions.FindTopic(topic, Guid.Empty)?.Find(partition)?.Log.DirectoryPath is { } path
+        ? Array.Find(_settings.LogDirectories, directory => Path.GetFullPath(directory) == Path.GetDirectoryName(path))
+        : null;
+
+    /// <summary>See <see cref="CarelessWaits"/>.</summary>
+    public void OnDirectoriesAssigned(AssignReplicasToDirsResponse response)
+    {
+        if (_witness?.Waits is { } waits)
+        {
+            _process?.In(_network.Delay(), () => waits.OnResponse(response));
+        }
+    }
 
     public void Start()
     {
         Log("starts");
-        _process = new Process(_world, _id, Name, new Random(_random.Next()));
-        var time = new SimulatedTime(_process);
-        var process = _process;
-        var dialer = new Dialer(_network, _process, time);
+        var process = _process = new Process(_world, _id, Name, new Random(_random.Next()));
+        var witness = _witness = new Witness(process, _ledger, _settings);
+        var time = new SimulatedTime(process);
+        var dialer = new Dialer(_network, process, time);
+        var disk = new FillableDisk(_disk, () => process == _process ? FullDirectory : null);
         _isMigrated |= _hasServed && _ledger.HasMigrated && _random.Next(2) == 0;
         var options = new BrokerOptions
         {
-            Configuration = BrokerConfiguration.Parse(_settings.Home == MetadataHome.KRaft ? Properties() : ZooKeeperProperties()),
+            Configuration = _configuration.Create(_isMigrated),
             Logging = new SimulatedLog(_world, Name),
             Time = time,
-            Threads = _process,
-            Disk = _disk,
+            Threads = process,
+            Disk = disk,
             Dialer = dialer,
             DialZooKeeper = (host, port, cancellation) => dialer.DialAsync(host, port, TimeSpan.FromSeconds(1), cancellation),
             ClusterId = ClusterId,
             Bind = (endpoint, _) => _network.Bind(process, endpoint),
-            Decorate = handler => _settings.Decorate(process, handler),
-            Witness = this,
+            Decorate = handler => Tap(_settings.Decorate(process, handler)),
+            Witness = witness,
             Seed = _random.Next(),
         };
-        _process.Post(() => _ = RunAsync(options));
+        process.Post(() => _ = RunAsync(process, witness, disk, options));
     }
 
     /// <summary>Keeps the process from starting again for a while.</summary>
@@ -104,24 +156,34 @@ internal sealed class Node : IMetadataPublisher
     {
         if (_process is { } process)
         {
-            Log("is killed");
-            process.End();
-            _network.End(process);
-            _disk = _disk.AfterPowerCut(_random);
-            (_process, _broker) = (null, null);
+            Log("loses its power");
+            End(process);
+        }
+
+        _disk = _disk.AfterPowerCut(_random);
+    }
+
+    /// <summary>Ends only the process. The next one finds all that it wrote, although a later loss of power may still take it.</summary>
+    public void Crash()
+    {
+        if (_process is { } process && !IsLosingPower)
+        {
+            Log("crashes");
+            End(process);
         }
     }
 
     /// <summary>Ends the process in the middle of what it writes next.</summary>
     public void KillWhileWriting()
     {
-        if (_process is { } process)
+        if (IsRunning)
         {
             Log("is about to lose its power");
-            _disk.ChangesLeft = _random.Next(1, 30);
+            PowerCutDisk disk = _disk;
+            disk.ChangesLeft = _random.Next(1, 30);
             _network.In(LongestAgony, () =>
             {
-                if (_process == process)
+                if (_disk == disk)
                 {
                     Kill();
                 }
@@ -139,6 +201,18 @@ internal sealed class Node : IMetadataPublisher
         }
     }
 
+    /// <summary>Freezes the process, and lets another start at its address with a copy of its disks. The old one continues when the new one serves clients.</summary>
+    public void Replace()
+    {
+        if (_process is { } process && _broker is not null && _replaced is null && !IsLosingPower)
+        {
+            Log("is frozen, and replaced by another process");
+            _network.TakeAddresses(process);
+            (_replaced, _process, _broker, _disk) = (process, null, null, _disk.AfterPowerCut(_random));
+            KeepFrozen(process);
+        }
+    }
+
     /// <summary>Stops the broker as its owner would.</summary>
     public void Stop()
     {
@@ -150,80 +224,84 @@ internal sealed class Node : IMetadataPublisher
         }
     }
 
-    void IMetadataPublisher.OnMetadataChange(MetadataChange change)
+    private void KeepFrozen(Process process)
     {
-        if (_settings.Home == MetadataHome.KRaft)
+        if (_broker is null)
         {
-            _ledger.OnImage(Name, change.Image);
+            process.PausedUntil = _world.Now + (2 * Freeze.Ticks);
+            _network.In(Freeze, () => KeepFrozen(process));
         }
         else
         {
-            _ledger.OnChange(Name, change);
+            Log("lets the replaced process continue");
+        }
+    }
+
+    private void End(Process process)
+    {
+        process.End();
+        _network.End(process);
+        if (process == _process)
+        {
+            (_process, _broker) = (null, null);
         }
     }
 
     private async Task StopAsync(Process process, KafkaBroker broker)
     {
-        await broker.StopAsync();
-        Log("has stopped");
-        process.End();
-        _network.End(process);
-        _process = null;
-    }
-
-    private async Task RunAsync(BrokerOptions options)
-    {
         try
         {
-            KafkaBroker broker = await KafkaBroker.StartAsync(options);
-            Log("serves clients");
-            (_broker, _hasServed) = (broker, true);
-            await broker.Failed;
+            await broker.StopAsync();
+            Log("has stopped");
+            End(process);
         }
-        catch (BrokerStartException failure)
+        catch (Exception failure)
         {
-            Log($"cannot start: {failure.Message}");
-            Kill();
-        }
-        catch (Exception) when (_disk.IsOff)
-        {
-            Kill();
-        }
-        catch (Exception failure) when (!_disk.IsOff)
-        {
-            _world.Fail($"{Name} has failed: {failure}");
+            OnFailure(failure, isExcused: false);
         }
     }
 
-    private Dictionary<string, string> Properties() => new(_settings.Properties)
+    private async Task RunAsync(Process process, Witness witness, FillableDisk disk, BrokerOptions options)
     {
-        ["node.id"] = $"{_id}",
-        ["process.roles"] = "broker,controller",
-        ["listeners"] = $"PLAINTEXT://{Name}:{ClientPort},CONTROLLER://{Name}:{ControllerPort}",
-        ["controller.listener.names"] = "CONTROLLER",
-        ["controller.quorum.voters"] = string.Join(',', Enumerable.Range(1, _count).Select(static id => $"{id}@{NameOf(id)}:{ControllerPort}")),
-        ["log.dirs"] = Directory,
-        ["log.cleaner.enable"] = "false",
-        ["metadata.log.max.record.bytes.between.snapshots"] = $"{_settings.BytesBetweenSnapshots}",
-    };
+        KafkaBroker? broker = null;
+        try
+        {
+            broker = await KafkaBroker.StartAsync(options);
+            Log("serves clients");
+            (_broker, _hasServed) = (broker, true);
+            process.AfterEvent = () => witness.CheckReplicas(broker);
+            await broker.Failed;
+        }
+        catch (Exception failure) when (process == _replaced && failure.Message.Contains(TakenId, StringComparison.Ordinal))
+        {
+            Log($"stops the replaced process: {failure.Message}");
+            await StopAsync(process, broker!);
+            _replaced = null;
+        }
+        catch (Exception failure) when (process == _replaced)
+        {
+            _world.Fail($"The replaced process of {Name} has failed without saying that its id was taken: {failure}");
+        }
+        catch (Exception failure)
+        {
+            OnFailure(failure, isExcused: failure is BrokerStartException || disk.HasRefused(_settings.MetadataDirectory));
+        }
+    }
 
-    private Dictionary<string, string> ZooKeeperProperties()
+    private void OnFailure(Exception failure, bool isExcused)
     {
-        Dictionary<string, string> properties = new(Properties())
+        if (!isExcused && !_disk.IsOff)
         {
-            ["process.roles"] = IsMigrationController ? "controller" : "broker",
-            ["listeners"] = IsMigrationController ? $"CONTROLLER://{Name}:{ControllerPort}" : $"PLAINTEXT://{Name}:{ClientPort}",
-            ["controller.quorum.voters"] = $"{_count + 1}@{NameOf(_count + 1)}:{ControllerPort}",
-            ["zookeeper.connect"] = $"{ZooKeeperNode.Name}:{ZooKeeperNode.Port}/kafka",
-            ["zookeeper.session.timeout.ms"] = "2000",
-            ["zookeeper.metadata.migration.enable"] = $"{_settings.Home == MetadataHome.Migration}",
-        };
-        if (!IsMigrationController && !_isMigrated)
-        {
-            properties.Remove("process.roles");
+            _world.Fail($"{Name} has failed: {failure}");
+            return;
         }
 
-        return properties;
+        Log($"cannot go on: {failure.Message}");
+        Kill();
+        if (FullDirectory is not null && MayStart)
+        {
+            Rest(TimeSpan.FromSeconds(2));
+        }
     }
 
     private void Log(string what) => _world.Trace.Line(_world.Now, Name, what);

@@ -24,6 +24,9 @@ internal sealed class Process(World world, int number, string name, Random rando
 
     public bool IsPaused => !IsOver && PausedUntil > World.Now;
 
+    /// <summary>Checks the state of the process after each of its events.</summary>
+    public Action? AfterEvent { get; set; }
+
     public override Action<Action> Completions => Post;
 
     public void End() => IsOver = true;

@@ -4,20 +4,22 @@ using Barnabas.Simulation.Nodes;
 using Barnabas.Simulation.Nodes.Transactions;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
-// Runs seeds and prints the hash of each run with its outcome. --trace also prints what the nodes log; --forgetful-disks breaks a promise on purpose.
-// With "transactions" the clients run transactions, and --sabotage builds a mistake into the brokers.
+// Runs seeds and prints the hash of each run with its outcome. --trace also prints what the nodes log; --sabotage builds a mistake into them.
+// With "transactions" the clients run transactions.
 string Value(string option, string otherwise) => Array.IndexOf(args, option) is >= 0 and var at && at + 1 < args.Length ? args[at + 1] : otherwise;
 
 int first = int.Parse(Value("--first", "1"), CultureInfo.InvariantCulture);
 int seeds = int.Parse(Value("--seeds", "50"), CultureInfo.InvariantCulture);
-var mistake = Enum.Parse<Mistake>(Value("--sabotage", nameof(Mistake.None)), ignoreCase: true);
+string mistake = Value("--sabotage", nameof(Mistake.None));
 var home = args.Contains("zookeeper") ? MetadataHome.ZooKeeper : args.Contains("migration") ? MetadataHome.Migration : MetadataHome.KRaft;
 TextWriter? log = args.Contains("--trace") ? Console.Out : null;
 var watch = Stopwatch.StartNew();
 int failed = 0;
 for (int seed = first; seed < first + seeds; seed++)
 {
-    Outcome outcome = args.Contains("transactions") ? TransactionRun.Run(seed, mistake, log) : SimulatedCluster.Run(seed, args.Contains("--forgetful-disks"), log, home);
+    Outcome outcome = args.Contains("transactions")
+        ? TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake, ignoreCase: true), log)
+        : SimulatedCluster.Run(seed, Enum.Parse<NodeMistake>(mistake, ignoreCase: true), log, home);
     failed += outcome.Failure is null ? 0 : 1;
     Console.WriteLine(outcome);
 }

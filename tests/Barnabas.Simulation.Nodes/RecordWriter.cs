@@ -1,4 +1,3 @@
-using System.Text;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -7,30 +6,38 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Simulation.Nodes;
 
 /// <summary>
-/// Writes records with acks=all into a topic with three replicas, which flush each record, and reads them at the end: each has to be where it was acknowledged.
+/// Writes records with acks=all into a topic with three replicas, and reads them at the end. Each has to be where it was acknowledged, unless the topic is compacted and has
+/// a later record with the same key.
 /// </summary>
 internal sealed class RecordWriter
 {
     public const string Topic = "records";
-    private const int Partitions = 2;
+    public const int Partitions = 2;
+
+    /// <summary>Every other record has one of so many keys, and the rest have keys of their own.</summary>
+    private const int SharedKeys = 5;
 
     /// <summary>The last version of Produce and of Fetch that names topics.</summary>
     private const short LastVersionWithNames = 12;
 
     private readonly World _world;
     private readonly Client _client;
-    private readonly SortedDictionary<long, string>[] _acknowledged = [.. Enumerable.Range(0, Partitions).Select(static _ => new SortedDictionary<long, string>())];
+    private readonly bool _isCompacted;
+    private readonly SortedDictionary<long, int>[] _acknowledged = [.. Enumerable.Range(0, Partitions).Select(static _ => new SortedDictionary<long, int>())];
     private int[] _leaders = [-1, -1];
     private int _records;
 
-    public RecordWriter(World world, Client client)
+    public RecordWriter(World world, Client client, bool isCompacted)
     {
         _world = world;
         _client = client;
+        _isCompacted = isCompacted;
         client.Start(RunAsync);
     }
 
     public int Acknowledged => _acknowledged.Sum(static partition => partition.Count);
+
+    public int AcknowledgedIn(int partition) => _acknowledged[partition].Count;
 
     /// <summary>Set it to end the writing and to begin the reading.</summary>
     public bool MustRead { get; set; }
@@ -49,7 +56,12 @@ internal sealed class RecordWriter
                     Name = Topic,
                     NumPartitions = Partitions,
                     ReplicationFactor = 3,
-                    Configs = [new() { Name = "min.insync.replicas", Value = "2" }, new() { Name = "flush.messages", Value = "1" }, new() { Name = "retention.ms", Value = "-1" }],
+                    Configs =
+                    [
+                        new() { Name = "min.insync.replicas", Value = "2" },
+                        new() { Name = "retention.ms", Value = "-1" },
+                        new() { Name = "cleanup.policy", Value = _isCompacted ? "compact" : "delete" },
+                    ],
                 },
             ],
             TimeoutMs = (int)Client.Patience.TotalMilliseconds,
@@ -73,6 +85,8 @@ internal sealed class RecordWriter
         HasRead = true;
     }
 
+    private static int KeyOf(int value) => value % 2 == 0 ? value % (2 * SharedKeys) : value;
+
     private int AnyNode() => _client.Random.Next(_client.Nodes);
 
     private async Task FindLeadersAsync()
@@ -86,9 +100,9 @@ internal sealed class RecordWriter
 
     private async Task WriteAsync(int partition)
     {
-        string value = $"{_records++}";
+        int value = _records++;
         using var batch = new RecordBatchBuilder(new RecordBatchOptions());
-        batch.Append(0, default(ReadOnlyMemory<byte>?), Encoding.UTF8.GetBytes(value));
+        batch.Append(_client.NowMs, BitConverter.GetBytes(KeyOf(value)), BitConverter.GetBytes(value));
         var request = new ProduceRequest
         {
             Acks = -1,
@@ -113,7 +127,7 @@ internal sealed class RecordWriter
     private async Task ReadAsync(int partition)
     {
         long next = 0;
-        var unread = new SortedDictionary<long, string>(_acknowledged[partition]);
+        var unread = new SortedDictionary<long, int>(_acknowledged[partition]);
         while (unread.Count > 0)
         {
             var request = new FetchRequest
@@ -138,18 +152,21 @@ internal sealed class RecordWriter
             {
                 var header = new RecordBatchHeader(rest.Span);
                 using var batch = BatchRecords.Open(rest, 1 << 24);
-                next = header.BaseOffset;
                 foreach (var record in batch)
                 {
-                    string value = Encoding.UTF8.GetString(record.ValueSpan);
-                    if (unread.Remove(next, out string? expected) && value != expected)
+                    (long offset, int value) = (record.Offset, BitConverter.ToInt32(record.ValueSpan));
+                    if (unread.Remove(offset, out int expected) && value != expected)
                     {
-                        _world.Fail($"Record {expected} was acknowledged at offset {next} of partition {partition}, but {value} is there.");
+                        _world.Fail($"Record {expected} was acknowledged at offset {offset} of partition {partition}, but {value} is there.");
                     }
 
-                    next++;
+                    foreach (var replaced in unread.TakeWhile(older => _isCompacted && older.Key < offset).Where(older => KeyOf(older.Value) == KeyOf(value)).ToArray())
+                    {
+                        unread.Remove(replaced.Key);
+                    }
                 }
 
+                next = header.NextOffset;
                 rest = rest[header.SizeInBytes..];
             }
         }

@@ -59,14 +59,19 @@ internal sealed class SimulatedNetwork(World world, Random random, Settings sett
         return ends.Client;
     }
 
-    /// <summary>Closes everything that a process had open, as its operating system does when it has been killed.</summary>
-    public void End(Process process)
+    /// <summary>No new connection reaches the process, and another may listen at its addresses.</summary>
+    public void TakeAddresses(Process process)
     {
         foreach (var address in _listeners.Where(entry => entry.Value.Owner == process).Select(static entry => entry.Key).ToArray())
         {
             _listeners.Remove(address);
         }
+    }
 
+    /// <summary>Closes everything that a process had open, as its operating system does when it has been killed.</summary>
+    public void End(Process process)
+    {
+        TakeAddresses(process);
         foreach (SimulatedTransport transport in _transports.Where(transport => transport.Owner == process))
         {
             transport.Reset();

@@ -10,6 +10,7 @@ internal sealed class TopicCreator
     private readonly Client _client;
     private readonly Ledger _ledger;
     private int _topics;
+    private bool _isStopped;
 
     public TopicCreator(Client client, Ledger ledger)
     {
@@ -22,9 +23,11 @@ internal sealed class TopicCreator
     /// <summary>How many topics each node has acknowledged.</summary>
     public int[] Acknowledged { get; }
 
+    public void Stop() => _isStopped = true;
+
     private async Task RunAsync()
     {
-        while (true)
+        while (!_isStopped)
         {
             await _client.PauseAsync(TimeSpan.FromSeconds(1));
             int node = _client.Random.Next(_client.Nodes);

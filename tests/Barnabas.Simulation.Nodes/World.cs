@@ -79,6 +79,10 @@ internal sealed class World(Trace trace)
                 Now = next.Time;
                 Trace.Add(Now, process.Number);
                 @event();
+                if (!process.IsOver)
+                {
+                    process.AfterEvent?.Invoke();
+                }
             }
         }
 

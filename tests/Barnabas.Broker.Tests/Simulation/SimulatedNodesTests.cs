@@ -10,6 +10,9 @@ public sealed class SimulatedNodesTests
     /// <summary>Nodes on disks that forget what they had synced must be noticed within this many seeds.</summary>
     private const int SeedsToNotice = 10;
 
+    /// <summary>A race with a cancelled move must be noticed within this many seeds. About one in three hits it.</summary>
+    private const int SeedsToHitRace = 20;
+
     /// <summary>Two processes hash strings differently, which a run must not depend on.</summary>
     [Theory]
     [InlineData("kraft", 3)]
@@ -30,9 +33,14 @@ public sealed class SimulatedNodesTests
 
     [Fact]
     public void A_lost_topic_is_noticed() =>
-        Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => SimulatedCluster.Run(seed, hasForgetfulDisks: true).Failure is not null);
+        Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => SimulatedCluster.Run(seed, NodeMistake.ForgetfulDisks).Failure is not null);
 
     [Fact]
     public void A_loss_is_noticed_in_zookeeper_mode_too() =>
-        Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => SimulatedCluster.Run(seed, hasForgetfulDisks: true, home: MetadataHome.ZooKeeper).Failure is not null);
+        Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => SimulatedCluster.Run(seed, NodeMistake.ForgetfulDisks, home: MetadataHome.ZooKeeper).Failure is not null);
+
+    [Fact]
+    public void A_cancelled_move_that_stops_a_broker_is_noticed() => Assert.Contains(
+        Enumerable.Range(1, SeedsToHitRace),
+        static seed => SimulatedCluster.Run(seed, NodeMistake.AssumesReplicaStays).Failure?.Contains("has no replica of this partition", StringComparison.Ordinal) == true);
 }

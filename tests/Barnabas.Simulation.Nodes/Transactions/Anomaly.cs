@@ -27,6 +27,9 @@ internal enum Anomaly
     /// <summary>A group's stable offset is older than that of an acknowledged commit.</summary>
     StaleOffset,
 
+    /// <summary>A member has committed an offset for a partition that it had lost to another.</summary>
+    OverwrittenOffset,
+
     /// <summary>A producer got an error that its protocol version does not have there.</summary>
     UnexpectedError,
 

@@ -17,10 +17,11 @@ internal static class ClientErrors
         _ => false,
     };
 
-    /// <summary>Whether the error says that the transaction was aborted or the producer fenced.</summary>
-    public static bool IsRefusal(ErrorCode error, ApiKey key, short version) => key switch
+    /// <summary>Whether the error says that the transaction was aborted or the producer or its member of a group fenced.</summary>
+    public static bool IsRefusal(ErrorCode error, ApiKey key, short version, bool isOfMember) => key switch
     {
         ApiKey.Produce => error is ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidTxnState || (error == ErrorCode.TransactionAbortable && version >= 11),
+        ApiKey.TxnOffsetCommit when error is ErrorCode.IllegalGeneration or ErrorCode.UnknownMemberId => isOfMember,
         ApiKey.TxnOffsetCommit => error is ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidTxnState || (error == ErrorCode.TransactionAbortable && version >= 4),
         ApiKey.EndTxn when error == ErrorCode.InvalidTxnState => true,
         ApiKey.OffsetFetch => false,

@@ -26,6 +26,9 @@ internal enum Mistake
     /// <summary>OffsetFetch does not wait for pending offsets.</summary>
     IgnoresRequireStable,
 
+    /// <summary>TxnOffsetCommit does not check whether the member still has the partition.</summary>
+    IgnoresEpochOfMember,
+
     /// <summary>Leaders take the records of old clients without asking the coordinator.</summary>
     SkipsVerification,
 }

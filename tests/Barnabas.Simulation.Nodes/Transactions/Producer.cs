@@ -26,9 +26,9 @@ internal sealed class Producer(string id, Dialect dialect, Client client, Client
 
     /// <summary>
     /// Whether a request of this epoch may still arrive, or has failed. Without an epoch for each transaction it could become part of the next one, so a careful old client
-    /// asks for a new epoch first.
+    /// asks for a new epoch first. A new producer needs one too.
     /// </summary>
-    public bool NeedsEpoch { get; private set; }
+    public bool NeedsEpoch { get; private set; } = true;
 
     public async Task<bool> InitAsync()
     {
@@ -51,7 +51,7 @@ internal sealed class Producer(string id, Dialect dialect, Client client, Client
         }
 
         using var batch = new RecordBatchBuilder(new() { ProducerId = _producerId, ProducerEpoch = _epoch, BaseSequence = _sequences[partition]++, IsTransactional = true });
-        batch.Append(client.NowMs, default(ReadOnlyMemory<byte>?), BitConverter.GetBytes(value));
+        batch.Append(client.NowMs, BitConverter.GetBytes(value), BitConverter.GetBytes(value));
         var request = new ProduceRequest
         {
             TransactionalId = id,
@@ -76,17 +76,23 @@ internal sealed class Producer(string id, Dialect dialect, Client client, Client
         return written is not null;
     }
 
-    public async Task<bool> SendOffsetAsync(long offset)
+    /// <summary>Adds an offset of the producer's own group, which has no members.</summary>
+    public Task<bool> SendOffsetAsync(long offset) => SendOffsetAsync(id, partition: 0, offset, member: "", memberEpoch: -1);
+
+    public async Task<bool> SendOffsetAsync(string group, int partition, long offset, string member, int memberEpoch)
     {
-        var add = new AddOffsetsToTxnRequest { TransactionalId = id, ProducerId = _producerId, ProducerEpoch = _epoch, GroupId = id };
+        var add = new AddOffsetsToTxnRequest { TransactionalId = id, ProducerId = _producerId, ProducerEpoch = _epoch, GroupId = group };
         var commit = new TxnOffsetCommitRequest
         {
             TransactionalId = id,
-            GroupId = id,
+            GroupId = group,
+            MemberId = member,
+            GenerationId = memberEpoch,
             ProducerId = _producerId,
             ProducerEpoch = _epoch,
-            Topics = [new() { Name = Routes.Topic, Partitions = [new() { CommittedOffset = offset }] }],
+            Topics = [new() { Name = Routes.Topic, Partitions = [new() { PartitionIndex = partition, CommittedOffset = offset }] }],
         };
+        int GroupCoordinator() => routes.GroupCoordinatorOf(group);
         return (dialect.HasEpochs || await CallAsync(Coordinator, add, dialect.AddToTxn, static response => response.ErrorCode) is not null)
             && await CallAsync(GroupCoordinator, commit, dialect.TxnOffsetCommit, static response => response.Topics[0].Partitions[0].ErrorCode, dialect.HasEpochs) is not null;
     }
@@ -109,7 +115,7 @@ internal sealed class Producer(string id, Dialect dialect, Client client, Client
     {
         long least = ledger.LeastOffset(id);
         var request = new OffsetFetchRequest { GroupId = id, RequireStable = true, Topics = [new() { Name = Routes.Topic, PartitionIndexes = [0] }] };
-        if (await CallAsync(GroupCoordinator, request, FirstVersionWithStable, ErrorOf) is { } fetched)
+        if (await CallAsync(() => routes.GroupCoordinatorOf(id), request, FirstVersionWithStable, ErrorOf) is { } fetched)
         {
             ledger.OnOffset(id, fetched.Topics[0].Partitions[0].CommittedOffset, least);
         }
@@ -118,8 +124,6 @@ internal sealed class Producer(string id, Dialect dialect, Client client, Client
     }
 
     private int Coordinator() => routes.CoordinatorOf(id);
-
-    private int GroupCoordinator() => routes.GroupCoordinatorOf(id);
 
     private void Adopt(long producerId, short epoch)
     {
@@ -161,7 +165,7 @@ internal sealed class Producer(string id, Dialect dialect, Client client, Client
 
             if (!ClientErrors.IsRetriable(error, request.ApiKey, version))
             {
-                if (!ClientErrors.IsRefusal(error, request.ApiKey, version))
+                if (!ClientErrors.IsRefusal(error, request.ApiKey, version, isOfMember: request is TxnOffsetCommitRequest { GenerationId: >= 0 }))
                 {
                     ledger.Report(Anomaly.UnexpectedError, $"{id} gets {error} for {request.ApiKey} v{version}");
                 }

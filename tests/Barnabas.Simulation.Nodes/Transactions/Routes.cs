@@ -19,9 +19,9 @@ internal sealed class Routes
 
     private const short LastVersionWithOneKey = 3;
 
-    private static readonly string[] Topics = [Topic, TopicName.TransactionState, TopicName.ConsumerOffsets];
-
     private readonly Dictionary<(string Topic, int Partition), (int Node, int Epoch)> _leaders = [];
+
+    public static string[] Topics { get; } = [Topic, TopicName.TransactionState, TopicName.ConsumerOffsets];
 
     public bool AreKnown => _leaders.Count == Topics.Length * Partitions;
 
@@ -32,11 +32,22 @@ internal sealed class Routes
     public int GroupCoordinatorOf(string group) => _leaders[(TopicName.ConsumerOffsets, CoordinatorPartition.Of(group, Partitions))].Node;
 
     /// <summary>Has the topics created, and then keeps asking each node for their leaders.</summary>
-    public async Task FollowAsync(Client client)
+    public async Task FollowAsync(Client client, bool isCompacted)
     {
+        // Each record has a key of its own, so compaction may remove only what was aborted.
+        string policy = isCompacted ? "compact" : "delete";
         var creation = new CreateTopicsRequest
         {
-            Topics = [new() { Name = Topic, NumPartitions = Partitions, ReplicationFactor = Machines.Count, Configs = [new() { Name = "segment.ms", Value = "2000" }] }],
+            Topics =
+            [
+                new()
+                {
+                    Name = Topic,
+                    NumPartitions = Partitions,
+                    ReplicationFactor = Machines.Count,
+                    Configs = [new() { Name = "segment.ms", Value = "2000" }, new() { Name = "cleanup.policy", Value = policy }],
+                },
+            ],
             TimeoutMs = (int)Client.Patience.TotalMilliseconds,
         };
         while (!AreKnown)

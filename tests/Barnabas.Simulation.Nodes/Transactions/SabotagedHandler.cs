@@ -31,6 +31,8 @@ internal sealed class SabotagedHandler(IApiHandler real, Mistake mistake, Proces
         (Mistake.IgnoresEpochOfEnd, ApiKey.EndTxn) => EndCurrentAsync(context, body),
         (Mistake.IgnoresRequireStable, ApiKey.OffsetFetch) => ChangeAsync<OffsetFetchRequest>(context, body, static request => request.RequireStable = false),
         (Mistake.IgnoresRequireStable, ApiKey.WriteTxnMarkers) => DelayAsync(context, body),
+        (Mistake.IgnoresEpochOfMember, ApiKey.TxnOffsetCommit) =>
+            ChangeAsync<TxnOffsetCommitRequest>(context, body, static request => (request.MemberId, request.GenerationId) = ("", -1)),
         _ => real.HandleAsync(context, body),
     };
 

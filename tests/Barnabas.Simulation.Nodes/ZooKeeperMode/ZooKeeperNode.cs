@@ -18,7 +18,7 @@ internal sealed class ZooKeeperNode(World world, SimulatedNetwork network, Setti
     {
         world.Trace.Line(world.Now, Name, "starts");
         var process = _process = new Process(world, Number, Name, new Random(random.Next()));
-        _disk.Forgets = path => settings.HasForgetfulDisks && path.EndsWith(".log", StringComparison.Ordinal);
+        _disk.Forgets = settings.Forgets;
         var options = new ZooKeeperServerOptions("/data")
         {
             Disk = _disk,
