@@ -1,6 +1,5 @@
 using System.Net;
 using Barnabas.Network.Serving;
-using Barnabas.Testing;
 using Barnabas.Testing.Time;
 using Barnabas.WebConsole.Tests.Fixtures;
 

@@ -274,18 +274,18 @@ public sealed class GroupOffsets
 
     private static OffsetCommitResponse Answer(
         OffsetCommitRequest request, Func<OffsetCommitRequest.OffsetCommitRequestTopic, OffsetCommitRequest.OffsetCommitRequestPartition, ErrorCode> error) => new()
-    {
-        Topics = request.Topics.ConvertAll(topic => new OffsetCommitResponse.OffsetCommitResponseTopic
         {
-            Name = topic.Name,
-            TopicId = topic.TopicId,
-            Partitions = topic.Partitions.ConvertAll(partition => new OffsetCommitResponse.OffsetCommitResponsePartition
+            Topics = request.Topics.ConvertAll(topic => new OffsetCommitResponse.OffsetCommitResponseTopic
             {
-                PartitionIndex = partition.PartitionIndex,
-                ErrorCode = error(topic, partition),
+                Name = topic.Name,
+                TopicId = topic.TopicId,
+                Partitions = topic.Partitions.ConvertAll(partition => new OffsetCommitResponse.OffsetCommitResponsePartition
+                {
+                    PartitionIndex = partition.PartitionIndex,
+                    ErrorCode = error(topic, partition),
+                }),
             }),
-        }),
-    };
+        };
 
     private OffsetFetchResponse.OffsetFetchResponseTopics FetchNamed(string group, OffsetFetchRequest.OffsetFetchRequestTopics topic, Guid topicId, bool requireStable)
     {
