@@ -2,7 +2,6 @@ using Barnabas.Broker;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Features;
-using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.MetadataRecords;
