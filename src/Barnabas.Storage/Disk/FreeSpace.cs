@@ -15,7 +15,7 @@ internal static class FreeSpace
     /// <exception cref="IOException">The disk has failed.</exception>
     public static bool HasRoomIn(this IDisk disk, string directory)
     {
-        var (total, usable) = disk.Space(directory);
+        var (total, usable) = disk.SpaceOrPlenty(directory);
         long margin = Math.Min(LargestMargin, total / 20);
         if (usable < margin)
         {
@@ -39,13 +39,25 @@ internal static class FreeSpace
         }
     }
 
-    /// <summary>Makes a file as long as this, with blocks of its own. Setting its length would take no space.</summary>
+    /// <summary>Like <see cref="IDisk.Space"/>, but a network share on Windows, whose size .NET cannot tell, counts as empty.</summary>
+    public static (long Total, long Usable) SpaceOrPlenty(this IDisk disk, string path) =>
+        path.StartsWith(@"\\", StringComparison.Ordinal) ? (long.MaxValue, long.MaxValue) : disk.Space(path);
+
+    /// <summary>Makes a file as long as this, with blocks of its own. Setting its length would take no space, and nor would zeros on a file system that compresses.</summary>
     public static void Fill(this IDiskFile file, long length)
     {
-        byte[]? zeros = null;
-        for (long at = file.Length; at < length; at += Chunk)
+        long at = file.Length;
+        if (at >= length)
         {
-            file.Write((zeros ??= new byte[Chunk]).AsSpan(0, (int)Math.Min(Chunk, length - at)), at);
+            return;
+        }
+
+        var noise = new Random((int)at);
+        byte[] chunk = new byte[Chunk];
+        for (; at < length; at += Chunk)
+        {
+            noise.NextBytes(chunk);
+            file.Write(chunk.AsSpan(0, (int)Math.Min(Chunk, length - at)), at);
         }
     }
 }

@@ -13,6 +13,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
 {
     public const string FileName = ".metadata-reserve";
 
+    private const string PartialSnapshot = ".checkpoint.part";
     private const long LargestReserve = 16 << 20;
 
     /// <summary>With more free space than this, there is time to make the reserve later.</summary>
@@ -28,7 +29,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
     /// <exception cref="IOException">The disk has failed, or has filled up meanwhile.</exception>
     public void Replenish()
     {
-        var (total, usable) = disk.Space(favoured);
+        var (total, usable) = disk.SpaceOrPlenty(favoured);
         long size = Math.Min(LargestReserve, total / 32);
         if (usable >= Plenty || usable < 4 * size)
         {
@@ -44,7 +45,8 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
 
     public IDiskFile Open(string path, bool create)
     {
-        if (!path.StartsWith(favoured, StringComparison.Ordinal))
+        // A snapshot can wait, and a large one would take the whole reserve.
+        if (!path.StartsWith(favoured, StringComparison.Ordinal) || path.EndsWith(PartialSnapshot, StringComparison.Ordinal))
         {
             return disk.Open(path, create);
         }
