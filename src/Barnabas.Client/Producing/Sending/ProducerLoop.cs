@@ -437,10 +437,14 @@ internal sealed class ProducerLoop : IDisposable
             // The producer has been closed.
             return;
         }
+        catch (KafkaException e)
+        {
+            Post(new(LoopEventKind.RefreshedMetadata) { Error = e });
+            return;
+        }
         catch (Exception e)
         {
-            Post(new(LoopEventKind.RefreshedMetadata) { Error = e as KafkaException });
-            return;
+            ProducerLog.RefreshFailed(_logger, e);
         }
 
         Post(new(LoopEventKind.RefreshedMetadata));
