@@ -92,6 +92,10 @@ internal static partial class StorageLog
     [LoggerMessage(19, LogLevel.Error, "{Partition} is not compacted until the next start: {Reason}")]
     public static partial void NotCompacted(ILogger logger, string partition, string reason);
 
-    [LoggerMessage(30, LogLevel.Warning, "{Partition} has no records from offset {From} to {To}. Unless the topic was once compacted, they were lost when the power failed. Those after them stay, because there is no other replica")]
+    [LoggerMessage(
+        30,
+        LogLevel.Warning,
+        "{Partition} has no records from offset {From} to {To}. Unless the topic was once compacted, they were lost when the power failed. Those after them stay, because "
+            + "there is no other replica. A transaction whose marker was in the gap ends like its producer's next one")]
     public static partial void GapKept(ILogger logger, string partition, long from, long to);
 }

@@ -134,6 +134,19 @@ public sealed class MovingLogsTests : IDisposable
     }
 
     [Fact]
+    public void Copy_that_takes_over_is_cut_at_a_gap_that_compaction_does_not_explain()
+    {
+        LeaveCopyWithGap();
+        Directory.Delete(_root.Combine("a"), recursive: true);
+
+        using LogManager manager = Open();
+
+        PartitionLog log = manager.GetOrCreate(Partition, TopicId, Config, Other(manager));
+        Assert.InRange(log.LogEndOffset, 1, 19);
+        Assert.Equal(Enumerable.Range(0, (int)log.LogEndOffset), LogFixture.ReadAll(log).Select(static record => (int)record.Offset));
+    }
+
+    [Fact]
     public void Gap_in_a_copy_is_filled_from_the_original()
     {
         LeaveCopyWithGap();

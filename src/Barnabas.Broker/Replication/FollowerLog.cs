@@ -58,8 +58,16 @@ internal static class FollowerLog
         leaderEnd < partition.Log.LogEndOffset ? partition.TruncateAsFollower(leaderEnd, followed.LeaderEpoch) : null;
 
     /// <summary>Starts over where the log of the leader begins, if the records before that were deleted while this follower was away.</summary>
-    public static ErrorCode AlignStart(Partition partition, FollowedPartition followed, long leaderStart) =>
-        leaderStart > (followed.UnconfirmedFrom ?? partition.Log.LogEndOffset) ? partition.StartOverAsFollower(leaderStart, followed.LeaderEpoch) : ErrorCode.None;
+    public static ErrorCode AlignStart(Partition partition, FollowedPartition followed, long leaderStart)
+    {
+        if (followed.UnconfirmedFrom < leaderStart)
+        {
+            // The rest may be committed, so it is compared and not dropped.
+            followed.UnconfirmedFrom = leaderStart;
+        }
+
+        return leaderStart > partition.Log.LogEndOffset ? partition.StartOverAsFollower(leaderStart, followed.LeaderEpoch) : ErrorCode.None;
+    }
 
     /// <summary>Asks for what comes next, now that the log has changed.</summary>
     public static void Proceed(FetchPlan plan, Partition partition, FollowedPartition followed)

@@ -253,10 +253,10 @@ internal sealed class LogLoader
 
     /// <summary>
     /// Whether the offsets between two segments may be the unflushed end of the first. Without a recovery point the whole log is read, including parts that were
-    /// compacted before the topic's policy changed.
+    /// compacted before the topic's policy changed. The copy of a move is new, and may not have a recovery point yet.
     /// </summary>
     private bool MayBeLost(LogSegment segment, long start, long end) =>
-        _options.RecoveryPoint > 0
+        (_options.RecoveryPoint > 0 || _options.Directory.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal))
         && start >= Math.Max(_options.RecoveryPoint, _options.CleanedUpTo)
         && end > _options.LogStartOffset
         && segment.CanHold(end - 1)

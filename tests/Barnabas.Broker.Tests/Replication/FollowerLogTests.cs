@@ -147,13 +147,14 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
-    public void Old_messages_that_the_leader_has_partly_deleted_are_copied_again()
+    public void Old_messages_that_the_leader_has_partly_deleted_keep_the_rest()
     {
         FollowedPartition followed = BeginWithOldMessages();
 
         Assert.Equal(ErrorCode.None, FollowerLog.AlignStart(_partition, followed, leaderStart: 4));
         Proceed(followed);
-        Take(followed, highWatermark: 6, Old(4, 2));
+        Assert.Equal((4, 5), (followed.Offset, _partition.Log.LogEndOffset));
+        Assert.Equal(ErrorCode.None, FollowerLog.Take(_partition, followed, new() { HighWatermark = 6, LogStartOffset = 4, Records = new(Old(4, 2)) }));
 
         Assert.Equal(Old(4, 2), Bytes());
     }
