@@ -10,13 +10,13 @@ public sealed partial class SourceTests
 
     [Fact]
     public void A_hand_written_file_has_at_most_800_lines() => Assert.DoesNotContain(
-        Repository.HandWrittenFiles("src", "tests", "tools", "benchmarks", "samples")
+        Sources.HandWrittenFiles("src", "tests", "tools", "benchmarks", "samples")
             .Select(path => (Path: path, Lines: Repository.Read(path).Count(character => character == '\n'))),
         file => file.Lines > LongestFile);
 
     [Fact]
     public void A_folder_is_named_after_the_domain() => Assert.DoesNotContain(
-        Repository.HandWrittenFiles("src"), path => path.Split('/').Any(FoldersByKind.Contains));
+        Sources.HandWrittenFiles("src"), path => path.Split('/').Any(FoldersByKind.Contains));
 
     [Fact]
     public void There_are_no_regions() => Assert.Empty(Containing(Region(), "src", "tests", "tools", "benchmarks", "samples"));
@@ -26,7 +26,7 @@ public sealed partial class SourceTests
 
     [Fact]
     public void Usings_are_in_order_those_of_System_first() => Assert.DoesNotContain(
-        Repository.HandWrittenFiles("src", "tests", "tools", "benchmarks", "samples"), path => !IsInOrder(Repository.Read(path)));
+        Sources.HandWrittenFiles("src", "tests", "tools", "benchmarks", "samples"), path => !IsInOrder(Repository.Read(path)));
 
     [Fact]
     public void Every_assembly_has_a_readme() => Assert.DoesNotContain(
@@ -39,7 +39,7 @@ public sealed partial class SourceTests
     }
 
     private static IEnumerable<string> Containing(Regex forbidden, params string[] folders) =>
-        Repository.HandWrittenFiles(folders).Where(path => path != "tests/Barnabas.Architecture.Tests/SourceTests.cs" && forbidden.IsMatch(Repository.Read(path)));
+        Sources.HandWrittenFiles(folders).Where(path => path != "tests/Barnabas.Architecture.Tests/SourceTests.cs" && forbidden.IsMatch(Repository.Read(path)));
 
     [GeneratedRegex(@"^\s*#region", RegexOptions.Multiline)]
     private static partial Regex Region();

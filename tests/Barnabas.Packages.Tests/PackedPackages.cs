@@ -27,25 +27,11 @@ public sealed class PackedPackages : IAsyncLifetime
 
     public string Feed => Path.Combine(_work.FullName, "feed");
 
-    internal static string Root
-    {
-        get
-        {
-            DirectoryInfo directory = new(AppContext.BaseDirectory);
-            while (!File.Exists(Path.Combine(directory.FullName, "Barnabas.slnx")))
-            {
-                directory = directory.Parent ?? throw new InvalidOperationException("The tests must run inside the repository.");
-            }
-
-            return directory.FullName;
-        }
-    }
-
     public string PathOf(string name, string extension) => Path.Combine(Feed, $"{name}.{Version}.{extension}");
 
     public async ValueTask InitializeAsync()
     {
-        await DotNet.RunAsync(Root, "pack", "Packages.slnf", "--no-build", "--configuration", Configuration, "--verbosity", "quiet", "--output", Feed);
+        await DotNet.RunAsync(Repository.Root, "pack", "Packages.slnf", "--no-build", "--configuration", Configuration, "--verbosity", "quiet", "--output", Feed);
         const string First = "Barnabas.Protocol.";
         Version = Path.GetFileNameWithoutExtension(Assert.Single(Directory.GetFiles(Feed, First + "*.nupkg")))[First.Length..];
     }
@@ -62,7 +48,7 @@ public sealed class PackedPackages : IAsyncLifetime
     {
         string source = Path.Combine(_work.FullName, name), made = Path.Combine(_work.FullName, name + "-made");
         Directory.CreateDirectory(source);
-        foreach (string file in Directory.EnumerateFiles(Path.Combine(Root, "tests", "packages", name)))
+        foreach (string file in Directory.EnumerateFiles(Path.Combine(Repository.Root, "tests", "packages", name)))
         {
             File.Copy(file, Path.Combine(source, Path.GetFileName(file)));
         }
@@ -77,7 +63,7 @@ public sealed class PackedPackages : IAsyncLifetime
 
     private static string[] ReadNames()
     {
-        using var filter = JsonDocument.Parse(File.ReadAllBytes(Path.Combine(Root, "Packages.slnf")));
+        using var filter = JsonDocument.Parse(File.ReadAllBytes(Path.Combine(Repository.Root, "Packages.slnf")));
         return [.. filter.RootElement.GetProperty("solution").GetProperty("projects").EnumerateArray().Select(static project => Path.GetFileNameWithoutExtension(project.GetString()!)).Where(static name => name != Tool)];
     }
 }

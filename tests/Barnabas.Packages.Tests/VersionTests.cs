@@ -13,7 +13,7 @@ public sealed class VersionTests : IDisposable
         foreach (string file in copied)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_root, file))!);
-            File.Copy(Path.Combine(PackedPackages.Root, file), Path.Combine(_root, file));
+            File.Copy(Path.Combine(Repository.Root, file), Path.Combine(_root, file));
         }
 
         Write("src/Some/Some.csproj", "<Project Sdk=\"Microsoft.NET.Sdk\"><PropertyGroup><IsPackable>true</IsPackable></PropertyGroup></Project>");

@@ -16,6 +16,6 @@ public sealed class SampleFileTests
         string source = Sample.Source(name);
         Assert.InRange(source.Count(static character => character == '\n'), 1, MostLines - 1);
         Assert.Contains($"//     dotnet run samples/{name}.cs", source);
-        Assert.Contains($"({name}.cs)", RepositoryFiles.Read("samples/README.md"));
+        Assert.Contains($"({name}.cs)", Repository.Read("samples/README.md"));
     }
 }

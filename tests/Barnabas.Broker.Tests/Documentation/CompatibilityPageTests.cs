@@ -18,7 +18,7 @@ public sealed class CompatibilityPageTests
 
     private static void CheckSection(string section, string content)
     {
-        string path = Path.Combine(RepositoryRoot(), "docs", "compatibility.md");
+        string path = Path.Combine(Repository.Root, "docs", "compatibility.md");
         string page = File.ReadAllText(path);
         string wanted = GeneratedSection.Replace(page, section, content);
         if (Environment.GetEnvironmentVariable("BARNABAS_UPDATE") == "1")
@@ -33,15 +33,4 @@ public sealed class CompatibilityPageTests
 
     [Fact]
     public void A_page_without_marks_is_refused() => Assert.Throws<FormatException>(() => GeneratedSection.Replace("text", "configuration", "content"));
-
-    private static string RepositoryRoot()
-    {
-        DirectoryInfo directory = new(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(directory.FullName, "Barnabas.slnx")))
-        {
-            directory = directory.Parent ?? throw new InvalidOperationException("The tests must run inside the repository.");
-        }
-
-        return directory.FullName;
-    }
 }

@@ -2,7 +2,6 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Testing.Clusters;
@@ -36,7 +35,7 @@ internal sealed class EarlierCluster : IAsyncDisposable
         Facts = expected["facts"]!.AsObject();
     }
 
-    public static string Folder { get; } = Path.Combine(ReferenceTables.Root(), "released", "clusters");
+    public static string Folder { get; } = Repository.Data("released", "clusters");
 
     /// <summary>What the earlier release showed to clients before it was killed.</summary>
     public JsonObject Facts { get; }

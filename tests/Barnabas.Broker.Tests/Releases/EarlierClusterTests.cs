@@ -21,18 +21,14 @@ namespace Barnabas.Broker.Tests.Releases;
 /// </summary>
 public sealed class EarlierClusterTests
 {
-    private const string None = "no archives";
-
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
 
-    public static TheoryData<string> Archives() =>
-        Directory.Exists(EarlierCluster.Folder) ? [.. Directory.GetFiles(EarlierCluster.Folder, "*.tar.gz").Select(static path => Path.GetFileName(path)).Order()] : [None];
+    public static TheoryData<string> Archives() => [.. Directory.GetFiles(EarlierCluster.Folder, "*.tar.gz").Select(static path => Path.GetFileName(path)).Order()];
 
     [Theory]
     [MemberData(nameof(Archives))]
     public async Task Cluster_of_an_earlier_release_opens_whole(string archive)
     {
-        Assert.SkipWhen(archive == None, $"There is no data of earlier releases: {EarlierCluster.Folder} does not exist (BARNABAS_REFERENCE).");
         await using var cluster = new EarlierCluster(archive);
         await cluster.StartAsync();
         await CheckAsync(cluster);

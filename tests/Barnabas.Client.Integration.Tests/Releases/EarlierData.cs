@@ -1,16 +1,12 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json;
-using Barnabas.Client.Integration.Tests.Targets;
 
 namespace Barnabas.Client.Integration.Tests.Releases;
 
-/// <summary>A copy of a data directory that an earlier release wrote, and what is in it. The archives are in the reference directory; its README describes them.</summary>
+/// <summary>A copy of a data directory that an earlier release wrote, and what is in it. tests/data/README.md describes the archives.</summary>
 internal sealed class EarlierData : IDisposable
 {
-    /// <summary>Stands for the archives that are not there, so that the test is skipped and not missing.</summary>
-    public const string None = "no archives";
-
     private readonly string _copy;
 
     private EarlierData(string copy)
@@ -19,14 +15,13 @@ internal sealed class EarlierData : IDisposable
         Expected = JsonSerializer.Deserialize<Expectation>(File.ReadAllText(Path.Combine(copy, "expected.json")), JsonSerializerOptions.Web)!;
     }
 
-    public static string Folder { get; } = Path.Combine(Reference.Directory, "released");
+    public static string Folder { get; } = Repository.Data("released");
 
     public string LogDirectory => Path.Combine(_copy, "data");
 
     public Expectation Expected { get; }
 
-    public static TheoryData<string> Archives() =>
-        Directory.Exists(Folder) ? [.. Directory.GetFiles(Folder, "*.tar.gz").Select(static path => Path.GetFileName(path)).Order()] : [None];
+    public static TheoryData<string> Archives() => [.. Directory.GetFiles(Folder, "*.tar.gz").Select(static path => Path.GetFileName(path)).Order()];
 
     public static EarlierData Unpack(string archive)
     {

@@ -15,7 +15,6 @@ public sealed class EarlierDataTests
     [MemberData(nameof(EarlierData.Archives), MemberType = typeof(EarlierData))]
     public async Task Data_of_an_earlier_release_opens_whole(string archive)
     {
-        Assert.SkipWhen(archive == EarlierData.None, $"There is no data of earlier releases: {EarlierData.Folder} does not exist (BARNABAS_REFERENCE).");
         using var data = EarlierData.Unpack(archive);
         await using var kafka = await KafkaCluster.StartAsync(("log.dirs", data.LogDirectory), ("log.retention.ms", "-1"), ("offsets.retention.minutes", "5256000"));
         await CheckAsync(kafka, data.Expected);

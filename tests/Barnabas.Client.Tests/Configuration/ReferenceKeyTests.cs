@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Barnabas.Client.Configuration;
 using Barnabas.Client.Configuration.Definitions;
-using Barnabas.Client.Tests.Embedding;
 
 namespace Barnabas.Client.Tests.Configuration;
 
@@ -17,12 +16,7 @@ public sealed class ReferenceKeyTests
     [InlineData(ClientKind.Admin)]
     public void Table_has_the_keys_types_and_defaults_of_Kafka(ClientKind client)
     {
-        string path = Path.Combine(ReferenceDirectory.Path, "protocol", "4.3.0", "tables", $"config-{client.ToString().ToLowerInvariant()}.json");
-        if (!File.Exists(path))
-        {
-            Assert.Skip($"{path} is not there.");
-        }
-
+        string path = Repository.Data("protocol", "4.3.0", "tables", $"config-{client.ToString().ToLowerInvariant()}.json");
         using var reference = JsonDocument.Parse(File.ReadAllText(path));
         string[] expected = [.. reference.RootElement.EnumerateArray().Select(Describe).Order(StringComparer.Ordinal)];
         string[] ours = [.. ClientKeys.Of(client).Except(TlsKeys.OfLibrdkafka).Select(key => Line(key.Name, key.Type.ToString().ToLowerInvariant(), key.DefaultOf(client))).Order(StringComparer.Ordinal)];

@@ -1,5 +1,3 @@
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

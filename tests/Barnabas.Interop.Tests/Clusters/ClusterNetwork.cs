@@ -1,6 +1,3 @@
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
-
 namespace Barnabas.Interop.Tests.Clusters;
 
 /// <summary>A network for the nodes of a cluster, each of which is a machine of its own there. The router between them drops what the test tells it to.</summary>

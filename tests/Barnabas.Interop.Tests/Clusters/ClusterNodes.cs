@@ -1,5 +1,3 @@
-using Barnabas.Interop.Tests.Brokers;
-
 namespace Barnabas.Interop.Tests.Clusters;
 
 /// <summary>Makes processes the nodes of one cluster.</summary>

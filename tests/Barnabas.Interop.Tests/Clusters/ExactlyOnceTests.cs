@@ -1,4 +1,3 @@
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Interop.Tests.Transactions;
 
 namespace Barnabas.Interop.Tests.Clusters;
@@ -81,7 +80,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output)
             return new(Path.Combine(here.FullName, "..", "..", "Barnabas.Copier", here.Name, "Barnabas.Copier"), name, bootstrap, Input, name);
         }
 
-        Tool.RequireApache();
+        ApacheKafka.Require();
         string[] arguments =
         [
             "--broker-list", bootstrap, "--input-topic", Input, "--input-partition", "0", "--output-topic", name, "--consumer-group", name, "--transactional-id", name,

@@ -1,8 +1,6 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
-using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Loads;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Clusters;
 

@@ -1,5 +1,4 @@
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Clusters;
 
@@ -11,7 +10,7 @@ public sealed class MixedClusterTests
     [InlineData(BrokerKind.Apache, BrokerKind.Apache, BrokerKind.Barnabas)]
     public async Task Topics_are_created_while_each_controller_is_killed(BrokerKind first, BrokerKind second, BrokerKind third)
     {
-        Tool.RequireApache();
+        ApacheKafka.Require();
         Storm.Require(when: second == BrokerKind.Apache);
         await using Cluster cluster = await Cluster.StartAsync(first, second, third);
         foreach (BrokerProcess killed in cluster.Nodes)
@@ -32,7 +31,7 @@ public sealed class MixedClusterTests
     [Fact]
     public async Task Apache_broker_serves_its_clients_with_our_controllers()
     {
-        Tool.RequireApache();
+        ApacheKafka.Require();
         await using Cluster cluster = await Cluster.StartSeparateAsync(BrokerKind.Apache);
         BrokerProcess broker = cluster.Brokers[0];
 

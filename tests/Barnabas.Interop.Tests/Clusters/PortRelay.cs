@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Clusters;
 

@@ -1,6 +1,3 @@
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
-
 namespace Barnabas.Interop.Tests.Clusters;
 
 /// <summary>
@@ -91,7 +88,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
     [InlineData(2)]
     public async Task Our_nodes_and_those_of_Apache_Kafka_replicate_each_other(int ours)
     {
-        Tool.RequireApache();
+        ApacheKafka.Require();
         Storm.Require(when: ours == 1);
         await using LoadedCluster cluster = await LoadedCluster.StartAsync(
             [.. Enumerable.Range(0, 3).Select(node => node < ours ? BrokerKind.Barnabas : BrokerKind.Apache)]);

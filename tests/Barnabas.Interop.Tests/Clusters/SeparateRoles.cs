@@ -1,5 +1,3 @@
-using Barnabas.Interop.Tests.Brokers;
-
 namespace Barnabas.Interop.Tests.Clusters;
 
 /// <summary>Three processes that are only controllers, and two that are only brokers, for the tests of a class.</summary>

@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Clusters;
 

@@ -1,5 +1,3 @@
-using Barnabas.Interop.Tests.Brokers;
-
 namespace Barnabas.Interop.Tests.Clusters;
 
 /// <summary>A cluster of three nodes that are broker and controller, for the tests of a class.</summary>

@@ -1,5 +1,3 @@
-using Barnabas.Interop.Tests.Brokers;
-
 namespace Barnabas.Interop.Tests.Differential;
 
 /// <summary>The controllers of Apache Kafka 4.3 and of the target.</summary>

@@ -59,7 +59,7 @@ public sealed class OlderDifferentialTests(OlderPeers peers) : IClassFixture<Old
     {
         BrokerTarget.SkipOnApache("it also has the APIs that are not built yet.");
         await peers.StartAsync();
-        using var apis = JsonDocument.Parse(await File.ReadAllTextAsync(Path.Combine(Reference.Root, "protocol", "4.3.0", "tables", "apis.json")));
+        using var apis = JsonDocument.Parse(await File.ReadAllTextAsync(Repository.Data("protocol", "4.3.0", "tables", "apis.json")));
         var oldest = apis.RootElement.EnumerateArray()
             .Where(api => api.TryGetProperty("oldest", out _))
             .ToDictionary(api => (ApiKey)api.GetProperty("key").GetInt16(), api => api.GetProperty("oldest").GetInt16());

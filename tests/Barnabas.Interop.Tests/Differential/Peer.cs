@@ -1,5 +1,4 @@
 using Barnabas.Interop.Tests.Differential.Access;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

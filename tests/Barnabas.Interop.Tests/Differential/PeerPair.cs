@@ -1,5 +1,4 @@
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 
@@ -65,7 +64,7 @@ public abstract class PeerPair(BrokerKind apache, bool asksControllers = false) 
 
     internal async Task StartAsync()
     {
-        Tool.RequireApache(apache.Version());
+        ApacheKafka.Require(apache.Version());
         await _one.WaitAsync();
         try
         {

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Differential;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Protocol.Records;
 
 namespace Barnabas.Interop.Tests.Durability;
@@ -22,7 +21,7 @@ public sealed class CompactedTopicTests
     [InlineData(BrokerKind.Barnabas, BrokerKind.Apache)]
     public async Task One_compacts_and_the_other_goes_on(BrokerKind first, BrokerKind second)
     {
-        Tool.RequireApache();
+        ApacheKafka.Require();
         using TemporaryDirectory directory = new();
         List<(string Key, int Size)> written = [];
         await using (BrokerProcess broker = new(first, directory.Path, s_settings))

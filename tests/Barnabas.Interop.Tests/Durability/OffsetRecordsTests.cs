@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Differential;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
@@ -13,7 +12,7 @@ public sealed partial class OffsetRecordsTests(ITestOutputHelper output)
     [Fact]
     public async Task Records_of_the_same_conversation_are_the_same()
     {
-        Tool.RequireApache();
+        ApacheKafka.Require();
 
         string[][] records = await Task.WhenAll(RecordsAsync(BrokerKind.Apache), RecordsAsync(BrokerTarget.Kind));
 

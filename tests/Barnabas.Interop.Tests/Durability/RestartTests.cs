@@ -1,5 +1,4 @@
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Durability;
 

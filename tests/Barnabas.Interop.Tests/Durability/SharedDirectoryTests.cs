@@ -1,7 +1,6 @@
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Differential;
 using Barnabas.Interop.Tests.Groups;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Durability;
 
@@ -16,7 +15,7 @@ public sealed class SharedDirectoryTests(SharedTools tools) : IClassFixture<Shar
     [InlineData(BrokerKind.Barnabas, RestartTests.Ending.Killed, true)]
     public async Task One_writes_the_other_goes_on(BrokerKind writer, RestartTests.Ending ending, bool members)
     {
-        Tool.RequireApache();
+        ApacheKafka.Require();
         Storm.Require(when: !members);
         // With Apache Kafka as the target the suite only checks itself.
         if (BrokerTarget.Kind == BrokerKind.Apache)
@@ -83,7 +82,7 @@ public sealed class SharedDirectoryTests(SharedTools tools) : IClassFixture<Shar
     [Fact]
     public async Task Dump_log_reads_every_file()
     {
-        Tool.RequireApache();
+        ApacheKafka.Require();
         await using var broker = await BrokerProcess.StartAsync(BrokerTarget.Kind);
         await Contents.WriteAsync(broker);
         await broker.StopAsync();

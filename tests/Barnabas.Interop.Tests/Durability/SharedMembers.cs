@@ -1,6 +1,5 @@
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Groups;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Durability;
 

@@ -1,5 +1,4 @@
 using Barnabas.Interop.Tests.Differential;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 

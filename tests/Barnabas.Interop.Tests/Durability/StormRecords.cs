@@ -1,5 +1,3 @@
-using Barnabas.Interop.Tests.Processes;
-
 namespace Barnabas.Interop.Tests.Durability;
 
 /// <summary>Compares what a topic holds after a storm with what its producer was told.</summary>

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Groups;
 

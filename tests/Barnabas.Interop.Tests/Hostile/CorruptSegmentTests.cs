@@ -1,6 +1,5 @@
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Differential;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
 

@@ -1,5 +1,3 @@
-using Barnabas.Interop.Tests.Processes;
-
 namespace Barnabas.Interop.Tests.Hostile;
 
 /// <summary>A small tmpfs that can be filled and emptied again. Unmounted at the end.</summary>

@@ -1,5 +1,4 @@
 using Barnabas.Interop.Tests.Groups;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Java;
 

@@ -1,6 +1,5 @@
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Kcat;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Java;
 

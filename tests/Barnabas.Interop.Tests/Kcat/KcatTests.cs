@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Kcat;
 

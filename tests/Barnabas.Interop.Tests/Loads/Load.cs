@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Loads;
 

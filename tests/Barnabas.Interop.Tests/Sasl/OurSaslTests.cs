@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Messages;
 using Confluent.Kafka;

@@ -3,7 +3,6 @@ using System.Security.Cryptography.X509Certificates;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Sasl;
 
@@ -107,7 +106,7 @@ public abstract class SaslBroker(BrokerKind kind) : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         // The tests skip themselves if Apache Kafka is missing.
-        if (kind != BrokerKind.Barnabas && !(Directory.Exists($"{Reference.Peers}/kafka-4.3") && Tool.OnPath("java")))
+        if (kind != BrokerKind.Barnabas && ApacheKafka.MissingBecause("4.3") is not null)
         {
             return;
         }

@@ -1,8 +1,6 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 using static Barnabas.Interop.Tests.Sasl.SaslBroker;
 
 namespace Barnabas.Interop.Tests.Sasl;
@@ -54,7 +52,7 @@ public sealed class SaslClusterTests
 
     private static async Task RequireCertificatesAsync(BrokerProcess[] nodes, string stores)
     {
-        (await Tool.RunAsync("sh", [Path.Combine(Reference.Repository, "tests", "Barnabas.Interop.Tests", "Scripts", "make_stores.sh"), stores])).Succeeded();
+        (await Tool.RunAsync("sh", [Path.Combine(Repository.Root, "tests", "Barnabas.Interop.Tests", "Scripts", "make_stores.sh"), stores])).Succeeded();
         foreach (BrokerProcess node in nodes)
         {
             node.Set("ssl.keystore.location", $"{stores}/broker.jks");

@@ -1,6 +1,3 @@
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
-
 namespace Barnabas.Interop.Tests.Tls;
 
 /// <summary>
@@ -38,7 +35,7 @@ public sealed class TlsBrokers : IAsyncDisposable
 
         if (!File.Exists(Properties))
         {
-            (await Tool.RunAsync("sh", [Path.Combine(Reference.Repository, "tests", "Barnabas.Interop.Tests", "Scripts", "make_stores.sh"), Stores])).Succeeded();
+            (await Tool.RunAsync("sh", [Path.Combine(Repository.Root, "tests", "Barnabas.Interop.Tests", "Scripts", "make_stores.sh"), Stores])).Succeeded();
         }
 
         string address = $"127.0.0.1:{Ports.Next()}";

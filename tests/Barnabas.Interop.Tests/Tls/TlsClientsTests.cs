@@ -1,7 +1,6 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 using Confluent.Kafka;
 
 namespace Barnabas.Interop.Tests.Tls;
@@ -47,7 +46,7 @@ public sealed class TlsClientsTests(TlsBrokers brokers) : IClassFixture<TlsBroke
     [Fact]
     public async Task Java_with_both_versions_of_tls()
     {
-        Tool.RequireApache();
+        ApacheKafka.Require();
         string common = $"--bootstrap-server {await brokers.AddressAsync()} --topic {_topic} --command-config {brokers.Properties}";
         await using ToolSession java = await ToolSession.StartAsync();
         (await java.RunAsync("console-producer", $"{common} --command-property ssl.enabled.protocols=TLSv1.2", Value + "\n")).Succeeded();

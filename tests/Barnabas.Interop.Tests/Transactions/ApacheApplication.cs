@@ -1,22 +1,17 @@
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
-
 namespace Barnabas.Interop.Tests.Transactions;
 
-/// <summary>Finds Kafka Streams or Connect in the reference directory: <c>peers/applications-4.3</c> or <c>-3.9</c> has the <c>libs</c> of that release of Apache Kafka.</summary>
+/// <summary>Kafka Streams, Connect or MirrorMaker 2 of Apache Kafka 4.3.</summary>
 internal static class ApacheApplication
 {
-    /// <summary>The application of the newest release that has this jar. Skips the test if none has.</summary>
+    private const string Version = "4.3";
+
+    /// <summary>The application that is in this jar. Skips the test if the reference directory lacks it.</summary>
     public static ClientProcess Of(string jar, string main, params string[] arguments)
     {
-        string? version = Array.Find(["4.3", "3.9"], version => Directory.Exists(LibsOf(version)) && Directory.EnumerateFiles(LibsOf(version), $"{jar}-*.jar").Any());
-        Assert.SkipWhen(version is null, $"There is no {jar}-*.jar in {LibsOf("4.3")}: copy the libs folder of Apache Kafka's download there (BARNABAS_REFERENCE).");
-        Tool.RequireApache(version);
         Storm.Require();
-        string[] command = JavaCommand.Describe(version, ["-Xmx512m"], main, arguments);
-        command[Array.IndexOf(command, "-cp") + 1] += $":{LibsOf(version)}/*";
+        ApacheKafka.Require(Version);
+        string[] command = JavaCommand.Describe(Version, ["-Xmx512m"], main, arguments);
+        command[Array.IndexOf(command, "-cp") + 1] += $":{ApacheKafka.Libraries(Version, jar)}/*";
         return new("java", command);
     }
-
-    private static string LibsOf(string version) => Path.Combine(Reference.Peers, $"applications-{version}");
 }

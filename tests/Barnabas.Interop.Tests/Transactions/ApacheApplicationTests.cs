@@ -1,6 +1,4 @@
 using System.Net.Http.Json;
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Transactions;
 
@@ -20,7 +18,7 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
     public async Task Streams_counts_each_word_once()
     {
         await using CrashingCluster cluster = new(Nodes, output);
-        string program = Path.Combine(Reference.Repository, "tests", "Barnabas.Interop.Tests", "Transactions", "WordCount.java");
+        string program = Path.Combine(Repository.Root, "tests", "Barnabas.Interop.Tests", "Transactions", "WordCount.java");
         cluster.Add(ApacheApplication.Of("kafka-streams", program, cluster.Bootstrap, _directory.Path));
         await cluster.StartAsync("lines", "counts");
         await using CommittedReader counts = new(cluster.Bootstrap, "counts", CrashingCluster.Partitions);

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Transactions;
 

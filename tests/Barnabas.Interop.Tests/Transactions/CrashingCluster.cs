@@ -1,9 +1,7 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Producing;
-using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Clusters;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Transactions;
 

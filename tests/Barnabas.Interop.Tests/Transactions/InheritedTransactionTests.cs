@@ -2,8 +2,6 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Transactions;
 using Barnabas.Client.Producing;
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Transactions;
 
@@ -16,7 +14,7 @@ public sealed class InheritedTransactionTests
     [Fact]
     public async Task An_open_transaction_is_aborted_at_its_time_out_and_readers_go_on()
     {
-        Tool.RequireApache();
+        ApacheKafka.Require();
         using TemporaryDirectory directory = new();
         (string, string)[] settings = [.. BrokerProcess.ShortSessions, ("transaction.state.log.num.partitions", "1")];
         await using (BrokerProcess apache = new(BrokerKind.Apache, directory.Path, [.. settings, (Sweep, "3600000")]))

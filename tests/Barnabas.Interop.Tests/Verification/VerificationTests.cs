@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Barnabas.Client.Consuming;
-using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Clusters;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Interop.Tests.Verification.Histories;
 
 namespace Barnabas.Interop.Tests.Verification;
@@ -147,7 +145,7 @@ public sealed class VerificationTests(ITestOutputHelper output)
 
     private void Save(Cluster cluster)
     {
-        string directory = Directory.CreateDirectory(Path.Combine(Reference.Repository, "artifacts", "verify", $"{DateTime.Now:yyyyMMdd-HHmmss}")).FullName;
+        string directory = Directory.CreateDirectory(Path.Combine(Repository.Root, "artifacts", "verify", $"{DateTime.Now:yyyyMMdd-HHmmss}")).FullName;
         _recorder.Save(directory);
         foreach (BrokerProcess node in cluster.Nodes)
         {

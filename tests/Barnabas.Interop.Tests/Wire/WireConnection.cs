@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
 using System.Text;
-using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

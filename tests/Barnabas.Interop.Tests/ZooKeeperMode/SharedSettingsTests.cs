@@ -2,8 +2,6 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Security;
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Interop.Tests.Wire;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;

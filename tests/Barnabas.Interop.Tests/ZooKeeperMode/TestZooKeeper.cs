@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
-using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.ZooKeeper.Serving;
 using Barnabas.ZooKeeper.Sessions;
 using Barnabas.ZooKeeper.Wire;
@@ -26,7 +24,7 @@ internal sealed class TestZooKeeper : IAsyncDisposable
 
     public static async Task<TestZooKeeper> StartAsync(bool isOriginal)
     {
-        Tool.RequireApache("3.9");
+        ApacheKafka.Require("3.9");
         var server = new TestZooKeeper();
         if (isOriginal)
         {

@@ -15,7 +15,7 @@ public sealed class ApiTableTests
         foreach (string kafkaVersion in ReferenceData.KafkaVersions)
         {
             bool isNewest = kafkaVersion == ReferenceData.KafkaVersions[^1];
-            foreach (JsonElement api in ReferenceData.ReadJson(ReferenceData.Require(kafkaVersion, "tables", "apis.json")).EnumerateArray())
+            foreach (JsonElement api in ReferenceData.ReadJson(ReferenceData.PathOf(kafkaVersion, "tables", "apis.json")).EnumerateArray())
             {
                 short key = api.GetProperty("key").GetInt16();
                 ApiFacts ours = ApiTable.Find((ApiKey)key)!;

@@ -11,7 +11,7 @@ public sealed class ErrorTableTests
     [MemberData(nameof(KafkaVersions))]
     public void Table_has_every_code_with_the_name_and_retriability_of_Kafka(string kafkaVersion)
     {
-        JsonElement[] codes = [.. ReferenceData.ReadJson(ReferenceData.Require(kafkaVersion, "tables", "errors.json")).EnumerateArray()];
+        JsonElement[] codes = [.. ReferenceData.ReadJson(ReferenceData.PathOf(kafkaVersion, "tables", "errors.json")).EnumerateArray()];
         foreach (JsonElement code in codes)
         {
             ErrorFacts facts = ErrorTable.Get((ErrorCode)code.GetProperty("code").GetInt16());

@@ -13,8 +13,8 @@ public sealed class MessageVectorTests
     [MemberData(nameof(KafkaVersions))]
     public void Bytes_of_Kafka_decode_to_the_values_and_the_values_encode_to_the_bytes(string kafkaVersion)
     {
-        string vectors = ReferenceData.Require("vectors");
-        string definitions = ReferenceData.Require();
+        string vectors = ReferenceData.PathOf("vectors");
+        string definitions = ReferenceData.PathOf();
         List<string> failures = [];
         int checkedLines = 0;
         foreach (string file in ReferenceData.Files(vectors, kafkaVersion, ".jsonl"))

@@ -20,12 +20,8 @@ internal sealed record RecordVector
 
     public static IEnumerable<RecordVector> Load(string file) => Lines(file).Select(Parse);
 
-    public static IEnumerable<JsonElement> Lines(string file)
-    {
-        string path = Path.Combine(ReferenceDirectory(), "protocol", "vectors", "records", file);
-        Assert.SkipUnless(File.Exists(path), $"The reference data is not there: {path} (set BARNABAS_REFERENCE).");
-        return File.ReadLines(path).Select(line => JsonDocument.Parse(line).RootElement);
-    }
+    public static IEnumerable<JsonElement> Lines(string file) =>
+        File.ReadLines(ReferenceData.PathOf("vectors", "records", file)).Select(line => JsonDocument.Parse(line).RootElement);
 
     public static ReadOnlyMemory<byte>? Bytes64(JsonElement element) =>
         element.ValueKind == JsonValueKind.Null ? default(ReadOnlyMemory<byte>?) : new ReadOnlyMemory<byte>(element.GetBytesFromBase64());
@@ -53,22 +49,5 @@ internal sealed record RecordVector
             Records = [.. line.GetProperty("records").EnumerateArray().Select(RecordModel.Parse)],
             Bytes = Convert.FromHexString(line.GetProperty("hex").GetString()!),
         };
-    }
-
-    private static string ReferenceDirectory()
-    {
-        string? configured = Environment.GetEnvironmentVariable("BARNABAS_REFERENCE");
-        if (configured is not null)
-        {
-            return configured;
-        }
-
-        string? directory = AppContext.BaseDirectory;
-        while (directory is not null && !File.Exists(Path.Combine(directory, "Barnabas.slnx")))
-        {
-            directory = Path.GetDirectoryName(directory);
-        }
-
-        return Path.Combine(directory ?? ".", "..", "shared");
     }
 }

@@ -65,8 +65,7 @@ public sealed class KafkaDefinitionTests
 
     private static IEnumerable<(string Name, JsonElement Definition)> Definitions(string kafkaVersion, bool previews = false)
     {
-        string root = ReferenceData.Require();
-        ReferenceData.Require(kafkaVersion);
+        string root = ReferenceData.PathOf();
         foreach (string file in ReferenceData.Files(root, kafkaVersion, ".json"))
         {
             JsonElement definition = ReferenceData.ReadJson(file);

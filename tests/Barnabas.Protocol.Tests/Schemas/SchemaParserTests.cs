@@ -7,7 +7,7 @@ public sealed class SchemaParserTests
 {
     [Fact]
     public void Generated_code_is_what_the_schemas_give() =>
-        Assert.Empty(new SourceTree(SchemaCatalog.Files).Drift(Path.Combine(ReferenceData.RepositoryRoot, "src", "Barnabas.Protocol", "Generated")));
+        Assert.Empty(new SourceTree(SchemaCatalog.Files).Drift(Path.Combine(Repository.Root, "src", "Barnabas.Protocol", "Generated")));
 
     [Fact]
     public void File_with_an_api_gives_its_key_flags_and_both_messages()

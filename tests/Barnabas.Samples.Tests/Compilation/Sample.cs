@@ -7,7 +7,7 @@ internal static class Sample
 {
     private static readonly ConcurrentDictionary<string, Lazy<byte[]>> Compiled = [];
 
-    public static string Directory => Path.Combine(RepositoryFiles.Root, "samples");
+    public static string Directory => Path.Combine(Repository.Root, "samples");
 
     public static IEnumerable<string> Names => System.IO.Directory.EnumerateFiles(Directory, "*.cs").Select(static path => Path.GetFileNameWithoutExtension(path)!).Order(StringComparer.Ordinal);
 

@@ -25,11 +25,11 @@ public sealed class ClientPageTests
 
     [Fact]
     public void Namespaces_that_the_code_needs_stand_in_the_guide() =>
-        Assert.Contains($"```cs\n{PageContext.Usings}```\n", RepositoryFiles.Read(Guide), StringComparison.Ordinal);
+        Assert.Contains($"```cs\n{PageContext.Usings}```\n", Repository.Read(Guide), StringComparison.Ordinal);
 
     [Fact]
     public void Fixture_on_the_page_is_the_one_of_the_tests() =>
-        Assert.Contains(RepositoryFiles.Read("tests/Barnabas.Testing.Tests/Examples/CheckoutTests.cs"), RepositoryFiles.Read(Testing), StringComparison.Ordinal);
+        Assert.Contains(Repository.Read("tests/Barnabas.Testing.Tests/Examples/CheckoutTests.cs"), Repository.Read(Testing), StringComparison.Ordinal);
 
     [Theory]
     [InlineData(Guide)]

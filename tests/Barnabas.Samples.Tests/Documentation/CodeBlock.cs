@@ -7,7 +7,7 @@ public sealed partial record CodeBlock(string Page, int Line, string Source, str
 {
     public static IEnumerable<CodeBlock> Of(string page)
     {
-        string text = RepositoryFiles.Read(page);
+        string text = Repository.Read(page);
         return Blocks().Matches(text).Select(match => new CodeBlock(
             page,
             text.AsSpan(0, match.Index).Count('\n') + 1,

@@ -11,7 +11,7 @@ public sealed class OptionTableTests
     [Fact]
     public void The_options_of_the_guide_are_those_of_the_table()
     {
-        string page = RepositoryFiles.Read(ClientPageTests.Guide);
+        string page = Repository.Read(ClientPageTests.Guide);
         string wanted = Replace(page, "producer", OptionTableMarkdown.Render(ClientKind.Producer, typeof(ProducerOptions)));
         wanted = Replace(wanted, "consumer", OptionTableMarkdown.Render(ClientKind.Consumer, typeof(ConsumerOptions)));
         wanted = Replace(wanted, "admin", OptionTableMarkdown.Render(ClientKind.Admin, typeof(AdminOptions)));
@@ -19,7 +19,7 @@ public sealed class OptionTableTests
         wanted = Replace(wanted, "refused", OptionTableMarkdown.RenderRefused());
         if (Environment.GetEnvironmentVariable("BARNABAS_UPDATE") == "1")
         {
-            File.WriteAllText(Path.Combine(RepositoryFiles.Root, ClientPageTests.Guide), wanted);
+            File.WriteAllText(Path.Combine(Repository.Root, ClientPageTests.Guide), wanted);
         }
         else
         {

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Barnabas.Interop.Tests.Processes;
 
 namespace Barnabas.Interop.Tests.Differential.Access;
 

@@ -1,6 +1,4 @@
-using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Differential.Scenarios;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;

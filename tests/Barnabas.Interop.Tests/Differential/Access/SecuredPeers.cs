@@ -1,5 +1,3 @@
-using Barnabas.Interop.Tests.Brokers;
-
 namespace Barnabas.Interop.Tests.Differential.Access;
 
 /// <summary>Apache Kafka 4.3 and the target, each a <see cref="SecuredNode"/>. Scenarios run as the super user.</summary>

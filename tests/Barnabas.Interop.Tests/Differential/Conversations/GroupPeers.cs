@@ -1,5 +1,4 @@
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 
@@ -72,7 +71,7 @@ public class GroupPeers : IAsyncDisposable
 
     private async Task StartAsync()
     {
-        Tool.RequireApache();
+        ApacheKafka.Require();
         await _one.WaitAsync();
         try
         {

@@ -141,7 +141,7 @@ internal static class ConfigScenarios
     ];
 
     private static Task AwaitAsync(Peer peer, string resource, string key, string? value, sbyte type = Topic) =>
-        Processes.Poll.UntilAsync($"{key} of {resource} is {value}", TimeSpan.FromSeconds(15), async () =>
+        Poll.UntilAsync($"{key} of {resource} is {value}", TimeSpan.FromSeconds(15), async () =>
         {
             var described = await peer.PrepareAsync(Describe(type, resource, key), 3);
             return described.Results[0].Configs[0].Value == value;

@@ -1,4 +1,3 @@
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

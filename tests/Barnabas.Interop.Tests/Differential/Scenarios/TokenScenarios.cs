@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Barnabas.Interop.Tests.Differential.Access;
-using Barnabas.Interop.Tests.Processes;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

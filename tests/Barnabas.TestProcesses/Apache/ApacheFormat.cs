@@ -1,0 +1,43 @@
+using System.Text.RegularExpressions;
+
+namespace Barnabas.Tests.Processes;
+
+/// <summary>
+/// Data directories as Apache Kafka's storage tool formats them. The tool runs once for each version: the files of another node differ from the first one's by
+/// two ids only.
+/// </summary>
+public static partial class ApacheFormat
+{
+    /// <param name="version">Of Apache Kafka.</param>
+    /// <param name="configuration">The node's server.properties.</param>
+    /// <param name="node">Its id.</param>
+    /// <param name="directory">Its only data directory.</param>
+    public static async Task FormatAsync(string version, string configuration, int node, string directory)
+    {
+        string model = await JavaCache.GetAsync($"formatted-{version}", async made =>
+        {
+            (await Tool.JavaAsync("storage", $"format -t {BrokerProcess.ClusterId} -c {configuration}", version: version)).Succeeded();
+            Copy(directory, made);
+        });
+        Copy(model, directory);
+        string properties = Path.Combine(directory, "meta.properties");
+        // Apache Kafka's ids do not begin with a hyphen.
+        string id = $"A{Convert.ToBase64String(Guid.NewGuid().ToByteArray()).Replace('+', '-').Replace('/', '_')[1..22]}";
+        File.WriteAllText(properties, DirectoryId().Replace(NodeId().Replace(File.ReadAllText(properties), $"{node}"), id));
+    }
+
+    private static void Copy(string from, string to)
+    {
+        Directory.CreateDirectory(to);
+        foreach (string file in Directory.GetFiles(from))
+        {
+            File.Copy(file, Path.Combine(to, Path.GetFileName(file)), overwrite: true);
+        }
+    }
+
+    [GeneratedRegex("(?<=^node.id=).*$", RegexOptions.Multiline)]
+    private static partial Regex NodeId();
+
+    [GeneratedRegex("(?<=^directory.id=).*$", RegexOptions.Multiline)]
+    private static partial Regex DirectoryId();
+}
