@@ -1,4 +1,3 @@
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
@@ -176,7 +175,7 @@ internal sealed class Cluster : IAsyncDisposable
     {
         try
         {
-            await using WireConnection connection = await WireConnection.ConnectAsync(broker);
+            await using WireConnection connection = await WireConnection.ConnectAsync(broker.NewClient(), broker.Port);
             return await ask(connection);
         }
         catch (Exception e) when (e is IOException or TimeoutException or System.Net.Sockets.SocketException)

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Differential;
 using Barnabas.Protocol.Records;
 
 namespace Barnabas.Interop.Tests.Durability;

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Differential;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 

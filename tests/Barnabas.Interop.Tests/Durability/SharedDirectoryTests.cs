@@ -1,5 +1,4 @@
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Differential;
 using Barnabas.Interop.Tests.Groups;
 
 namespace Barnabas.Interop.Tests.Durability;

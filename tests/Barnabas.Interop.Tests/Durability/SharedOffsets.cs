@@ -1,4 +1,3 @@
-using Barnabas.Interop.Tests.Differential;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 

@@ -1,6 +1,4 @@
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Differential;
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Interop.Tests.Hostile;

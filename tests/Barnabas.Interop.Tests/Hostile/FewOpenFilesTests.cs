@@ -1,7 +1,5 @@
 using System.Net.Sockets;
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Differential;
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 

@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using Barnabas.Interop.Tests.Differential;
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;

@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Differential;
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Messages;
 using Confluent.Kafka;
 using static Barnabas.Interop.Tests.Sasl.SaslBroker;

@@ -6,7 +6,6 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Security;
 using Barnabas.Interop.Tests.Brokers;
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using static Barnabas.Interop.Tests.Sasl.SaslBroker;

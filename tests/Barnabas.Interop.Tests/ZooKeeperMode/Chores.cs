@@ -7,7 +7,6 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Interop.Tests.Clusters;
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
@@ -35,7 +34,7 @@ internal sealed class Chores(LoadedCluster cluster, TestZooKeeper zooKeeper)
     {
         using var batch = new RecordBatchBuilder(new RecordBatchOptions());
         batch.Append(0, default(ReadOnlyMemory<byte>?), new byte[2000]);
-        await using WireConnection connection = await WireConnection.ConnectAsync(node);
+        await using WireConnection connection = await WireConnection.ConnectAsync(node.NewClient(), node.Port);
         var request = new ProduceRequest { Acks = 1, TimeoutMs = 30_000, TopicData = [new() { Name = Topic, PartitionData = [new() { Index = partition, Records = new(batch.ToArray()) }] }] };
         return (await connection.AskAsync(request, 9)).Responses[0].PartitionResponses[0].ErrorCode;
     }

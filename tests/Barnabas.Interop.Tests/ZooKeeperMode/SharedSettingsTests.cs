@@ -2,7 +2,6 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Security;
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -90,7 +89,7 @@ public sealed class SharedSettingsTests
     {
         await using BrokerProcess ours = Describe(BrokerKind.Barnabas, zooKeeper, 2);
         await ours.StartAsync();
-        await using WireConnection toOurs = await WireConnection.ConnectAsync(ours), toApache = await WireConnection.ConnectAsync(apache);
+        await using WireConnection toOurs = await WireConnection.ConnectAsync(ours.NewClient(), ours.Port), toApache = await WireConnection.ConnectAsync(apache.NewClient(), apache.Port);
         await toOurs.AskAsync(new DeleteAclsRequest { Filters = [new() { ResourceTypeFilter = 1, PatternTypeFilter = 1, Operation = 1, PermissionType = 1, ResourceNameFilter = null, PrincipalFilter = null, HostFilter = null }] }, 2);
         var all = new DescribeAclsRequest { ResourceTypeFilter = 1, PatternTypeFilter = 1, Operation = 1, PermissionType = 1, ResourceNameFilter = null, PrincipalFilter = null, HostFilter = null };
         await Poll.UntilAsync("Apache Kafka has dropped the ACLs", TestZooKeeper.Patience, async () => await toApache.AskAsync(all, 2) is { ErrorCode: ErrorCode.None, Resources: [] });

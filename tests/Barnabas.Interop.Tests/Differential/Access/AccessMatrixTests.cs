@@ -1,3 +1,4 @@
+using Barnabas.Differential.Tests.Access;
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Protocol.Apis;
 

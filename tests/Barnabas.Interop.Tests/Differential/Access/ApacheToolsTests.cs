@@ -1,3 +1,4 @@
+using Barnabas.Differential.Tests.Access;
 using System.Text.RegularExpressions;
 
 namespace Barnabas.Interop.Tests.Differential.Access;
@@ -10,17 +11,17 @@ public sealed partial class ApacheToolsTests(SecuredPeers peers, SharedTools too
     private static readonly (string Tool, string Arguments, string Finding)[] s_commands =
     [
         ("topics", "--create --topic OWN", "Created topic"),
-        ("topics", "--list", Cell.KnownTopic),
-        ("topics", $"--describe --topic {Cell.KnownTopic}", "PartitionCount: 1"),
+        ("topics", "--list", Known.Topic),
+        ("topics", $"--describe --topic {Known.Topic}", "PartitionCount: 1"),
         ("console-producer", "--topic OWN --sync", ""),
         ("console-consumer", "--topic OWN --group OWN --from-beginning --max-messages 1 --command-property fetch.max.wait.ms=10", "payload"),
-        ("consumer-groups", $"--describe --group {Cell.KnownGroup}", Cell.KnownTopic),
+        ("consumer-groups", $"--describe --group {Known.Group}", Known.Topic),
         ("configs", "--alter --topic OWN --add-config retention.ms=86400000", "Completed updating"),
         ("configs", "--alter --user OWN --add-config SCRAM-SHA-256=[password=tool-secret]", "Completed updating"),
         ("configs", "--describe --user OWN", "SCRAM-SHA-256=iterations=4096"),
         ("acls", "--add --allow-principal User:OWN --producer --topic OWN", "Adding ACLs"),
         ("acls", "--list --topic OWN", "operation=WRITE"),
-        ("transactions", "list", Cell.KnownTransaction),
+        ("transactions", "list", Known.Transaction),
         ("delegation-tokens", "--describe --owner-principal User:super", "[User:allowed]"),
         ("topics", "--delete --topic OWN", ""),
     ];

@@ -1,3 +1,4 @@
+using Barnabas.Differential.Tests.Access;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Interop.Tests.Differential.Access;
@@ -25,7 +26,7 @@ internal static class CoordinatorRows
         Row.Of(cell => new ConsumerGroupHeartbeatRequest { GroupId = cell.Consumers, MemberId = Member, MemberEpoch = 1, SubscribedTopicNames = [cell.Topic] }),
         Row.Of(cell => new ConsumerGroupDescribeRequest { GroupIds = [cell.Consumers, "other"], IncludeAuthorizedOperations = true }),
         Row.Of(cell => new DescribeGroupsRequest { Groups = [cell.Group, "other"], IncludeAuthorizedOperations = cell.Version >= 3 }),
-        Row.Of(_ => new ListGroupsRequest(), reduce: all => all.Groups.RemoveAll(group => group.GroupId != Cell.KnownGroup)),
+        Row.Of(_ => new ListGroupsRequest(), reduce: all => all.Groups.RemoveAll(group => group.GroupId != Known.Group)),
         Row.Of(cell => new DeleteGroupsRequest { GroupsNames = [cell.Consumers, "other"] }),
         Row.Of(cell => new OffsetCommitRequest { GroupId = cell.Group, Topics = [new() { Name = cell.Topic, TopicId = cell.TopicId, Partitions = [new()] }] }),
         Row.Of(cell => cell.Version < 8
@@ -56,5 +57,5 @@ internal static class CoordinatorRows
 
     private static AddPartitionsToTxnRequest AddPartitions(Cell cell) => cell.Version < 4
         ? new() { V3AndBelowTransactionalId = cell.Transaction, V3AndBelowProducerId = Producer, V3AndBelowTopics = [new() { Name = cell.Topic, Partitions = [0] }] }
-        : new() { Transactions = [new() { TransactionalId = cell.Transaction, ProducerId = Producer, Topics = [new() { Name = Cell.KnownTopic, Partitions = [0] }] }] };
+        : new() { Transactions = [new() { TransactionalId = cell.Transaction, ProducerId = Producer, Topics = [new() { Name = Known.Topic, Partitions = [0] }] }] };
 }

@@ -1,3 +1,4 @@
+using Barnabas.Differential.Tests.Access;
 using Barnabas.Interop.Tests.Differential.Scenarios;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

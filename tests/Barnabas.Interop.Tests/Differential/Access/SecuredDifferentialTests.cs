@@ -1,6 +1,6 @@
+using Barnabas.Differential.Tests.Access;
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Interop.Tests.Differential.Scenarios;
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
@@ -29,7 +29,7 @@ public sealed class SecuredDifferentialTests(SecuredPeers peers)
     [Fact]
     public Task A_regular_expression_matches_only_topics_that_the_member_may_describe() => OnBothAsync(async node =>
     {
-        await node.Admin.SharedTopicAsync($"{Cell.KnownTopic}-hidden");
+        await node.Admin.SharedTopicAsync($"{Known.Topic}-hidden");
         await node.Admin.SettleAsync();
         Peer member = await node.AsAsync(Account.Named("by_name"));
         var heartbeat = new ConsumerGroupHeartbeatRequest
@@ -47,7 +47,7 @@ public sealed class SecuredDifferentialTests(SecuredPeers peers)
             heartbeat.MemberEpoch = answer.MemberEpoch;
             return (assigned = answer.Assignment?.TopicPartitions.ConvertAll(static topic => topic.TopicId) ?? []).Count > 0;
         });
-        Assert.Equal([node.Admin.IdOf(Cell.KnownTopic)], assigned);
+        Assert.Equal([node.Admin.IdOf(Known.Topic)], assigned);
     });
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class SecuredDifferentialTests(SecuredPeers peers)
         BrokerTarget.SkipOnApache("its sessions have no owner.");
         await peers.StartAsync();
         var (owner, other) = (peers.Nodes[1].Admin, await peers.Nodes[1].AsAsync(Account.Allowed));
-        int id = (await owner.PrepareAsync(new FetchRequest { SessionEpoch = 0, Topics = [new() { Topic = Cell.KnownTopic, Partitions = [new()] }] }, 12)).SessionId;
+        int id = (await owner.PrepareAsync(new FetchRequest { SessionEpoch = 0, Topics = [new() { Topic = Known.Topic, Partitions = [new()] }] }, 12)).SessionId;
 
         var next = new FetchRequest { SessionId = id, SessionEpoch = 1 };
         Assert.Equal(ErrorCode.FetchSessionIdNotFound, (await other.PrepareAsync(next, 12)).ErrorCode);
@@ -82,7 +82,7 @@ public sealed class SecuredDifferentialTests(SecuredPeers peers)
     public Task A_refused_produce_without_acks_closes_the_connection() => OnBothAsync(async node =>
     {
         await using var connection = await WireConnection.ConnectAsync(node.PortOf(Account.Anonymous));
-        await connection.TellAsync(Batches.Request(Cell.KnownTopic, Batches.Of("a"), acks: 0), 9);
+        await connection.TellAsync(Batches.Request(Known.Topic, Batches.Of("a"), acks: 0), 9);
         await Assert.ThrowsAsync<EndOfStreamException>(() => connection.ReceiveAsync());
     });
 

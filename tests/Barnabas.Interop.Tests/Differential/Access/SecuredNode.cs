@@ -1,3 +1,4 @@
+using Barnabas.Differential.Tests.Access;
 using Barnabas.Interop.Tests.Differential.Scenarios;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
@@ -86,7 +87,7 @@ internal sealed class SecuredNode(BrokerProcess process) : IAsyncDisposable
         var created = await Admin.PrepareAsync(new CreateAclsRequest { Creations = [.. Account.All.SelectMany(static account => account.Rules)] }, 3);
         Assert.All(created.Results, static result => Assert.Equal(ErrorCode.None, result.ErrorCode));
         Hmac = (await Admin.PrepareAsync(new CreateDelegationTokenRequest { Renewers = [new() { PrincipalType = "User", PrincipalName = Account.Allowed.Name }] }, 3)).Hmac;
-        await Admin.SharedTopicAsync(Cell.KnownTopic, Batches.Of("first"));
+        await Admin.SharedTopicAsync(Known.Topic, Batches.Of("first"));
         await CreateGroupsAsync();
         await BeginTransactionAsync();
         await Admin.SettleAsync();
@@ -102,18 +103,18 @@ internal sealed class SecuredNode(BrokerProcess process) : IAsyncDisposable
 
     private async Task CreateGroupsAsync()
     {
-        await UntilAsync(new FindCoordinatorRequest { Key = Cell.KnownGroup }, 3, static found => found.ErrorCode == ErrorCode.None);
+        await UntilAsync(new FindCoordinatorRequest { Key = Known.Group }, 3, static found => found.ErrorCode == ErrorCode.None);
         await UntilAsync(
-            new OffsetCommitRequest { GroupId = Cell.KnownGroup, Topics = [new() { Name = Cell.KnownTopic, Partitions = [new()] }] },
+            new OffsetCommitRequest { GroupId = Known.Group, Topics = [new() { Name = Known.Topic, Partitions = [new()] }] },
             8,
             static committed => committed.Topics[0].Partitions[0].ErrorCode == ErrorCode.None);
         await UntilAsync(
             new ConsumerGroupHeartbeatRequest
             {
-                GroupId = Cell.KnownConsumers,
+                GroupId = Known.Consumers,
                 MemberId = "member",
                 RebalanceTimeoutMs = 60_000,
-                SubscribedTopicNames = [Cell.KnownTopic],
+                SubscribedTopicNames = [Known.Topic],
                 TopicPartitions = [],
             },
             1,
@@ -122,16 +123,16 @@ internal sealed class SecuredNode(BrokerProcess process) : IAsyncDisposable
 
     private async Task BeginTransactionAsync()
     {
-        await UntilAsync(new FindCoordinatorRequest { Key = Cell.KnownTransaction, KeyType = 1 }, 3, static found => found.ErrorCode == ErrorCode.None);
+        await UntilAsync(new FindCoordinatorRequest { Key = Known.Transaction, KeyType = 1 }, 3, static found => found.ErrorCode == ErrorCode.None);
         var producer = await UntilAsync(
-            new InitProducerIdRequest { TransactionalId = Cell.KnownTransaction, TransactionTimeoutMs = int.Parse(Hour) }, 4, static started => started.ErrorCode == ErrorCode.None);
+            new InitProducerIdRequest { TransactionalId = Known.Transaction, TransactionTimeoutMs = int.Parse(Hour) }, 4, static started => started.ErrorCode == ErrorCode.None);
         await UntilAsync(
             new AddPartitionsToTxnRequest
             {
-                V3AndBelowTransactionalId = Cell.KnownTransaction,
+                V3AndBelowTransactionalId = Known.Transaction,
                 V3AndBelowProducerId = producer.ProducerId,
                 V3AndBelowProducerEpoch = producer.ProducerEpoch,
-                V3AndBelowTopics = [new() { Name = Cell.KnownTopic, Partitions = [0] }],
+                V3AndBelowTopics = [new() { Name = Known.Topic, Partitions = [0] }],
             },
             3,
             static added => added.ResultsByTopicV3AndBelow[0].ResultsByPartition[0].PartitionErrorCode == ErrorCode.None);

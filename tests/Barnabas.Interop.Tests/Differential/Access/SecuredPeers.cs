@@ -1,3 +1,5 @@
+using Barnabas.Differential.Tests.Access;
+
 namespace Barnabas.Interop.Tests.Differential.Access;
 
 /// <summary>Apache Kafka 4.3 and the target, each a <see cref="SecuredNode"/>. Scenarios run as the super user.</summary>

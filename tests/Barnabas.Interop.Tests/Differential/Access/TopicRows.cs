@@ -1,3 +1,4 @@
+using Barnabas.Differential.Tests.Access;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -27,9 +28,9 @@ internal static class TopicRows
 
         // With this name, a client that gets past the authorizer changes nothing.
         Row.Of(cell => Metadata(cell, [new() { Name = cell.Exists ? cell.Topic : "no name" }], creates: true), "that may create"),
-        Row.Of(cell => Metadata(cell, cell.Version == 0 ? [] : null, creates: true), "of all", all => all.Topics.RemoveAll(topic => topic.Name != Cell.KnownTopic)),
+        Row.Of(cell => Metadata(cell, cell.Version == 0 ? [] : null, creates: true), "of all", all => all.Topics.RemoveAll(topic => topic.Name != Known.Topic)),
         Row.Of(cell => new DescribeTopicPartitionsRequest { Topics = [new() { Name = cell.Topic }] }),
-        Row.Of(_ => new DescribeTopicPartitionsRequest(), "of all", all => all.Topics.RemoveAll(topic => topic.Name != Cell.KnownTopic)),
+        Row.Of(_ => new DescribeTopicPartitionsRequest(), "of all", all => all.Topics.RemoveAll(topic => topic.Name != Known.Topic)),
         Row.Of(
             cell => new CreateTopicsRequest { Topics = [new() { Name = cell.Topic, NumPartitions = 1, ReplicationFactor = 1 }], ValidateOnly = true },
             reduce: created => created.Topics[0].Configs?.RemoveAll(config => config.Name != "retention.ms")),
@@ -41,7 +42,7 @@ internal static class TopicRows
         Row.Of(cell => new ListPartitionReassignmentsRequest { Topics = [new() { Name = cell.Topic, PartitionIndexes = [0] }] }),
         Row.Of(cell => new DescribeLogDirsRequest { Topics = [new() { Topic = cell.Topic, Partitions = [0] }] }),
         Row.Of(cell => new AlterReplicaLogDirsRequest { Dirs = [new() { Path = "/no/log/directory", Topics = [new() { Name = cell.Topic, Partitions = [0] }] }] }),
-        Row.Of(_ => new ListConfigResourcesRequest(), reduce: all => all.ConfigResources.RemoveAll(resource => resource.ResourceName != Cell.KnownTopic)),
+        Row.Of(_ => new ListConfigResourcesRequest(), reduce: all => all.ConfigResources.RemoveAll(resource => resource.ResourceName != Known.Topic)),
         Row.Of(cell => new DescribeConfigsRequest
         {
             Resources = Resources<DescribeConfigsRequest.DescribeConfigsResource>(

@@ -1,5 +1,4 @@
 using System.Text;
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

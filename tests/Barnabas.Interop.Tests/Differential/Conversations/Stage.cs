@@ -1,4 +1,3 @@
-using Barnabas.Interop.Tests.Wire;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

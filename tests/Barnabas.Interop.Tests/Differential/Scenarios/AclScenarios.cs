@@ -1,3 +1,4 @@
+using Barnabas.Differential.Tests.Access;
 using Barnabas.Interop.Tests.Differential.Access;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;

@@ -1,3 +1,4 @@
+using Barnabas.Differential.Tests.Access;
 using System.Security.Cryptography;
 using System.Text;
 using Barnabas.Interop.Tests.Differential.Access;

@@ -5,7 +5,7 @@ using System.Text;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 
-namespace Barnabas.Interop.Tests.Differential;
+namespace Barnabas.Differential.Tests.Wire;
 
 /// <summary>
 /// What a broker answered to the requests of a scenario: one "path = value" line for every field of every answer, by walking the decoded

@@ -1,7 +1,7 @@
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 
-namespace Barnabas.Interop.Tests.Differential;
+namespace Barnabas.Differential.Tests.Wire;
 
 /// <summary>What consumers of the classic protocol tell each other through the coordinator.</summary>
 internal static class Subscriptions

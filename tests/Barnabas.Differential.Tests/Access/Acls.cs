@@ -1,6 +1,6 @@
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.Interop.Tests.Differential.Access;
+namespace Barnabas.Differential.Tests.Access;
 
 /// <summary>The protocol's numbers for ACLs.</summary>
 internal static class Acls

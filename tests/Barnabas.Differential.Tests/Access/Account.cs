@@ -1,6 +1,6 @@
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.Interop.Tests.Differential.Access;
+namespace Barnabas.Differential.Tests.Access;
 
 /// <summary>A user of the secured brokers, with its ACLs.</summary>
 internal sealed class Account
@@ -44,8 +44,8 @@ internal sealed class Account
         AllBut("transactions", Acls.TransactionalId),
         new("never_describes", [.. Acls.OnEverything(), .. Acls.OnEverything(Acls.Describe, Acls.Deny)]),
         new("only_sees_topics", [.. Acls.OnEverything().Where(static acl => acl.ResourceType != Acls.Topic), Acls.Of(Acls.Topic, "*", Acls.Describe)]),
-        new("by_name", Acls.Of(Acls.Topic, Cell.KnownTopic), Acls.Of(Acls.Group, "known", pattern: Acls.Prefixed), Acls.Of(Acls.TransactionalId, Cell.KnownTransaction)),
-        new("overruled", Acls.Of(Acls.Topic, Cell.KnownTopic), Acls.Of(Acls.Topic, "kn", Acls.Write, Acls.Deny, Acls.Prefixed)),
+        new("by_name", Acls.Of(Acls.Topic, Known.Topic), Acls.Of(Acls.Group, "known", pattern: Acls.Prefixed), Acls.Of(Acls.TransactionalId, Known.Transaction)),
+        new("overruled", Acls.Of(Acls.Topic, Known.Topic), Acls.Of(Acls.Topic, "kn", Acls.Write, Acls.Deny, Acls.Prefixed)),
     ];
 
     public string Name { get; }

@@ -6,7 +6,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 
-namespace Barnabas.Interop.Tests.Wire;
+namespace Barnabas.Differential.Tests.Wire;
 
 /// <summary>A plain TCP connection that says requests one after the other, in any version. Used by one test at a time.</summary>
 internal sealed class WireConnection : IAsyncDisposable
@@ -38,9 +38,8 @@ internal sealed class WireConnection : IAsyncDisposable
         return await ConnectAsync(client, port);
     }
 
-    public static Task<WireConnection> ConnectAsync(BrokerProcess broker) => ConnectAsync(broker.NewClient(), broker.Port);
-
-    private static async Task<WireConnection> ConnectAsync(TcpClient client, int port)
+    /// <summary>Connects a client that the caller has made, such as one in another network namespace.</summary>
+    public static async Task<WireConnection> ConnectAsync(TcpClient client, int port)
     {
         client.NoDelay = true;
         using var deadline = new CancellationTokenSource(Bound);

@@ -1,7 +1,7 @@
 using System.Text;
 using Barnabas.Protocol.Records;
 
-namespace Barnabas.Interop.Tests.Differential;
+namespace Barnabas.Differential.Tests.Wire;
 
 /// <summary>Message sets of formats 0 and 1 to send, as clients before Kafka 0.11 make them: <see cref="Batches"/> of an older time.</summary>
 internal static class MessageSets

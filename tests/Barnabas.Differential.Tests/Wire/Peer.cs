@@ -1,10 +1,9 @@
-using Barnabas.Interop.Tests.Differential.Access;
-using Barnabas.Interop.Tests.Wire;
+using Barnabas.Differential.Tests.Access;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 
-namespace Barnabas.Interop.Tests.Differential;
+namespace Barnabas.Differential.Tests.Wire;
 
 /// <summary>
 /// One of the two brokers under comparison, as a scenario sees it: what it asks by <see cref="AskAsync"/> is written to the

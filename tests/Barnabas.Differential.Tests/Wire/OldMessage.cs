@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Barnabas.Protocol.Records;
 
-namespace Barnabas.Interop.Tests.Differential;
+namespace Barnabas.Differential.Tests.Wire;
 
 /// <summary>
 /// One message of format 0 or 1: offset 8, size 4, CRC-32 4, magic 1, attributes 1, timestamp 8 (format 1 only), key and value with a length

@@ -3,7 +3,7 @@ using System.Text;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 
-namespace Barnabas.Interop.Tests.Differential;
+namespace Barnabas.Differential.Tests.Wire;
 
 /// <summary>Record batches to send: right ones, and right ones made wrong.</summary>
 internal static class Batches
