@@ -10,17 +10,42 @@ internal sealed class ScriptedRepository : IDisposable
     public ScriptedRepository()
     {
         File.Copy(Path.Combine(Repository.Root, "test.sh"), Path.Combine(_root, "test.sh"));
-        foreach (string command in new[] { "dotnet", "apt-get", "sudo" })
+        Directory.CreateDirectory(Path.Combine(_root, "tests", "runner"));
+        foreach (string part in Directory.GetFiles(Path.Combine(Repository.Root, "tests", "runner"), "*.sh"))
         {
-            Script(Path.Combine(_root, "commands", command), "exit 0");
+            File.Copy(part, Path.Combine(_root, "tests", "runner", Path.GetFileName(part)));
         }
+
+        // A package that no machine has.
+        File.AppendAllText(Path.Combine(_root, "tests", "runner", "system-packages.sh"), "system_packages=(absent)\n");
+        Script(Path.Combine(_root, "tests", "runner", "precompile.sh"), "exit 0");
+        Script(Path.Combine(_root, "commands", "sudo"), "exec \"$@\"");
+        foreach (string command in (string[])["dotnet", "apt-get", "dpkg"])
+        {
+            Script(Path.Combine(_root, "commands", command), $"echo \"{command} $*\" >>'{_root}/commands.log'");
+        }
+
+        AllowSkips();
     }
+
+    /// <summary>What was run of dotnet and the package manager, with the arguments.</summary>
+    public IReadOnlyList<string> Commands => File.ReadAllLines(Path.Combine(_root, "commands.log"));
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
-    /// <summary>Adds a test project. Each of its runs prints the next text, whose last line is "exit CODE", or "wait" for a run without an end.</summary>
+    public void AllowSkips(params string[] lines) => File.WriteAllLines(Path.Combine(_root, "tests", "allowed-skips.txt"), ["# A comment", "", .. lines]);
+
+    /// <summary>Adds a test project of the first tier.</summary>
     public void Project(string name, params string[] runs)
     {
+        OuterProject(name, runs);
+        File.AppendAllText(Path.Combine(_root, "Barnabas.slnx"), $"<Project Path=\"tests/{name}/{name}.csproj\" />\n");
+    }
+
+    /// <summary>Adds a test project that needs --all. Each of its runs prints the next text, whose last line is "exit CODE", or "wait" for a run without an end.</summary>
+    public void OuterProject(string name, params string[] runs)
+    {
+        File.AppendAllText(Path.Combine(_root, "tests", "All.slnx"), $"<Project Path=\"{name}/{name}.csproj\" />\n");
         Directory.CreateDirectory(Path.Combine(_root, "tests", name));
         for (int run = 0; run < runs.Length; run++)
         {
@@ -30,6 +55,7 @@ internal sealed class ScriptedRepository : IDisposable
         Script(Path.Combine(_root, "artifacts", "bin", name, "debug", name), $$"""
             shift 4
             echo "$*" >>tests/{{name}}/runs
+            echo "all=$BARNABAS_ALL storm=$BARNABAS_STORM" >tests/{{name}}/switches
             run=tests/{{name}}/$(wc -l <tests/{{name}}/runs)
             grep -v '^exit \|^wait$' "$run"
             grep -q '^wait$' "$run" && exec sleep 60
@@ -38,14 +64,22 @@ internal sealed class ScriptedRepository : IDisposable
     }
 
     /// <summary>The arguments of each run of a project, beside those that all runs have.</summary>
-    public IReadOnlyList<string> RunsOf(string name) => File.ReadAllLines(Path.Combine(_root, "tests", name, "runs"));
+    public IReadOnlyList<string> RunsOf(string name) => Path.Combine(_root, "tests", name, "runs") is var runs && File.Exists(runs) ? File.ReadAllLines(runs) : [];
 
-    public ScriptResult Test(int seconds = 900)
+    /// <summary>The variables that tell a project its tier, as it saw them.</summary>
+    public string SwitchesOf(string name) => File.ReadAllText(Path.Combine(_root, "tests", name, "switches")).Trim();
+
+    public ScriptResult Test(string arguments = "", int seconds = 900, bool isCi = false)
     {
-        ProcessStartInfo start = new("bash", [Path.Combine(_root, "test.sh")]) { RedirectStandardOutput = true };
+        ProcessStartInfo start = new("bash", [Path.Combine(_root, "test.sh"), .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]) { RedirectStandardOutput = true };
         start.Environment["PATH"] = Path.Combine(_root, "commands") + ":" + Environment.GetEnvironmentVariable("PATH");
         start.Environment["TEST_SECONDS"] = $"{seconds}";
-        start.Environment.Remove("CONFIGURATION");
+        start.Environment["CI"] = isCi ? "true" : null;
+        foreach (string inherited in (string[])["CONFIGURATION", "BARNABAS_ALL", "BARNABAS_STORM"])
+        {
+            start.Environment.Remove(inherited);
+        }
+
         using Process process = Process.Start(start)!;
         string output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();

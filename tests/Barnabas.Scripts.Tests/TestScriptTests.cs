@@ -1,3 +1,5 @@
+using static Barnabas.Scripts.Tests.RunnerOutput;
+
 namespace Barnabas.Scripts.Tests;
 
 /// <summary>What <c>test.sh</c> makes of failures. The test projects are played by scripts, so a run takes a second.</summary>
@@ -99,14 +101,12 @@ public sealed class TestScriptTests : IDisposable
         Assert.Equal(2, result.Flaky.Count);
     }
 
-    /// <summary>What the runner of xUnit prints.</summary>
-    private static string Run(int passed, params string[] failed) => string.Join('\n',
-    [
-        "  Starting:    A.Tests",
-        .. failed.Select(test => $"    {test} [FAIL]\n      Assert.Equal() Failure\n      Stack Trace:"),
-        "  Finished:    A.Tests (ID = '06bf')",
-        "=== TEST EXECUTION SUMMARY ===",
-        $"   A.Tests  Total: {passed + failed.Length}, Errors: 0, Failed: {failed.Length}, Skipped: 0, Not Run: 0, Time: 1.633s",
-        $"exit {(failed.Length > 0 ? 1 : 0)}",
-    ]);
+    [Fact]
+    public void A_project_without_tests_fails_the_run()
+    {
+        _repository.Project("A.Tests", Run(0), Run(0));
+        _repository.Project("B.Tests", Run(3));
+
+        Assert.Equal("3 passed, 1 failed", _repository.Test().LastLine);
+    }
 }

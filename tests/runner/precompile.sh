@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Compiles the executable's assemblies ahead of time (ReadyToRun), and replaces their copies beside the executable and the tests. Otherwise each of some hundred
 # processes compiles the same methods. Plain and compiled assemblies work in any mix, and the next build puts the plain ones back.
-# Usage: tests/precompile/precompile.sh debug|release
+# Usage: tests/runner/precompile.sh debug|release
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 export flavour=$1 cache=artifacts/precompiled/$1 built=artifacts/bin/Barnabas.Cli/$1 crossgen framework
-crossgen=$(dotnet msbuild tests/precompile/Crossgen.csproj -restore -target:Locate -getProperty:Crossgen)
+crossgen=$(dotnet msbuild tests/runner/Crossgen.csproj -restore -target:Locate -getProperty:Crossgen)
 framework=$(dotnet --list-runtimes | sed -nE 's/^Microsoft\.NETCore\.App (10\.[^ ]+) \[(.*)\]$/\2\/\1/p' | tail -n 1)
 mkdir -p "$cache"/{plain,compiled}
 

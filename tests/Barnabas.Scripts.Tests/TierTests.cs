@@ -1,0 +1,80 @@
+using static Barnabas.Scripts.Tests.RunnerOutput;
+
+namespace Barnabas.Scripts.Tests;
+
+/// <summary>What <c>test.sh</c> builds, installs and runs for each of its flags.</summary>
+public sealed class TierTests : IDisposable
+{
+    private readonly ScriptedRepository _repository = new();
+
+    public TierTests()
+    {
+        _repository.Project("Tools.Tests", Run(1));
+        _repository.Project("Storage.Tests", Run(2));
+        _repository.OuterProject("Tools.EndToEnd.Tests", Run(4));
+        _repository.OuterProject("Interop.Tests", Run(8));
+    }
+
+    public void Dispose() => _repository.Dispose();
+
+    [Theory]
+    [InlineData("", 3)]
+    [InlineData("Tools", 1)]
+    [InlineData("Tools Storage", 3)]
+    [InlineData("Interop", 8)]
+    [InlineData("--all", 15)]
+    [InlineData("--all Tools", 5)]
+    [InlineData("Tools --storm", 5)]
+    public void Flags_and_names_select_the_projects(string arguments, int passed) => Assert.Equal($"{passed} passed, 0 failed", _repository.Test(arguments).LastLine);
+
+    [Theory]
+    [InlineData("", "all= storm=")]
+    [InlineData("--all", "all=1 storm=")]
+    [InlineData("--storm --all", "all=1 storm=1")]
+    public void The_tests_learn_their_tier(string arguments, string switches)
+    {
+        _repository.Test(arguments);
+
+        Assert.Equal(switches, _repository.SwitchesOf("Storage.Tests"));
+    }
+
+    [Fact]
+    public void The_first_tier_only_builds_its_solution()
+    {
+        _repository.Test("--install");
+
+        Assert.Collection(
+            _repository.Commands,
+            static restore => Assert.Equal("dotnet restore Barnabas.slnx", restore),
+            static build => Assert.Matches("^dotnet build Barnabas.slnx (?!.*Analyze)", build));
+    }
+
+    [Fact]
+    public void All_analyzes_and_lists_missing_packages_without_installing_them()
+    {
+        ScriptResult result = _repository.Test("--all");
+
+        Assert.Contains("NOT INSTALLED: absent", result.Output);
+        Assert.DoesNotContain(_repository.Commands, static command => command.StartsWith("apt-get", StringComparison.Ordinal));
+        Assert.Contains(_repository.Commands, static command => command.StartsWith("dotnet build tests/All.slnx", StringComparison.Ordinal) && command.Contains("-p:Analyze=true"));
+        Assert.Contains(_repository.Commands, static command => command.StartsWith("dotnet format", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Packages_are_installed_on_request()
+    {
+        _repository.Test("--all --install");
+
+        Assert.Contains(_repository.Commands, static command => command.EndsWith("install absent", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_name_that_no_project_has_fails_the_run()
+    {
+        ScriptResult result = _repository.Test("Storage Tols");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("No test project has \"Tols\" in its name", result.Output);
+        Assert.Empty(_repository.RunsOf("Storage.Tests"));
+    }
+}

@@ -1,0 +1,48 @@
+# Part of test.sh: reads what xUnit's runner printed.
+
+# "passed failed skipped" of a log. A run that ends badly or has no tests counts as a failure, whatever its summary says.
+count() {
+    awk '
+        /^exit code / { code = $3 }
+        / Total: .* Failed: / {
+            for (i = 1; i < NF; i++) { value = $(i + 1); sub(",", "", value); n[$i] = value }
+        }
+        END {
+            if (n["Total:"] + 0 == 0) { print "0 1 0"; exit }
+            failed = n["Failed:"] + n["Errors:"]
+            if (!failed && code) failed = 1
+            print n["Total:"] - n["Failed:"] - n["Skipped:"] - n["Run:"], failed, n["Skipped:"] + 0
+        }' "$1"
+}
+
+# The failed tests of a log, as "times method": a theory fails once for each row.
+failed_methods() {
+    sed -nE 's/^ +([^ (<]+).* \[FAIL\]$/\1/p' "$1" | sort | uniq -c
+}
+
+show_failures() {
+    if grep -q ' Total: .* Failed: ' "$1"; then
+        # A failed test begins with its name and [FAIL]; what it says is indented below.
+        awk '/\[FAIL\]/ { on = 1 } /\[SKIP\]|^ *Finished:/ { on = 0 } on' "$1" | head -n 400
+    else
+        echo "    no tests, or no summary of them: a crash, or the time limit"
+        tail -n 60 "$1"
+    fi
+}
+
+# The skipped tests of some logs, as "method: reason".
+skips() {
+    awk '/\[SKIP\]$/ { method = $1; sub(/[(<].*/, "", method); getline; sub(/^ +/, ""); print method ": " $0 }' "$@"
+}
+
+# Each skip that no line of tests/allowed-skips.txt begins like counts as a failed test. That includes second runs, where a failed test might skip.
+refuse_unlisted_skips() {
+    local unlisted
+    unlisted=$(skips "$results"/*.Tests*.log | awk '
+        FILENAME != "-" { if ($0 !~ /^(#|$)/) allowed[$0]; next }
+        { for (line in allowed) if (index($0, line) == 1) next; print }' tests/allowed-skips.txt -)
+    [ -n "$unlisted" ] || return 0
+    total_failed=$((total_failed + $(wc -l <<<"$unlisted")))
+    printf '\nFAILED  These tests were skipped, but are not in tests/allowed-skips.txt:\n'
+    sort -u <<<"$unlisted" | sed 's/^/    /' | head -n 100
+}

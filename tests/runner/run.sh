@@ -1,0 +1,113 @@
+# Part of test.sh: runs the test projects. A test that fails runs again, alone: if it passes then, it counts as passed and is listed as FLAKY.
+
+at_a_time=2
+# Seconds that a test project may take, and all that runs again after a failure together.
+if [ $tier = storm ]; then limit=${TEST_SECONDS:-5400}; else limit=${TEST_SECONDS:-1500}; fi
+
+# What failed, to run again: "project method times", or "project * failures" if no test can be blamed for all of them.
+again=()
+
+# Temporary files are in memory, if 4 GiB are free there and programs may run from there.
+choose_temporary_directories() {
+    on_disk=${TMPDIR:-/tmp}
+    in_memory=$on_disk
+    if scratch=$(mktemp -d /dev/shm/barnabas.XXXX 2>/dev/null); then
+        trap 'rm -rf "$scratch"' EXIT
+        install -m 755 /dev/null "$scratch/probe"
+        if [ -x "$scratch/probe" ] && [ "$(df -Pk "$scratch" | awk 'END { print $4 }')" -ge $((4 << 20)) ]; then in_memory=$scratch; fi
+    fi
+}
+
+# run_project PROJECT LOG SECONDS [runner's arguments]. A crash or the time limit leaves a log without a summary.
+run_project() {
+    local project=$1 log=$2 seconds=$3 temporary=$in_memory
+    shift 3
+    # These are about files, and keep a real disk.
+    case $project in *.Storage.* | *.Broker.* | *.Testing.*) temporary=$on_disk ;; esac
+    local TIMEFORMAT='took %0R s; CPU %0U s user, %0S s system'
+    {
+        time TMPDIR=$temporary within "$seconds" "artifacts/bin/$project/$flavour/$project" -noColor -noLogo -result-xml "${log%.log}.xml" "$@"
+    } >"$log" 2>&1
+    echo "exit code $?" >>"$log"
+}
+
+# record PROJECT LOG: adds the results to the totals, and the failures to what runs again.
+record() {
+    local project=$1 log=$2 passed failed skipped times method named=0 methods=()
+    read -r passed failed skipped < <(count "$log")
+    total_passed=$((total_passed + passed)) total_failed=$((total_failed + failed)) total_skipped=$((total_skipped + skipped))
+    if [ "$failed" -eq 0 ]; then
+        note "ok      $project: $passed passed, $skipped skipped ($(sed -n 's/^took //p' "$log"))"
+    else
+        note "FAILED  $project: $passed passed, $failed failed, $skipped skipped"
+        show_failures "$log"
+        while read -r times method; do
+            named=$((named + times))
+            methods+=("$project $method $times")
+        done < <(failed_methods "$log")
+        if [ "$named" -eq "$failed" ]; then again+=("${methods[@]}"); else again+=("$project * $failed"); fi
+    fi
+    skips "$log" | sed 's/^[^ ]*/        skipped:/' | sort | uniq -c | sort -rn | head -n 20
+}
+
+# Runs each project that no other worker has taken, and prints its name when it has ended.
+work() {
+    local project
+    for project in "${projects[@]}"; do
+        (set -o noclobber; : >"$results/$project.log") 2>/dev/null || continue
+        run_project "$project" "$results/$project.log" "$limit"
+        echo "$project"
+    done
+}
+
+run_projects() {
+    local project worker recorded=0
+    choose_temporary_directories
+    while read -r project; do
+        record "$project" "$results/$project.log"
+        recorded=$((recorded + 1))
+    done < <(for ((worker = 0; worker < at_a_time; worker++)); do work & done)
+    [ $recorded -eq ${#projects[@]} ] || give_up "Only $recorded of ${#projects[@]} test projects ran."
+}
+
+# Ends with the third failure that repeats itself, for then it is no accident, and when the time is over.
+run_failures_again() {
+    local flaky=() restarted= repeated=0 next=0 until=$((SECONDS + limit)) left project method times log passed failed skipped known
+    while [ $next -lt ${#again[@]} ]; do
+        left=$((until - SECONDS))
+        if [ $repeated -ge 3 ] || [ $left -le 0 ]; then
+            note "not run again: the other $((${#again[@]} - next))"
+            break
+        fi
+        read -r project method times <<<"${again[next]}"
+        next=$((next + 1))
+        log="$results/$project.again-$next.log"
+        if [ "$method" != '*' ]; then
+            run_project "$project" "$log" $left -method "$method"
+            read -r passed failed _ < <(count "$log")
+            if [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]; then
+                total_passed=$((total_passed + times)) total_failed=$((total_failed - times))
+                flaky+=("$method")
+            else
+                repeated=$((repeated + 1))
+                note "FAILED  again, alone: $method"
+            fi
+        elif [[ $restarted != *" $project "* ]]; then
+            restarted+=" $project "
+            note "again   $project"
+            read -r passed failed skipped < <(count "$results/$project.log")
+            total_passed=$((total_passed - passed)) total_failed=$((total_failed - failed)) total_skipped=$((total_skipped - skipped))
+            run_project "$project" "$log" $left
+            known=${#again[@]}
+            record "$project" "$log"
+            [[ ${again[known]} == "$project * "* ]] || flaky+=("$project: a crash, the time limit, or a failure outside its tests")
+        else
+            repeated=$((repeated + 1))
+        fi
+    done
+
+    if [ ${#flaky[@]} -gt 0 ]; then
+        printf '\nFailed, and passed when run again alone:\n'
+        printf 'FLAKY   %s\n' "${flaky[@]}"
+    fi
+}

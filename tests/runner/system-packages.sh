@@ -1,0 +1,64 @@
+# Part of test.sh: the programs and libraries that --all needs, by the names of their Debian packages.
+
+system_packages=(
+    kcat python3-kafka python3-confluent-kafka python3-gssapi openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl
+    chromium npm prometheus zsh fish krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
+)
+
+# Whether what a package brings is there, from wherever.
+is_there() {
+    case $1 in
+        # Debian's packages belong to Debian's interpreter, which need not be the first in the path.
+        python3-kafka) /usr/bin/python3 -c 'import kafka' ;;
+        python3-gssapi) /usr/bin/python3 -c 'import gssapi' ;;
+        python3-confluent-kafka) /usr/bin/python3 -c 'import confluent_kafka' ;;
+        openjdk-17-jdk-headless) command -v java && command -v javac ;;
+        # Without -q: grep would stop reading, and ldconfig fail for it.
+        liblz4-1) PATH=$PATH:/sbin ldconfig -p | grep 'liblz4\.so\.1' ;;
+        libzstd1) PATH=$PATH:/sbin ldconfig -p | grep 'libzstd\.so\.1' ;;
+        iproute2) command -v ip || [ -x /usr/sbin/ip ] ;;
+        krb5-kdc) [ -x /usr/sbin/krb5kdc ] ;;
+        krb5-admin-server) [ -x /usr/sbin/kadmin.local ] ;;
+        libsasl2-modules-gssapi-mit) compgen -G "/usr/lib*/*/sasl2/libgssapiv2.so*" ;;
+        *) command -v "$1" ;;
+    esac >/dev/null 2>&1
+}
+
+missing_packages() {
+    local package
+    for package in "${system_packages[@]}"; do is_there "$package" || echo "$package"; done
+}
+
+install_packages() {
+    local as_root=() package wanted=()
+    [ "$(id -u)" = 0 ] || as_root=(sudo)
+    local apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends)
+    for package; do [ "$package" = prometheus ] || wanted+=("$package"); done
+    if ! "${apt[@]}" install "${wanted[@]}"; then
+        "${apt[@]}" update
+        # One by one, so that a package this system does not have costs only itself.
+        for package in "${wanted[@]}"; do "${apt[@]}" install "$package"; done
+    fi
+    # Unpacked instead of installed, because Debian's package would start a server.
+    if ! is_there prometheus; then
+        mkdir -p "$prometheus"
+        (cd "$prometheus" && { apt-get download prometheus || { "${apt[@]}" update && apt-get download prometheus; }; } && dpkg --extract prometheus_*.deb .)
+    fi
+}
+
+provide_system_packages() {
+    local missing
+    prometheus=$PWD/artifacts/prometheus
+    PATH=$PATH:$prometheus/usr/bin
+    missing=$(echo $(missing_packages))
+    if [ -n "$missing" ] && [ -n "$install" ]; then
+        note "installing $missing"
+        install_packages $missing >"$results/apt.log" 2>&1
+        missing=$(echo $(missing_packages))
+        [ -z "$missing" ] || note "could not install everything: see $results/apt.log"
+    fi
+    if [ -n "$missing" ]; then
+        note "NOT INSTALLED: $missing"
+        note "The tests that need these are skipped. On Debian, --install installs them."
+    fi
+}
