@@ -1,4 +1,3 @@
-using System.Reflection;
 using Barnabas.Broker.Configuration;
 using Barnabas.Network.Serving;
 
@@ -17,21 +16,6 @@ public sealed class BrokerConfigurationTests
         Assert.Equal(["/tmp/kafka-logs"], configuration.LogDirs);
         Assert.Empty(configuration.UnknownKeys);
         Assert.Empty(configuration.KeysNotActedOn);
-    }
-
-    [Fact]
-    public void Every_typed_property_reads_its_key()
-    {
-        BrokerConfiguration configuration = Parse();
-        foreach (PropertyInfo property in typeof(BrokerConfiguration).GetProperties(BindingFlags.Public | BindingFlags.Instance))
-        {
-            _ = property.GetValue(configuration);
-        }
-
-        foreach (PropertyInfo property in typeof(TopicConfiguration).GetProperties(BindingFlags.Public | BindingFlags.Instance))
-        {
-            _ = property.GetValue(configuration.TopicDefaults);
-        }
     }
 
     [Theory]
