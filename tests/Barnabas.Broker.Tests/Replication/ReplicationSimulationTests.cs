@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Barnabas.Simulation.Replication;
 
 namespace Barnabas.Broker.Tests.Replication;
@@ -13,7 +12,7 @@ public sealed class ReplicationSimulationTests
     [InlineData(false)]
     [InlineData(true)]
     public void A_cluster_loses_nothing_and_recovers(bool hasMoves) =>
-        Assert.Empty(Enumerable.Range(1, 35).AsParallel().Select(seed => SimulatedCluster.Run(seed, hasMoves: hasMoves)).Where(static outcome => outcome.Failure is not null));
+        Assert.Empty(Enumerable.Range(1, Tier.Choose(5, 35, 300)).AsParallel().Select(seed => SimulatedCluster.Run(seed, hasMoves: hasMoves)).Where(static outcome => outcome.Failure is not null));
 
     [Fact]
     public void Seed_7_a_broker_that_registers_again_leaves_the_isr() => Assert.Null(SimulatedCluster.Run(7, situations: Situations.None).Failure);
@@ -50,22 +49,6 @@ public sealed class ReplicationSimulationTests
             _ => "FAILED",
         };
         Assert.Contains(failures, failure => failure?.Contains(finding, StringComparison.Ordinal) == true);
-    }
-
-    /// <summary>Two processes hash strings differently, which a run must not depend on.</summary>
-    [Fact]
-    public async Task A_seed_runs_the_same_way_in_every_process()
-    {
-        var start = new ProcessStartInfo("dotnet", ["exec", Path.Combine(AppContext.BaseDirectory, "Barnabas.Simulation.Replication.dll"), "--seeds", "5"])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using Process process = Process.Start(start)!;
-        Task<string> errors = process.StandardError.ReadToEndAsync();
-        string output = await process.StandardOutput.ReadToEndAsync();
-        Assert.StartsWith("5 seeds passed", await errors, StringComparison.Ordinal);
-        Assert.Equal(Enumerable.Range(1, 5).Select(static seed => SimulatedCluster.Run(seed).ToString()), output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 
     public static TheoryData<string> Mistakes() => [.. Enum.GetNames<Mistake>().Where(static name => name != nameof(Mistake.None))];

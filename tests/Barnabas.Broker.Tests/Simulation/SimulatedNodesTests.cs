@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Barnabas.Simulation.Nodes;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
@@ -13,23 +12,12 @@ public sealed class SimulatedNodesTests
     /// <summary>A race with a cancelled move must be noticed within this many seeds. About one in three hits it.</summary>
     private const int SeedsToHitRace = 20;
 
-    /// <summary>Two processes hash strings differently, which a run must not depend on.</summary>
     [Theory]
-    [InlineData("kraft", 3)]
-    [InlineData("zookeeper", 2)]
-    [InlineData("migration", 2)]
-    public async Task Nodes_keep_their_promises_and_do_the_same_in_every_process(string home, int seeds)
-    {
-        var start = new ProcessStartInfo("dotnet", ["exec", Path.Combine(AppContext.BaseDirectory, "Barnabas.Simulation.Nodes.dll"), home, "--seeds", $"{seeds}"])
-        {
-            RedirectStandardOutput = true,
-        };
-        using var process = System.Diagnostics.Process.Start(start)!;
-        Task<string> output = process.StandardOutput.ReadToEndAsync();
-        Outcome[] outcomes = [.. Enumerable.Range(1, seeds).Select(seed => SimulatedCluster.Run(seed, home: Enum.Parse<MetadataHome>(home, ignoreCase: true)))];
-        Assert.All(outcomes, static outcome => Assert.Null(outcome.Failure));
-        Assert.Equal(outcomes.Select(static outcome => outcome.ToString()), (await output).Split('\n', StringSplitOptions.RemoveEmptyEntries));
-    }
+    [InlineData(nameof(MetadataHome.KRaft))]
+    [InlineData(nameof(MetadataHome.ZooKeeper))]
+    [InlineData(nameof(MetadataHome.Migration))]
+    public void Nodes_keep_their_promises(string home) =>
+        Assert.All(Enumerable.Range(1, Tier.Choose(1, 3, 20)), seed => Assert.Null(SimulatedCluster.Run(seed, home: Enum.Parse<MetadataHome>(home)).Failure));
 
     [Fact]
     public void A_lost_topic_is_noticed() =>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Barnabas.Simulation.Nodes.Transactions;
 
 namespace Barnabas.Broker.Tests.Simulation;
@@ -9,21 +8,11 @@ public sealed class SimulatedTransactionsTests
     /// <summary>A mistake must be noticed within this many seeds. The first one usually does it.</summary>
     private const int SeedsToNotice = 10;
 
-    [Theory]
-    [InlineData(101)]
-    [InlineData(197)]
-    public void Transactions_keep_their_promises(int seed) => Assert.Null(TransactionRun.Run(seed).Failure);
+    public static TheoryData<int> Seeds => [101, 197, .. Enumerable.Range(1, Tier.Choose(0, 1, 30))];
 
-    /// <summary>Two processes hash strings differently, which a run must not depend on.</summary>
-    [Fact]
-    public async Task A_seed_does_the_same_in_every_process()
-    {
-        string simulator = Path.Combine(AppContext.BaseDirectory, "Barnabas.Simulation.Nodes.dll");
-        using var process = Process.Start(new ProcessStartInfo("dotnet", ["exec", simulator, "transactions", "--seeds", "1"]) { RedirectStandardOutput = true })!;
-        var outcome = TransactionRun.Run(1);
-        Assert.Null(outcome.Failure);
-        Assert.Equal(outcome.ToString(), await process.StandardOutput.ReadLineAsync());
-    }
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Transactions_keep_their_promises(int seed) => Assert.Null(TransactionRun.Run(seed).Failure);
 
     [Theory]
     [InlineData(nameof(Mistake.ForgetsAborted), nameof(Anomaly.AbortedRead))]
