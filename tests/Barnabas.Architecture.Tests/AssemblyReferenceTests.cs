@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 
@@ -36,6 +37,17 @@ public sealed class AssemblyReferenceTests
         ["Metadata"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Coordination"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Broker"] = ["Microsoft.Extensions.Logging.Abstractions", "Microsoft.IdentityModel.JsonWebTokens", "Microsoft.IdentityModel.Tokens"],
+        ["Client"] = ["Microsoft.Extensions.Logging.Abstractions"],
+        ["Client.Hosting"] =
+        [
+            "Microsoft.Extensions.Configuration.Abstractions", "Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks",
+            "Microsoft.Extensions.Diagnostics.HealthChecks.Abstractions", "Microsoft.Extensions.Hosting.Abstractions", "Microsoft.Extensions.Logging.Abstractions",
+        ],
+        ["Monitoring"] = ["Microsoft.Extensions.Logging.Abstractions", "OpenTelemetry", "OpenTelemetry.Api", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "Prometheus.NetStandard"],
+        ["Console"] = ["Microsoft.AspNetCore.*", "Microsoft.Extensions.Features", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options", "Microsoft.Extensions.Primitives"],
+        ["Testing"] = ["Microsoft.Extensions.Logging.Abstractions"],
+        ["Tools"] = ["Microsoft.Extensions.Logging.Abstractions", "Spectre.Console", "Spectre.Console.Ansi", "System.CommandLine"],
+        ["Cli"] = ["Microsoft.Extensions.Logging", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Logging.Console", "Microsoft.Extensions.Options", "System.CommandLine"],
     };
 
     public static TheoryData<string> Assemblies() =>
@@ -52,17 +64,12 @@ public sealed class AssemblyReferenceTests
 
     [Theory]
     [MemberData(nameof(Assemblies))]
-    public void An_assembly_of_the_broker_uses_only_its_packages(string name)
+    public void An_assembly_uses_only_its_packages(string name)
     {
-        if (!AllowedPackages.TryGetValue(name, out string[]? packages))
-        {
-            return;
-        }
-
         // The shared framework's assemblies lie beside the core library; what is not there came in a package.
         string framework = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         IEnumerable<string> foreign = References(name).Where(reference => !reference.StartsWith("Barnabas.", StringComparison.Ordinal) && !File.Exists(Path.Combine(framework, reference + ".dll")));
-        Assert.Empty(foreign.Except(packages));
+        Assert.All(foreign, reference => Assert.Contains(AllowedPackages[name], allowed => FileSystemName.MatchesSimpleExpression(allowed, reference)));
     }
 
     [Theory]

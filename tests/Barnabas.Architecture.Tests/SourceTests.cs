@@ -22,7 +22,11 @@ public sealed partial class SourceTests
     public void There_are_no_regions() => Assert.Empty(Containing(Region(), "src", "tests", "tools", "benchmarks", "samples"));
 
     [Fact]
-    public void No_exception_is_swallowed() => Assert.Empty(Containing(EmptyCatch(), "src", "tools"));
+    public void No_catch_is_empty() => Assert.Empty(Containing(EmptyCatch(), "src", "tools"));
+
+    /// <summary>A comment excuses an empty catch only if it names the exceptions that it expects, by type or by filter.</summary>
+    [Fact]
+    public void No_catch_of_every_exception_has_only_a_comment() => Assert.Empty(Containing(CatchAllWithComment(), "src", "tools"));
 
     [Fact]
     public void Usings_are_in_order_those_of_System_first() => Assert.DoesNotContain(
@@ -47,6 +51,9 @@ public sealed partial class SourceTests
     [GeneratedRegex(@"^using ([\w.]+);", RegexOptions.Multiline)]
     private static partial Regex Using();
 
-    [GeneratedRegex(@"catch\s*(\(\s*(System\.)?Exception[^)]*\)\s*)?\{\s*\}")]
+    [GeneratedRegex(@"\bcatch\b[^\n]*\s*\{\s*\}\s*\n")]
     private static partial Regex EmptyCatch();
+
+    [GeneratedRegex(@"\bcatch\s*(\(\s*(System\.)?Exception\b[^)]*\)\s*)?\{(\s*//[^\n]*\n)+\s*\}")]
+    private static partial Regex CatchAllWithComment();
 }

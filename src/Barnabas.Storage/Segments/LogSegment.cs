@@ -444,13 +444,13 @@ internal sealed class LogSegment
 
     private void CutBack(int size)
     {
-        // Ignore a failure: bytes above the published size are never read, the next append overwrites them, and recovery recognizes torn bytes by their CRC.
         try
         {
             Log.SetLength(size);
         }
         catch (IOException)
         {
+            // Harmless: bytes above the published size are never read, the next append overwrites them, and recovery recognizes torn bytes by their CRC.
         }
     }
 
