@@ -10,7 +10,8 @@ if [ $# -ne 1 ] || [[ $1 == -* ]]; then
 fi
 
 self=$(readlink -f "${BASH_SOURCE[0]}")
-. "${self%/*}/../bin/build-if-stale.sh"
+root=$(cd "${self%/*}/.." && pwd)
+built=$("$root/bin/build.sh")
 
 mkdir -p "$1/bin" "$1/config"
 rm -rf "$1/libs.new"
@@ -18,6 +19,7 @@ cp -R "$built" "$1/libs.new"
 rm -rf "$1/libs"
 mv "$1/libs.new" "$1/libs"
 cp "$root"/bin/*.sh "$root/bin/barnabas" "$1/bin/"
+rm "$1/bin/build.sh"
 cp "$root/LICENSE" "$1/"
 cp "$root/config/grafana-dashboard.json" "$1/config/"
 [ -e "$1/config/server.properties" ] || cp "$root/config/server.properties" "$1/config/"

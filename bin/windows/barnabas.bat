@@ -15,6 +15,6 @@ set "stamp="
 if exist "%built%.commit" set /p stamp=<"%built%.commit"
 if exist "%built%\barnabas.exe" if "%stamp%"=="%commit%" exit /b 0
 echo Building the broker and the tools (only when the sources changed)... 1>&2
-dotnet publish "%root%\src\Barnabas.Cli" --configuration Release --use-current-runtime --self-contained false --nologo --verbosity quiet --output "%built%" -p:ArtifactsPath="%root%\artifacts\server-build" -p:PublishReadyToRun=true 1>&2 || exit /b 1
+dotnet publish "%root%\src\Barnabas.Cli" --configuration Release --use-current-runtime --self-contained false --nologo --verbosity minimal --output "%built%" -p:ArtifactsPath="%root%\artifacts\server-build" -p:GenerateDocumentationFile=false -p:EnableNETAnalyzers=false -p:EnforceCodeStyleInBuild=false -p:PublishReadyToRun=true 1>&2 || exit /b 1
 >"%built%.commit" echo %commit%
 exit /b 0
