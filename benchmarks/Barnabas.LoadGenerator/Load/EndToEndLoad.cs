@@ -13,7 +13,7 @@ internal sealed class EndToEndLoad(Server server, LoadScenario scenario, string 
     private const int LongPollMs = 500;
 
     /// <summary>How long records may be on their way after the last one was sent.</summary>
-    private static readonly TimeSpan Drain = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Drain = TimeSpan.FromMinutes(2);
 
     private long _sent;
     private long _arrived;
@@ -77,7 +77,7 @@ internal sealed class EndToEndLoad(Server server, LoadScenario scenario, string 
     /// <summary>A thread of its own, because timers are too coarse for ten thousand sends a second.</summary>
     private void Send(LoadConnection[] producers, byte[] batch, int valueInBatch, TimeSpan time, CancellationToken cancellation)
     {
-        byte[][] frames = [.. producers.Select((_, i) => PreparedRequests.Produce(topic, i % scenario.Partitions, batch))];
+        byte[][] frames = [.. producers.Select((_, i) => PreparedRequests.Produce(topic, i % scenario.Partitions, batch, server.Acks))];
         int batchInFrame = frames[0].AsSpan().IndexOf(batch);
         long began = Stopwatch.GetTimestamp();
         for (int nth = 0; !cancellation.IsCancellationRequested; nth++)

@@ -3,7 +3,7 @@ namespace Barnabas.LoadGenerator.Load;
 /// <summary>What a scenario does.</summary>
 public enum LoadKind
 {
-    /// <summary>Sends batches with acks=1; latency is from send to acknowledgement.</summary>
+    /// <summary>Sends batches; latency is from send to acknowledgement.</summary>
     Produce,
 
     /// <summary>Reads a filled topic again and again; latency is that of a request.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -38,10 +39,10 @@ public sealed class LoadRunner(Server server, TimeSpan time, TimeSpan warmUp)
         }
 
         await MeasureAsync(scenario, members, warmUpTopic, warmUp, cancellation);
-        var cpuBefore = ProcessUse.Cpu(server.ProcessId);
+        var cpuBefore = ProcessUse.Cpu(server.ProcessIds);
         var measure = await MeasureAsync(scenario, members, topic, time, cancellation);
         var result = new LoadResult(
-            measure.Requests, measure.Bytes, measure.Elapsed, measure.SortedLatencies(), ProcessUse.Cpu(server.ProcessId) - cpuBefore, ProcessUse.ResidentBytes(server.ProcessId));
+            measure.Requests, measure.Bytes, measure.Elapsed, measure.SortedLatencies(), ProcessUse.Cpu(server.ProcessIds) - cpuBefore, ProcessUse.ResidentBytes(server.ProcessIds));
         await DeleteAsync([.. new[] { topic, warmUpTopic }.Distinct()], cancellation);
         return result;
     }
@@ -58,7 +59,8 @@ public sealed class LoadRunner(Server server, TimeSpan time, TimeSpan warmUp)
     private async Task CreateAsync(string topic, int partitions, CancellationToken cancellation)
     {
         await using var connection = await ConnectAsync(cancellation);
-        var request = new CreateTopicsRequest { TimeoutMs = TimeoutMs, Topics = [new() { Name = topic, NumPartitions = partitions, ReplicationFactor = 1 }] };
+        await WaitForReplicasAsync(connection, cancellation);
+        var request = new CreateTopicsRequest { TimeoutMs = TimeoutMs, Topics = [Describe(topic, partitions)] };
         var created = await AskAsync(connection, request, CreateTopicsVersion, cancellation);
         if (created.Topics[0].ErrorCode != ErrorCode.None)
         {
@@ -74,6 +76,39 @@ public sealed class LoadRunner(Server server, TimeSpan time, TimeSpan warmUp)
             {
                 return;
             }
+        }
+    }
+
+    private CreateTopicsRequest.CreatableTopic Describe(string topic, int partitions) => server.Replicas.Count == 0
+        ? new() { Name = topic, NumPartitions = partitions, ReplicationFactor = 1 }
+        : new()
+        {
+            Name = topic,
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Assignments = [.. Enumerable.Range(0, partitions).Select(i => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = i, BrokerIds = [.. server.Replicas] })],
+        };
+
+    /// <summary>A broker that has just started may listen before the controller counts it as alive, and would then be left out of the ISR.</summary>
+    private async Task WaitForReplicasAsync(KafkaConnection connection, CancellationToken cancellation)
+    {
+        long began = Stopwatch.GetTimestamp();
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (true)
+        {
+            var metadata = await AskAsync(connection, new MetadataRequest { Topics = [] }, MetadataVersion, cancellation);
+            int[] missing = [.. server.Replicas.Except(metadata.Brokers.Select(static broker => broker.NodeId))];
+            if (missing.Length == 0)
+            {
+                return;
+            }
+
+            if (Stopwatch.GetElapsedTime(began).TotalMilliseconds > TimeoutMs)
+            {
+                throw new TimeoutException($"The cluster of {server.Name} has no broker with the id {string.Join(" or ", missing)}.");
+            }
+
+            await timer.WaitForNextTickAsync(cancellation);
         }
     }
 

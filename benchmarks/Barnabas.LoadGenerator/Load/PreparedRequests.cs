@@ -26,10 +26,10 @@ internal static class PreparedRequests
         return writer.WrittenSpan.ToArray();
     }
 
-    public static byte[] Produce(string topic, int partition, byte[] batch) => Frame(
+    public static byte[] Produce(string topic, int partition, byte[] batch, short acks) => Frame(
         new ProduceRequest
         {
-            Acks = 1,
+            Acks = acks,
             TimeoutMs = TimeoutMs,
             TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = new RecordData(batch) }] }],
         },

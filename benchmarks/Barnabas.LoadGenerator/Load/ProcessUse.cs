@@ -2,20 +2,17 @@ using System.Diagnostics;
 
 namespace Barnabas.LoadGenerator.Load;
 
-/// <summary>What a broker's process on this machine has used. Stateless; null where no process is named.</summary>
+/// <summary>What processes on this machine have used together; null if no process is named. Stateless.</summary>
 internal static class ProcessUse
 {
-    public static TimeSpan? Cpu(int? processId)
-    {
-        using var process = Find(processId);
-        return process?.TotalProcessorTime;
-    }
+    public static TimeSpan? Cpu(IReadOnlyList<int> processIds) =>
+        Sum(processIds, static process => process.TotalProcessorTime.Ticks) is { } ticks ? TimeSpan.FromTicks(ticks) : null;
 
-    public static long? ResidentBytes(int? processId)
-    {
-        using var process = Find(processId);
-        return process?.WorkingSet64;
-    }
+    public static long? ResidentBytes(IReadOnlyList<int> processIds) => Sum(processIds, static process => process.WorkingSet64);
 
-    private static Process? Find(int? processId) => processId is { } id ? Process.GetProcessById(id) : null;
+    private static long? Sum(IReadOnlyList<int> processIds, Func<Process, long> figure) => processIds.Count == 0 ? null : processIds.Sum(id =>
+    {
+        using var process = Process.GetProcessById(id);
+        return figure(process);
+    });
 }

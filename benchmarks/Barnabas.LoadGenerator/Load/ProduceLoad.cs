@@ -38,7 +38,7 @@ internal sealed class ProduceLoad(Server server, LoadScenario scenario, string t
     private async Task<LatencyRecorder> LoopAsync(int partition, byte[] batch, CancellationToken over, CancellationToken cancellation)
     {
         var recorder = new LatencyRecorder();
-        byte[] frame = PreparedRequests.Produce(topic, partition, batch);
+        byte[] frame = PreparedRequests.Produce(topic, partition, batch, server.Acks);
         using var connection = new LoadConnection();
         await connection.ConnectAsync(server, cancellation);
         var sent = new Queue<long>(scenario.InFlight);
