@@ -6,16 +6,21 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 bootstrap=$1 rounds=${2:-3}
-jars="${BARNABAS_REFERENCE:-$PWD/../shared}/peers/kafka-4.3"
+. benchmarks/apache-kafka.sh
 clients=${CLIENTS:-"librdkafka java barnabas barnabas-bytes"}
 rate=${RATE:-10000}
 work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
 for load in produce consume latency; do gcc -O2 -o "$work/$load" "benchmarks/librdkafka/$load.c" -lrdkafka -lpthread; done
-if [[ $clients == *java* ]]; then javac -d "$work" -cp "$jars/*" benchmarks/java/Load.java; fi
+if [[ $clients == *java* ]]; then
+    find_apache_kafka
+    javac -d "$work" -cp "$apache_classpath" benchmarks/java/Load.java
+fi
+# Otherwise the tools would be compiled in the background of the measurement.
+bin/build.sh >/dev/null
 dotnet build -c Release -v q --nologo benchmarks/Barnabas.ClientLoad | grep -E 'error|warning' || true
 ours=artifacts/bin/Barnabas.ClientLoad/release/barnabas-client-load
 
-java_load() { java -Xmx1g -cp "$work:$jars/*" -Dlog4j2.level=ERROR Load "$@" 2>/dev/null; }
+java_load() { java -Xmx1g -cp "$work:$apache_classpath" -Dlog4j2.level=ERROR Load "$@" 2>/dev/null; }
 partitions() { echo "${1##*-}"; }
 
 produce() { # client topic records size codec batch

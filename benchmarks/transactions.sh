@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # transactions.sh [ROUNDS]: transactions on one node of ours and one of Apache Kafka 4.3 (from $BARNABAS_REFERENCE), in alternating rounds. Prints
-# every round, and then the ratios of the medians. Needs gcc and librdkafka-dev, and the ports PORT, PORT + 1 and PORT + 1001. The loads:
+# every round, and then the ratios of the medians. Needs gcc and librdkafka-dev, and four ports from PORT on. The loads:
 #   small        16 producers of ours; a transaction is 10 records of 100 bytes for 3 partitions
 #   large        one transaction of 500,000 records of 1 KiB
 #   single       one producer of ours, with small transactions
@@ -10,16 +10,9 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 export LC_ALL=C
 rounds=${1:-3} port=${PORT:-29192}
-apache="${BARNABAS_REFERENCE:-$PWD/../shared}/peers/bin/kafka"
-work=$(mktemp -d)
-declare -A pid address=([barnabas]="127.0.0.1:$port" [apache]="127.0.0.1:$((port + 1))")
-
-finish() {
-    "$apache" kill "$work/apache"
-    if [ -n "${pid[barnabas]:-}" ]; then kill "${pid[barnabas]}" && wait "${pid[barnabas]}" || true; fi
-    rm -rf "$work"
-}
-trap finish EXIT
+. benchmarks/brokers.sh
+find_apache_kafka
+declare -A address=([barnabas]="127.0.0.1:$port" [apache]="127.0.0.1:$((port + 2))")
 
 ours() { artifacts/bin/Barnabas.ClientLoad/release/barnabas-client-load transact --topic bench --partitions 3 --bootstrap-server "$@"; }
 small() { ours "$1" --producers 16 --records 10 --size 100 --seconds "${2:-4}" --warm-up-seconds 2; }
@@ -39,14 +32,11 @@ median() { grep "^$1 *on $2" "$work/rounds" | awk "{ print \$$3 }" | sort -g | s
 ratio() { awk -v what="$1" -v a="$2" -v b="$3" 'BEGIN { printf "%s: %s / %s = %.2f\n", what, a, b, a / b }'; }
 
 gcc -O2 -o "$work/transact" benchmarks/librdkafka/transact.c -lrdkafka
-dotnet build -c Release -v q --nologo benchmarks/Barnabas.ClientLoad >"$work/log" || { cat "$work/log"; exit 1; }
-bin/barnabas topics --version
-bin/barnabas server start config/server.properties --override "listeners=PLAINTEXT://${address[barnabas]}" --override "log.dirs=$work/barnabas" >"$work/barnabas.log" &
-pid[barnabas]=$!
-"$apache" start "$work/apache" "port=$((port + 1))" >"$work/log"
-pid[apache]=$(<"$work/apache/node-1/pid")
+build Barnabas.ClientLoad
+start_single barnabas "$barnabas" "$port"
+start_single apache apache $((port + 2))
 for broker in barnabas apache; do
-    bin/barnabas topics --bootstrap-server "${address[$broker]}" --create --topic bench --partitions 3
+    "$barnabas" topics --bootstrap-server "${address[$broker]}" --create --topic bench --partitions 3
     large "${address[$broker]}"
     small "${address[$broker]}" "${WARM_UP:-60}"
 done >"$work/log"

@@ -2,7 +2,9 @@
 # What many partitions cost three brokers in ZooKeeper mode, on our ZooKeeper server: docs/design/zookeeper-mode.md.
 # Usage: benchmarks/zookeeper-mode.sh [TOPICS of 1000 partitions, default 10]
 set -euo pipefail
-barnabas=${BARNABAS:-$(dirname "${BASH_SOURCE[0]}")/../bin/barnabas}
+bin=$(dirname "${BASH_SOURCE[0]}")/../bin
+[ -n "${BARNABAS:-}" ] || "$bin/build.sh" >/dev/null
+barnabas=${BARNABAS:-$bin/barnabas}
 port=${PORT:-24180}
 work=$(mktemp -d)
 pids=()
