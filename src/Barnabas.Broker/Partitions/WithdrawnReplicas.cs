@@ -11,6 +11,7 @@ internal sealed class WithdrawnReplicas
 {
     private volatile ImmutableHashSet<TopicPartition> _unwritable = [];
     private volatile ImmutableHashSet<TopicPartition> _tiered = [];
+    private ImmutableHashSet<TopicPartition> _noLongerTiered = [];
 
     /// <summary>
     /// The directory id of a withdrawn replica whose log could not be created. Like LOST it is not online for any controller. But it hides no records, so the replica
@@ -32,8 +33,19 @@ internal sealed class WithdrawnReplicas
     public ImmutableHashSet<TopicPartition> Tiered
     {
         get => _tiered;
-        set => _tiered = value;
+        set
+        {
+            var ended = _tiered.Except(value);
+            _tiered = value;
+            ImmutableInterlocked.Update(ref _noLongerTiered, static (known, ended) => known.Union(ended), ended);
+        }
     }
+
+    /// <summary>
+    /// The replicas that have left <see cref="Tiered"/> since the last call. However briefly they were in it, the controller may have asked meanwhile, and then
+    /// takes them for lost until it is told otherwise.
+    /// </summary>
+    public ImmutableHashSet<TopicPartition> TakeNoLongerTiered() => Interlocked.Exchange(ref _noLongerTiered, []);
 
     public bool Contains(TopicPartition id) => _unwritable.Contains(id) || _tiered.Contains(id);
 }

@@ -1,6 +1,9 @@
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.Partitions;
 
@@ -78,6 +81,26 @@ public sealed class TieredTopicTests
 
         await ConfigureAsync(site, "false");
         await QuorumSite.UntilAsync(() => site[1].Image.Topics.Partition(Topic, 0) is { Leader: >= 0, Isr.Length: 2 });
+    }
+
+    [Fact]
+    public async Task Replica_that_was_tiered_only_between_two_checks_is_reported_back()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 1);
+        await site.CreateTopicAsync(Topic, 1);
+        await site.ProduceAsync(1, Topic);
+        using var logs = LogManager.Open(new() { LogDirectories = [site.DirectoryOf("spare")], Context = new(TimeProvider.System, new(1)) });
+        WithdrawnReplicas withdrawn = new();
+        List<TopicPartition> reported = [];
+        ReplicaHandover handover = new(
+            1, site[1].Partitions, new(logs, site.Disk), withdrawn, replicas => reported.AddRange(replicas.Select(static replica => replica.Id)), NullLogger.Instance);
+
+        withdrawn.Tiered = [new(Topic, 0)];
+        withdrawn.Tiered = [];
+        handover.Check(site[1].Image.Topics, []);
+        handover.Check(site[1].Image.Topics, []);
+
+        Assert.Equal([new(Topic, 0)], reported);
     }
 
     private static async Task ConfigureAsync(ZooKeeperSite site, string isTiered)
