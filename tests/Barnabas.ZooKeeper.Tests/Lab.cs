@@ -6,30 +6,13 @@ using Barnabas.ZooKeeper.Shell;
 
 namespace Barnabas.ZooKeeper.Tests;
 
-/// <summary>The base of tests that start servers, clients and programs. It stops them all and deletes their files.</summary>
+/// <summary>The base of tests that start servers and clients in this process. It stops them all and deletes their files.</summary>
 public abstract class Lab : IAsyncDisposable
 {
     internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    private static readonly DirectoryInfo Output = new(AppContext.BaseDirectory);
-
     private readonly ConcurrentStack<IAsyncDisposable> _started = new();
     private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("barnabas-zookeeper-");
-
-    internal static string Repository => Path.GetFullPath("../../../..", Output.FullName);
-
-    internal static string Executable => Environment.GetEnvironmentVariable("BARNABAS_EXECUTABLE") ?? Path.Combine(Repository, "artifacts/bin/Barnabas.Cli", Output.Name, "barnabas");
-
-    /// <summary>Skips the test if Apache's programs are not there.</summary>
-    internal static string ClassPath
-    {
-        get
-        {
-            string peers = Path.Combine(Environment.GetEnvironmentVariable("BARNABAS_REFERENCE") ?? Path.Combine(Repository, "../shared"), "peers");
-            Assert.SkipUnless(Directory.Exists(Path.Combine(peers, "kafka-3.9")), $"Apache Kafka 3.9 is not in {peers} (BARNABAS_REFERENCE).");
-            return $"{peers}/conf/3.9:{peers}/kafka-3.9/*";
-        }
-    }
 
     public async ValueTask DisposeAsync()
     {
@@ -102,25 +85,6 @@ public abstract class Lab : IAsyncDisposable
     /// <summary>Starts our server in this process.</summary>
     internal async Task<ZooKeeperServer> StartAsync(ServerFiles server, string javaOptions = "") =>
         Own(await ZooKeeperServer.StartAsync(ZooKeeperConfiguration.Read(server.Configuration, _ => javaOptions).Options));
-
-    internal ChildProcess Spawn(ServerFiles server) => Own(new ChildProcess(Executable, ["zookeeper", "start", server.Configuration]));
-
-    internal ChildProcess SpawnApache(ServerFiles server, params string[] javaOptions) =>
-        Java([.. javaOptions, "-Dzookeeper.jmx.log4j.disable=true", "org.apache.zookeeper.server.quorum.QuorumPeerMain", server.Configuration]);
-
-    internal ChildProcess Java(string[] arguments, string input = "") =>
-        Run("java", ["-Xmx256m", .. Jvm.Flags, "-Dfile.encoding=UTF-8", "-cp", ClassPath, .. arguments], input);
-
-    internal ChildProcess Run(string program, string[] arguments, string input = "")
-    {
-        Assert.SkipUnless(Environment.GetEnvironmentVariable("PATH")!.Split(':').Any(folder => File.Exists(Path.Combine(folder, program))), $"{program} is not installed.");
-        return Own(new ChildProcess(program, arguments, input));
-    }
-
-    /// <summary>Runs Apache's shell, and leaves its log lines out.</summary>
-    internal async Task<(int ExitCode, string Out, string Error)> ApacheShellAsync(string[] arguments, string input = "", params string[] javaOptions) => await Java(
-        [.. javaOptions, $"-Dlog4j.configuration=file:{Write("log4j.rootLogger=OFF")}", "org.apache.zookeeper.ZooKeeperMainWithTlsSupportForKafka", "-server", .. arguments],
-        input).ResultAsync();
 
     internal async Task<TestSession> ConnectAsync(string address, Func<ZooKeeperClientOptions, ZooKeeperClientOptions>? change = null)
     {

@@ -16,11 +16,11 @@ public static class JavaCommand
         return Describe(version, [$"-Xmx{heap}", .. archive is null ? (string[])[] : [$"-XX:SharedArchiveFile={archive}"]], main, arguments);
     }
 
-    /// <summary>The same with flags of the caller's, and without the archive.</summary>
+    /// <summary>The same with flags of the caller's, which override the usual ones, and without the archive.</summary>
     public static string[] Describe(string version, IEnumerable<string> flags, string main, IEnumerable<string> arguments)
     {
         string logging = version == "3.9" ? $"-Dlog4j.configuration=file:{Settings}/log4j.properties" : $"-Dlog4j2.configurationFile={Settings}/log4j2.properties";
-        return [.. Jvm.Flags, .. flags, logging, "-cp", ClassPath(version), main, .. arguments];
+        return [.. Jvm.Flags, logging, .. flags, "-cp", ClassPath(version), main, .. arguments];
     }
 
     /// <summary>Every file by name and in order, because the archive counts only for the class path that it was made with.</summary>

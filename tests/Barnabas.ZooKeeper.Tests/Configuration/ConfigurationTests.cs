@@ -7,7 +7,7 @@ public sealed class ConfigurationTests : Lab
     [Fact]
     public void Every_key_of_the_shipped_file_has_an_effect()
     {
-        var shipped = ZooKeeperConfiguration.Read(Path.Combine(Repository, "config/zookeeper.properties"), _ => null);
+        var shipped = ZooKeeperConfiguration.Read(Path.Combine(Repository.Root, "config/zookeeper.properties"), _ => null);
         Assert.Equal(("/tmp/zookeeper", 2181), (shipped.Options.DataDirectory, shipped.Options.Serving.Port));
         Assert.Empty(shipped.Ignored);
     }

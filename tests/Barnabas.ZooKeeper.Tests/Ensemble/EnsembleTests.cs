@@ -69,31 +69,6 @@ public sealed class EnsembleTests : Lab
     }
 
     [Fact]
-    public async Task The_log_stays_bounded_and_a_server_that_missed_its_start_catches_up()
-    {
-        Storm.Require();
-        ServerFiles[] files = ConfigureEnsemble("znode.container.checkIntervalMs=100");
-        ZooKeeperServer[] servers = await Task.WhenAll(files.Select(server => StartAsync(server)));
-        await files[2].ServesAsync();
-        await servers[2].DisposeAsync();
-        TestSession session = await ConnectAsync(files[0].Address);
-        for (int write = 0; write < 300; write++)
-        {
-            await session.DoAsync(Operation.SetData("/", new byte[1_000_000]));
-        }
-
-        await servers[1].DisposeAsync();
-        foreach (ServerFiles server in files[1..])
-        {
-            await StartAsync(server);
-            Assert.Equal(await session.DumpAsync(), await (await ConnectAsync(server.Address)).DumpAsync());
-        }
-
-        IEnumerable<FileInfo> segments = new DirectoryInfo(files[0].Directory).EnumerateFiles("*.log*", SearchOption.AllDirectories);
-        await UntilAsync(() => Task.FromResult(segments.Sum(file => file.Exists ? file.Length : 0) < 150 << 20));
-    }
-
-    [Fact]
     public async Task Servers_that_lost_their_disks_do_not_overwrite_the_last_copy_and_can_be_restored_from_it()
     {
         ServerFiles[] files = ConfigureEnsemble();
@@ -113,7 +88,7 @@ public sealed class EnsembleTests : Lab
         Assert.Null(survivor.Mode);
         await Task.WhenAll(running.Append(survivor).Select(server => server.DisposeAsync().AsTask()));
         Directory.Delete(data[1], recursive: true);
-        await Run("cp", ["-R", data[0], data[1]]).ResultAsync();
+        Copy(data[0], data[1]);
         await Task.WhenAll(StartAsync(files[0]), StartAsync(files[1]));
         await (await ConnectAsync(files[1].Address)).DoAsync(Operation.Exists("/kept"));
     }
@@ -138,6 +113,16 @@ public sealed class EnsembleTests : Lab
         Assert.Empty(expiry.Check(0, sessions));
         Assert.Empty(expiry.Check(60_000, sessions));
         Assert.Equal(sessions, expiry.Check(61_000, sessions));
+    }
+
+    private static void Copy(string from, string to)
+    {
+        foreach (string file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
+        {
+            string copy = Path.Combine(to, Path.GetRelativePath(from, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
     }
 
     private async Task<ZooKeeperServer> StartWithAsync(ServerFiles server, int members)

@@ -110,8 +110,8 @@ public sealed class ServerTests : Lab
         ZooKeeperServer server = await StartAsync(files);
         TestSession session = await ConnectAsync(server.Address);
         var random = new Random(1);
-        var operations = new Differential.RandomOperations(random);
-        for (int round = 0; round < (Storm.IsOn ? 5000 : 200); round++)
+        var operations = new RandomOperations(random);
+        for (int round = 0; round < Tier.Choose(50, 200, 5000); round++)
         {
             using FrameChannel channel = await FrameChannel.OpenAsync(Tcp.DialAsync, null, "127.0.0.1", files.Port, Threads.System, default);
             byte[] frame = OperationCodec.ToFrame(1, operations.Next());

@@ -1,7 +1,7 @@
 using Barnabas.ZooKeeper.Security;
 using Barnabas.ZooKeeper.Wire;
 
-namespace Barnabas.ZooKeeper.Tests.Differential;
+namespace Barnabas.ZooKeeper.Tests.Serving;
 
 /// <summary>Requests on a small tree, so that they collide, with a share of wrong ones.</summary>
 internal sealed class RandomOperations(Random random)

@@ -1,9 +1,10 @@
+using Barnabas.ZooKeeper.Tests;
 using Barnabas.ZooKeeper.Wire;
 
-namespace Barnabas.ZooKeeper.Tests.Differential;
+namespace Barnabas.ZooKeeper.EndToEnd.Tests.Differential;
 
 /// <summary>A broker of Apache Kafka 3.9 on our server.</summary>
-public sealed class ApacheKafkaTests : Lab
+public sealed class ApacheKafkaTests : ProcessLab
 {
     private readonly int _port = Ports.Next();
 
@@ -13,11 +14,12 @@ public sealed class ApacheKafkaTests : Lab
     public async Task A_broker_runs_and_the_shell_shows_it_and_it_keeps_its_session_when_our_server_takes_over(bool beginsOnApache)
     {
         Storm.Require(!beginsOnApache);
+        Assert.SkipUnless(Tool.OnPath("kcat"), "kcat is not installed (Debian: kcat).");
         ServerFiles files = Configure();
         ChildProcess first = beginsOnApache ? SpawnApache(files) : Spawn(files);
         await files.ServesAsync();
         string[] keys = ["broker.id=0", "zookeeper.session.timeout.ms=120000", "log.cleaner.enable=false"];
-        Java(["kafka.Kafka", Write([.. keys, $"listeners=PLAINTEXT://127.0.0.1:{_port}", $"log.dirs={NewPath()}", $"zookeeper.connect={files.Address}"])]);
+        Java([], "kafka.Kafka", [Write([.. keys, $"listeners=PLAINTEXT://127.0.0.1:{_port}", $"log.dirs={NewPath()}", $"zookeeper.connect={files.Address}"])]);
         TestSession session = await ConnectAsync(files.Address);
         await UntilAsync(async () => (await session.AskAsync(Operation.Exists("/controller"))).IsOk);
         await RoundTripAsync("orders");
@@ -36,15 +38,17 @@ public sealed class ApacheKafkaTests : Lab
 
     private async Task RoundTripAsync(string topic)
     {
-        string[] arguments = ["-b", $"127.0.0.1:{_port}", "-t", topic, "-m", "120"];
-        await UntilAsync(async () => (await Run("kcat", ["-L", .. arguments]).ResultAsync()).Out.Contains("leader 0"));
-        Assert.Equal(0, (await Run("kcat", ["-P", .. arguments], "one\ntwo\n").ResultAsync()).ExitCode);
-        Assert.Equal("one\ntwo\n", (await Run("kcat", ["-C", "-c", "2", .. arguments]).ResultAsync()).Out);
+        await UntilAsync(async () => (await KcatAsync("-L")).Out.Contains("leader 0"));
+        (await KcatAsync("-P", "one\ntwo\n")).Succeeded();
+        Assert.Equal("one\ntwo\n", (await KcatAsync("-C -c 2")).Out);
+
+        Task<ToolResult> KcatAsync(string mode, string? input = null) =>
+            Tool.RunAsync("kcat", [.. mode.Split(' '), "-b", $"127.0.0.1:{_port}", "-t", topic, "-m", "120"], input, bound: Patience);
     }
 
     private async Task ShowAsync(ServerFiles server, string topics)
     {
-        var shown = await Run(Executable, ["zookeeper", "shell", server.Address], "ls /\nget /brokers/ids/0\nget /controller\nls /brokers/topics\n").ResultAsync();
+        var shown = await Own(new ChildProcess(Executable, ["zookeeper", "shell", server.Address], "ls /\nget /brokers/ids/0\nget /controller\nls /brokers/topics\n")).ResultAsync();
         Assert.Equal((0, ""), (shown.ExitCode, shown.Error));
         Assert.Equal(
             $$"""

@@ -1,8 +1,9 @@
+using Barnabas.ZooKeeper.Tests;
 using Barnabas.ZooKeeper.Wire;
 
-namespace Barnabas.ZooKeeper.Tests.Differential;
+namespace Barnabas.ZooKeeper.EndToEnd.Tests.Differential;
 
-public sealed class ApacheEnsembleTests : Lab
+public sealed class ApacheEnsembleTests : ProcessLab
 {
     [Fact]
     public async Task Client_and_shell_outlive_the_leader_of_Apache_and_our_ensemble_imports_the_newest_of_its_copies()

@@ -1,9 +1,11 @@
+using Barnabas.ZooKeeper.Tests;
+using Barnabas.ZooKeeper.Tests.Serving;
 using Barnabas.ZooKeeper.Wire;
 
-namespace Barnabas.ZooKeeper.Tests.Differential;
+namespace Barnabas.ZooKeeper.EndToEnd.Tests.Differential;
 
 /// <summary>The same random requests, reconnects and ends of sessions on Apache ZooKeeper and on ours.</summary>
-public sealed class RandomWalkTests : Lab
+public sealed class RandomWalkTests : ProcessLab
 {
     private static readonly string?[] Logins = ["super:test", "ann:secret", null, "bob:other"];
 

@@ -1,23 +1,25 @@
 using System.Diagnostics;
+using Barnabas.ZooKeeper.Tests;
 using Barnabas.ZooKeeper.Wire;
 
-namespace Barnabas.ZooKeeper.Tests.Differential;
+namespace Barnabas.ZooKeeper.EndToEnd.Tests.Differential;
 
 /// <summary>The figures in docs/design/zookeeper-server.md, which has the command.</summary>
-public sealed class Measurements(ITestOutputHelper output) : Lab
+public sealed class Measurements(ITestOutputHelper output) : ProcessLab
 {
     [Theory(Explicit = true)]
     [InlineData(1)]
     [InlineData(3)]
     public async Task Start_memory_and_writes_beside_Apache(int servers)
     {
+        ApacheKafka.Require(ApacheVersion);
         foreach (bool isApache in new[] { true, false, true, false })
         {
             ServerFiles[] files = servers == 1 ? [Configure("preAllocSize=65536")] : ConfigureEnsemble("preAllocSize=65536");
             var clock = Stopwatch.StartNew();
             // The heap and the collector are those of Apache Kafka's zookeeper-server-start.sh.
-            string[] java = ["-Xms512m", "-Xmx512m", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-cp", ClassPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain"];
-            ChildProcess[] processes = [.. files.Select(server => isApache ? Run("java", [.. java, server.Configuration]) : Spawn(server))];
+            string[] java = ["-Xms512m", "-Xmx512m", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-cp", $"{ApacheKafka.Libraries(ApacheVersion)}/*", ApacheServer];
+            ChildProcess[] processes = [.. files.Select(server => isApache ? Own(new ChildProcess("java", [.. java, server.Configuration])) : Spawn(server))];
             await Task.WhenAll(files.Select(server => server.ServesAsync()));
             string idle = $"start {clock.ElapsedMilliseconds} ms, idle {Megabytes(processes[0])} MB";
             TestSession session = await ConnectAsync(files[servers == 1 ? 0 : (await LeaderAsync(files) + 1) % servers].Address);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using Barnabas.ZooKeeper.Tests;
 
-namespace Barnabas.ZooKeeper.Tests;
+namespace Barnabas.ZooKeeper.EndToEnd.Tests;
 
 /// <summary>A program that a test has started. Disposing it is <c>kill -9</c>.</summary>
 internal sealed class ChildProcess : IAsyncDisposable
@@ -11,9 +12,7 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public ChildProcess(string program, IEnumerable<string> arguments, string input = "")
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
-        start.Environment["KAFKA_OPTS"] = "";
-        _process = Process.Start(start)!;
+        _process = Process.Start(Tool.Describe(program, arguments, new Dictionary<string, string> { ["KAFKA_OPTS"] = "" }))!;
         (_out, _error) = (_process.StandardOutput.ReadToEndAsync(), _process.StandardError.ReadToEndAsync());
         _process.StandardInput.Write(input);
         _process.StandardInput.Close();
