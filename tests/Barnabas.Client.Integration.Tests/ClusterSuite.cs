@@ -19,6 +19,8 @@ public abstract class ClusterSuite(TargetCluster target) : IAsyncLifetime
 
     protected AdminClient Admin => _admin!;
 
+    protected bool IsApache39 => target.IsApache39;
+
     public async ValueTask InitializeAsync()
     {
         await target.ReadyAsync();

@@ -123,7 +123,7 @@ public sealed class DiskFailureTests
     [Fact]
     public void Disk_that_fills_at_any_byte_while_rolling_loses_nothing()
     {
-        for (int free = 0; free < 700; free += 13)
+        for (int free = 0; free < 700; free += Tier.Choose(41, 13, 13))
         {
             var disk = new FaultyDisk();
             using var fixture = new LogFixture(new LogConfig { SegmentBytes = 300, IndexIntervalBytes = 0 }, disk);

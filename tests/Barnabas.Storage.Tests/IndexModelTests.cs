@@ -8,7 +8,7 @@ namespace Barnabas.Storage.Tests;
 
 public sealed class IndexModelTests
 {
-    private static readonly Config Runs = Config.QuickThrowOnFailure.WithMaxTest(60);
+    private static readonly Config Runs = Config.QuickThrowOnFailure.WithMaxTest(Tier.Choose(20, 60, 60));
 
     /// <summary>Appends, truncations, seals and reopenings against a plain list.</summary>
     [Fact]

@@ -22,7 +22,8 @@ public sealed class KillPointTests
     {
         int changes = MoreThanALife - new Life(MoreThanALife).ChangesLeft;
         Assert.InRange(changes, 100, 2000);
-        Parallel.For(0, changes, new ParallelOptions { MaxDegreeOfParallelism = 4 }, static kill => new Life(kill).Dispose());
+        int step = Tier.Choose(11, 1, 1);
+        Parallel.For(0, changes / step, new ParallelOptions { MaxDegreeOfParallelism = 4 }, kill => new Life(kill * step).Dispose());
     }
 
     /// <summary>Lived and checked when it is made.</summary>

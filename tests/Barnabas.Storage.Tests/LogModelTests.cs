@@ -29,7 +29,7 @@ public sealed class LogModelTests
                 model.Skip((int)start).Select((value, i) => (start + i, value)),
                 LogFixture.ReadAll(log));
             log.CloseHandles();
-        }).Check(Config.QuickThrowOnFailure.WithMaxTest(40));
+        }).Check(Config.QuickThrowOnFailure.WithMaxTest(Tier.Choose(10, 40, 40)));
     }
 
     private static PartitionLog Step(LogFixture fixture, PartitionLog log, List<string> model, ref long start, int kind, int argument)

@@ -8,7 +8,8 @@ namespace Barnabas.Storage.Tests;
 public sealed class OpenFilesTests : IDisposable
 {
     private const int Limit = 8;
-    private const int Partitions = 50;
+
+    private static readonly int Partitions = Tier.Choose(20, 50, 50);
 
     private readonly TempDirectory _root = new();
     private readonly FaultyDisk _disk = new();

@@ -7,7 +7,7 @@ namespace Barnabas.Storage.Tests;
 
 /// <summary>
 /// Lives of a log (producers, flushes, rolls, retention, deleted records, new leaders, checkpoints, clean stops) in which the power fails again and again: what
-/// was flushed is there at the next start, and of the rest a beginning without holes. 100 lives, or 20,000 with BARNABAS_STORM=1.
+/// was flushed is there at the next start, and of the rest a beginning without holes.
 /// </summary>
 public sealed class PowerCutTests
 {
@@ -19,7 +19,7 @@ public sealed class PowerCutTests
     /// <summary>They found what only one life in thousands finds.</summary>
     private static readonly int[] RareSeeds = [797, 1686, 2549];
 
-    private static int Lives => Storm.IsOn ? 20_000 : 100;
+    private static int Lives => Tier.Choose(25, 100, 20_000);
 
     [Fact]
     public void Power_cut_at_any_moment_keeps_what_was_flushed_and_a_beginning_of_the_rest()

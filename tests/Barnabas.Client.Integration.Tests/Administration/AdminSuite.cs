@@ -111,11 +111,18 @@ public abstract class AdminSuite(TargetCluster target) : ClusterSuite(target)
     }
 
     [Fact]
-    public Task Resources_with_a_configuration_are_listed() => WhereSupportedAsync(async () =>
+    public async Task Resources_with_a_configuration_are_listed()
     {
         int id = (await Admin.DescribeClusterAsync(cancellation: Token)).Nodes[0].Id;
-        Assert.Contains(ConfigResource.Broker(id), await Admin.ListConfigResourcesAsync([ConfigResourceType.Broker], cancellation: Token));
-    });
+        var listing = Admin.ListConfigResourcesAsync([ConfigResourceType.Broker], cancellation: Token);
+        if (IsApache39)
+        {
+            await AssertUnsupportedAsync(listing);
+            return;
+        }
+
+        Assert.Contains(ConfigResource.Broker(id), await listing);
+    }
 
     [Fact]
     public async Task Offsets_are_looked_for_and_records_deleted()
@@ -168,36 +175,40 @@ public abstract class AdminSuite(TargetCluster target) : ClusterSuite(target)
     }
 
     [Fact]
-    public Task Quorum_is_described() => WhereSupportedAsync(async () =>
+    public async Task Quorum_is_described()
     {
-        var quorum = await Admin.DescribeMetadataQuorumAsync(cancellation: Token);
+        var describing = Admin.DescribeMetadataQuorumAsync(cancellation: Token);
+        if (IsApache39)
+        {
+            await AssertUnsupportedAsync(describing);
+            return;
+        }
+
+        var quorum = await describing;
         Assert.Contains(quorum.Voters, voter => voter.Id == quorum.LeaderId);
         Assert.True(quorum.HighWatermark > 0);
-    });
+    }
 
     [Fact]
-    public Task Features_are_described_and_an_unknown_one_is_refused() => WhereSupportedAsync(async () =>
+    public async Task Features_are_described_and_an_unknown_one_is_refused()
     {
         var features = await Admin.DescribeFeaturesAsync(cancellation: Token);
-        Assert.SkipWhen(features.Finalized.IsEmpty, "This cluster has no features.");
-        Assert.Contains("metadata.version", features.Finalized.Keys);
-        Assert.Contains("metadata.version", features.Supported.Keys);
+        if (IsApache39)
+        {
+            Assert.Empty(features.Finalized);
+        }
+        else
+        {
+            Assert.Contains("metadata.version", features.Finalized.Keys);
+            Assert.Contains("metadata.version", features.Supported.Keys);
+        }
+
         var refused = await Admin.UpdateFeaturesAsync(new Dictionary<string, FeatureUpdate> { ["no.such.feature"] = new(1) }, new() { ValidateOnly = true }, Token);
         Assert.False(refused["no.such.feature"].IsSuccess);
-    });
-
-    /// <summary>Skips, aloud, what an older cluster does not answer.</summary>
-    private static async Task WhereSupportedAsync(Func<Task> test)
-    {
-        try
-        {
-            await test();
-        }
-        catch (KafkaException e) when (e.Code == ErrorCode.UnsupportedVersion)
-        {
-            Assert.Skip(e.Message);
-        }
     }
+
+    private static async Task AssertUnsupportedAsync(Task call) =>
+        Assert.Equal(ErrorCode.UnsupportedVersion, (await Assert.ThrowsAnyAsync<KafkaException>(() => call)).Code);
 
     private static async Task EnsureAsync<TKey, TValue>(Task<Outcomes<TKey, TValue>> call)
         where TKey : notnull => (await call).EnsureSuccess();

@@ -13,5 +13,5 @@ public sealed class BarnabasTarget : TargetCluster
 
     protected override async Task StartAsync() => _kafka = await KafkaCluster.StartAsync(Settings);
 
-    protected override async Task StopAsync() => await _kafka!.DisposeAsync();
+    protected override ValueTask StopAsync() => _kafka?.DisposeAsync() ?? ValueTask.CompletedTask;
 }

@@ -14,8 +14,8 @@ public abstract class TargetCluster : IAsyncLifetime
     /// <summary>Once it has started.</summary>
     public abstract string BootstrapServers { get; }
 
-    /// <summary>Why it cannot run here; null where it can.</summary>
-    public string? MissingBecause { get; protected set; }
+    /// <summary>Only Apache Kafka 3.9 in ZooKeeper mode is expected to lack a quorum, features and the newest requests.</summary>
+    public virtual bool IsApache39 => false;
 
     /// <summary>Records of the suites are from 1970: half a minute after the start of the broker, and every five minutes, it would delete them.</summary>
     protected static (string Key, string Value) KeepsOldRecords => ("log.retention.ms", "-1");
@@ -32,12 +32,8 @@ public abstract class TargetCluster : IAsyncLifetime
         ("group.consumer.assignment.interval.ms", "0"),
     ];
 
-    /// <summary>Skips the test, aloud, where there is no such cluster.</summary>
-    public async Task ReadyAsync()
-    {
-        await _started.Value;
-        Assert.SkipWhen(MissingBecause is not null, MissingBecause ?? "");
-    }
+    /// <summary>Fails or skips the test if the start did.</summary>
+    public Task ReadyAsync() => _started.Value;
 
     public string NewName(string what) => $"{what}-{Interlocked.Increment(ref _names)}-{Environment.ProcessId}";
 
@@ -47,7 +43,8 @@ public abstract class TargetCluster : IAsyncLifetime
     {
         if (_started.IsValueCreated)
         {
-            await _started.Value;
+            // The tests have reported a start that failed or was skipped.
+            await _started.Value.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await StopAsync();
         }
 
@@ -56,5 +53,6 @@ public abstract class TargetCluster : IAsyncLifetime
 
     protected abstract Task StartAsync();
 
-    protected abstract Task StopAsync();
+    /// <summary>Also called if the start has failed.</summary>
+    protected abstract ValueTask StopAsync();
 }

@@ -78,7 +78,7 @@ public sealed class UniformAssignorTests
     [InlineData(false)]
     public void Assignment_is_the_same_in_whatever_order_members_are_named(bool homogeneous)
     {
-        for (int seed = 0; seed < 200; seed++)
+        for (int seed = 0; seed < Tier.Choose(40, 200, 200); seed++)
         {
             AssignorWorld world = new(seed, homogeneous);
             GroupSpec reversed = world.Spec with { Members = [.. world.Spec.Members.Reverse()] };
@@ -91,7 +91,7 @@ public sealed class UniformAssignorTests
     [InlineData(false)]
     public void Any_group_is_assigned_completely_and_rests_when_nothing_changes(bool homogeneous)
     {
-        for (int seed = 1000; seed < 1400; seed++)
+        for (int seed = 1000; seed < 1000 + Tier.Choose(80, 400, 400); seed++)
         {
             AssignorWorld world = new(seed, homogeneous, maxMembers: 20, maxTopics: 10, maxPartitions: 30);
             for (int change = 0; change < 6; change++)
@@ -116,7 +116,7 @@ public sealed class UniformAssignorTests
     [InlineData(false)]
     public void Small_group_is_as_even_as_can_be_with_the_fewest_moves(bool homogeneous)
     {
-        for (int seed = 0; seed < 300; seed++)
+        for (int seed = 0; seed < Tier.Choose(100, 300, 300); seed++)
         {
             AssignorWorld world = new(seed, homogeneous, maxMembers: 3, maxTopics: 3, maxPartitions: 2);
             for (int change = 0; change < 3; change++)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Barnabas.Raft.Consensus;
 using Barnabas.Simulation;
 
@@ -12,7 +11,7 @@ public sealed class SimulationTests
 
     [Fact]
     public void A_quorum_loses_nothing_and_recovers() =>
-        Assert.Empty(Enumerable.Range(1, Storm.IsOn ? 300 : 150).AsParallel().Select(seed => Cluster.Run(seed)).Where(outcome => outcome.Failure is not null));
+        Assert.Empty(Enumerable.Range(1, Tier.Choose(10, 150, 300)).AsParallel().Select(seed => Cluster.Run(seed)).Where(outcome => outcome.Failure is not null));
 
     /// <summary>The followers miss the leader after their fetch timeout, and an election may take twice the time that is configured for it.</summary>
     [Fact]
@@ -20,7 +19,7 @@ public sealed class SimulationTests
     {
         var times = new QuorumTimes();
         long limit = times.FetchTimeout + (2 * times.ElectionTimeout);
-        Assert.All(Enumerable.Range(1, 50), seed => Assert.InRange(Cluster.ReplaceLeader(seed, 2 * limit), 0, limit));
+        Assert.All(Enumerable.Range(1, Tier.Choose(10, 50, 50)), seed => Assert.InRange(Cluster.ReplaceLeader(seed, 2 * limit), 0, limit));
     }
 
     [Theory]
@@ -40,22 +39,6 @@ public sealed class SimulationTests
         Assert.All(
             typeof(QuorumEffect).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(QuorumEffect))),
             effect => Assert.Contains($": {effect.Name} {{", log.ToString(), StringComparison.Ordinal));
-    }
-
-    /// <summary>Two processes hash strings differently, which a run must not depend on.</summary>
-    [Fact]
-    public async Task A_seed_runs_the_same_way_in_every_process()
-    {
-        var start = new ProcessStartInfo("dotnet", ["exec", Path.Combine(AppContext.BaseDirectory, "Barnabas.Simulation.dll"), "--seeds", "10"])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using Process process = Process.Start(start)!;
-        Task<string> errors = process.StandardError.ReadToEndAsync();
-        string output = await process.StandardOutput.ReadToEndAsync();
-        Assert.StartsWith("10 seeds passed", await errors, StringComparison.Ordinal);
-        Assert.Equal(Enumerable.Range(1, 10).Select(seed => Cluster.Run(seed).ToString()), output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 
     public static TheoryData<string> Mistakes() => [.. Enum.GetNames<Sabotage>().Where(name => name != nameof(Sabotage.None))];

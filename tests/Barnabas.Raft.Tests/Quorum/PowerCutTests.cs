@@ -12,13 +12,13 @@ namespace Barnabas.Raft.Tests.Quorum;
 
 /// <summary>
 /// Lives of a metadata log (formatting, batches, snapshots, retention, starts) in which the power fails again and again: what was committed is there at the next
-/// start, and of the rest a beginning. 100 lives, or 20,000 with BARNABAS_STORM=1.
+/// start, and of the rest a beginning.
 /// </summary>
 public sealed class PowerCutTests
 {
     private const int CutsInALife = 6;
 
-    private static int Lives => Storm.IsOn ? 20_000 : 100;
+    private static int Lives => Tier.Choose(25, 100, 20_000);
 
     [Fact]
     public void Power_cut_at_any_moment_keeps_what_was_committed()

@@ -14,7 +14,7 @@ public sealed class CompactionFaultsTests
     public void Record_on_the_disk_is_not_replaced_by_one_that_is_not()
     {
         var clock = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
-        for (int seed = 0; seed < 200; seed++)
+        for (int seed = 0; seed < Tier.Choose(40, 200, 200); seed++)
         {
             var disk = new PowerCutDisk(clock);
             PartitionLog log = Open(disk, clock);

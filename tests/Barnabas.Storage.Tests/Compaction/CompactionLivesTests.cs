@@ -8,11 +8,11 @@ namespace Barnabas.Storage.Tests.Compaction;
 
 /// <summary>
 /// Lives of a compacted topic with plain, idempotent and transactional producers, in which compactions, stops and power cuts come at any moment: whoever reads it
-/// from its start knows the last value of each key. 60 lives, or 10,000 with BARNABAS_STORM=1.
+/// from its start knows the last value of each key.
 /// </summary>
 public sealed class CompactionLivesTests
 {
-    private static int Lives => Storm.IsOn ? 10_000 : 60;
+    private static int Lives => Tier.Choose(15, 60, 10_000);
 
     [Fact]
     public void Readers_know_the_last_value_of_each_key_whatever_happens()

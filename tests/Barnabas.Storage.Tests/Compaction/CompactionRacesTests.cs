@@ -9,7 +9,7 @@ namespace Barnabas.Storage.Tests.Compaction;
 /// <summary>Compaction beside readers, deletions and the end of a topic.</summary>
 public sealed class CompactionRacesTests
 {
-    private const int Rounds = 300;
+    private static readonly int Rounds = Tier.Choose(30, 300, 300);
 
     /// <summary>With <c>file.delete.delay.ms=0</c> the old segments go at once, under whoever reads them.</summary>
     [Fact]
@@ -75,7 +75,7 @@ public sealed class CompactionRacesTests
         LogConfig config = KeyedLog.Config with { FileDeleteDelayMs = 0, SegmentBytes = 100 };
         LogManagerOptions options = new() { LogDirectories = [directory.Path], Context = fixture.Context, ConfigOf = _ => config };
         using LogManager manager = LogManager.Open(options);
-        for (int i = 0; i < 3; i++)
+        for (int i = 0; i < Tier.Choose(1, 3, 3); i++)
         {
             var partition = new TopicPartition("t", i);
             PartitionLog log = manager.GetOrCreate(partition, Guid.Empty, config);

@@ -342,35 +342,6 @@ public sealed class CompactionTests
         }
     }
 
-    [Fact]
-    public async Task Apache_Kafka_reads_what_compaction_writes()
-    {
-        using var fixture = new LogFixture(KeyedLog.Config with { SegmentBytes = 20_000, IndexIntervalBytes = 500 });
-        PartitionLog log = fixture.Log;
-        for (int i = 0; i < 300; i++)
-        {
-            log.Add(KeyedLog.BatchOf(new RecordBatchOptions { Codec = (CompressionCodec)(i % 5) }, Batch.Time + i, ($"k{i % 50}", i % 9 == 0 ? null : $"{i}"), ("all", $"{i}")));
-        }
-
-        log.Add(Idempotent(0, ("all", "from a producer")));
-        log.Add(Transactional(0, id: 8, ("aborted", "1")));
-        log.Add(Batch.Marker(commit: false, 8, 0), AppendOrigin.Coordinator);
-        log.Put(Batch.Time, ("all", "last"));
-        Assert.True(log.RollAndCompact(fixture.Now));
-        Assert.True(log.Put(Batch.Time, ("k0", "x")).BaseOffset > 600 && log.RollAndCompact(fixture.Now));
-        int records = log.Committed().Count;
-        Assert.Equal(ErrorCode.None, log.Close());
-        string[] files = [.. Directory.GetFiles(log.DirectoryPath).Where(static file => file.EndsWith(".log", StringComparison.Ordinal) || file.EndsWith("index", StringComparison.Ordinal))];
-
-        string dump = await ApacheKafka.DumpLogAsync(files, "--print-data-log");
-
-        Assert.DoesNotContain("mismatch", dump, StringComparison.OrdinalIgnoreCase);
-        Assert.DoesNotContain("invalid bytes", dump, StringComparison.OrdinalIgnoreCase);
-        Assert.Equal(51, records);
-        Assert.Equal(records, dump.Split("| offset: ").Length - 1 - (dump.Split("endTxnMarker: ABORT").Length - 1));
-        Assert.Contains("deleteHorizonMs: OptionalLong[", dump);
-    }
-
     private static byte[] Idempotent(int sequence, params (string Key, string? Value)[] records) =>
         KeyedLog.BatchOf(new RecordBatchOptions { ProducerId = Producer, ProducerEpoch = 0, BaseSequence = sequence }, Batch.Time, records);
 

@@ -35,7 +35,7 @@ public sealed class SenderMachineSimulationTests
             "lz4" => Options with { CompressionType = CompressionCodec.Lz4 },
             _ => Options,
         };
-        for (int seed = firstSeed; seed < firstSeed + 30; seed++)
+        for (int seed = firstSeed; seed < firstSeed + Tier.Choose(5, 30, 30); seed++)
         {
             var simulation = new SenderSimulation(seed, SimulatedFaults.Usual, options);
             simulation.Run(Records);
@@ -61,8 +61,9 @@ public sealed class SenderMachineSimulationTests
         // A batch before which another was given up goes out again in a new epoch. What the broker then still finds of the old one, behind the
         // back of the new connection, is beyond what the protocol can tell apart.
         SimulatedFaults faults = SimulatedFaults.Usual with { RefusedForGood = 0.03, SeenLate = false, Shrinks = 0 };
+        int seeds = Tier.Choose(10, 100, 100);
         int failed = 0;
-        for (int seed = firstSeed; seed < firstSeed + 100; seed++)
+        for (int seed = firstSeed; seed < firstSeed + seeds; seed++)
         {
             var simulation = new SenderSimulation(seed, faults, options);
             simulation.Run(Records);
@@ -75,7 +76,7 @@ public sealed class SenderMachineSimulationTests
             }
         }
 
-        Assert.InRange(failed, 1, 100 * Records / 2);
+        Assert.InRange(failed, 1, seeds * Records / 2);
     }
 
     [Fact]

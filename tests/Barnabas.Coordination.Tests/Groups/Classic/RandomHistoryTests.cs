@@ -11,7 +11,7 @@ public sealed class RandomHistoryTests
 {
     private const int Steps = 250;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 60)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(10, 60, 60))];
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -9,7 +9,7 @@ public sealed class RandomGroupTests
 {
     private const int Steps = 150;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Storm.IsOn ? 12 : 4)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(2, 4, 12))];
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -1,8 +1,9 @@
+using Barnabas.Client.Integration.Tests;
 using Barnabas.Client.Integration.Tests.Administration;
 using Barnabas.Client.Integration.Tests.Consuming;
 using Barnabas.Client.Integration.Tests.Producing;
 
-namespace Barnabas.Client.Integration.Tests.Targets;
+namespace Barnabas.Apache.Tests.Clients;
 
 public static class OnApacheKafka
 {

@@ -1,7 +1,8 @@
+using Barnabas.Client.Integration.Tests;
 using Barnabas.Client.Integration.Tests.Administration;
 using Barnabas.Client.Integration.Tests.Producing;
 
-namespace Barnabas.Client.Integration.Tests.Targets;
+namespace Barnabas.Apache.Tests.Clients;
 
 public static class OnApacheKafka39
 {

@@ -7,7 +7,7 @@ using Barnabas.Coordination.Tests.Assignors;
 using Barnabas.Coordination.Tests.Support;
 using Barnabas.Protocol.Errors;
 
-namespace Barnabas.Coordination.Tests.Groups.Consumers;
+namespace Barnabas.Apache.Tests.Groups;
 
 /// <summary>A random member, its target, and who has the other partitions.</summary>
 internal sealed class ReconciliationCase

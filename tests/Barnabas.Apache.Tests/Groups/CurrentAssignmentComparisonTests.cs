@@ -1,7 +1,6 @@
 using System.Globalization;
-using Barnabas.Coordination.Tests.Support;
 
-namespace Barnabas.Coordination.Tests.Groups.Consumers;
+namespace Barnabas.Apache.Tests.Groups;
 
 /// <summary>Random members, taken one step on by Apache Kafka's class and by ours. How many: <c>BARNABAS_RECONCILIATIONS</c>.</summary>
 public sealed class CurrentAssignmentComparisonTests
@@ -11,7 +10,7 @@ public sealed class CurrentAssignmentComparisonTests
     [Fact]
     public async Task Step_of_any_member_is_Apaches()
     {
-        await using ApacheProgram apache = ApacheProgram.Start("Groups/Consumers/ApacheReconciliation.java");
+        await using ApacheProgram apache = await ApacheProgram.StartAsync("ApacheReconciliation.java");
         for (int seed = 0; seed < Cases; seed++)
         {
             ReconciliationCase member = new(seed);

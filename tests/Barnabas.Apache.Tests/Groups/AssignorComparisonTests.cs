@@ -1,13 +1,14 @@
 using System.Globalization;
 using Barnabas.Coordination.Assignors;
+using Barnabas.Coordination.Tests.Assignors;
 
-namespace Barnabas.Coordination.Tests.Assignors;
+namespace Barnabas.Apache.Tests.Groups;
 
 /// <summary>
 /// Groups that live on for some changes, each assigned by Apache Kafka's classes and by ours from the same start. How many groups:
 /// <c>BARNABAS_ASSIGNOR_GROUPS</c>.
 /// </summary>
-public sealed class ApacheComparisonTests(ApacheAssignors apache, ITestOutputHelper output) : IClassFixture<ApacheAssignors>
+public sealed class AssignorComparisonTests(ApacheAssignors apache, ITestOutputHelper output) : IClassFixture<ApacheAssignors>
 {
     private const int Changes = 8;
 
