@@ -19,7 +19,7 @@ public sealed class WakeupTests
     [Fact]
     public async Task No_signal_is_lost_between_threads()
     {
-        const int count = 20_000;
+        int count = Tier.Choose(2000, 20_000, 20_000);
         using var ping = new Wakeup(TimeProvider.System, "ping");
         using var pong = new Wakeup(TimeProvider.System, "pong");
         int sent = 0, received = 0;

@@ -27,7 +27,7 @@ public sealed class FetchMachineTests
     public void Every_record_comes_once_and_in_order_whatever_happens_to_the_answers(int seed)
     {
         var world = new World(seed);
-        for (int step = 0; step < 4000; step++)
+        for (int step = 0; step < Tier.Choose(1000, 4000, 4000); step++)
         {
             world.Step();
         }

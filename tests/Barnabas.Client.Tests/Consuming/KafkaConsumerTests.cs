@@ -15,7 +15,9 @@ public sealed class KafkaConsumerTests : IAsyncLifetime
 
     private TestBroker _broker = null!;
 
-    public async ValueTask InitializeAsync() => _broker = await TestBroker.StartAsync();
+    /// <summary>A group of the consumer protocol settles at the pace of its heartbeats, which are seconds apart by default.</summary>
+    public async ValueTask InitializeAsync() =>
+        _broker = await TestBroker.StartAsync(("group.consumer.min.heartbeat.interval.ms", "300"), ("group.consumer.heartbeat.interval.ms", "300"));
 
     public ValueTask DisposeAsync() => _broker.DisposeAsync();
 

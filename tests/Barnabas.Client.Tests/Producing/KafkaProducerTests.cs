@@ -40,7 +40,7 @@ public sealed class KafkaProducerTests
     [InlineData(Acks.None, CompressionCodec.None)]
     public async Task Send_of_many_records_writes_each_once_and_in_order(Acks acks, CompressionCodec codec)
     {
-        const int count = 20_000;
+        int count = Tier.Choose(4000, 20_000, 20_000);
         await using TestBroker broker = await TestBroker.StartAsync();
         await broker.CreateTopicAsync("many", 3);
         List<long>[] offsets = [[], [], []];

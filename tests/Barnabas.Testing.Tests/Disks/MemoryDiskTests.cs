@@ -26,7 +26,7 @@ public sealed class MemoryDiskTests : IDisposable
     {
         var random = new Random(seed);
         string[] names = ["a", "b", "c"];
-        for (int step = 0; step < 400; step++)
+        for (int step = 0; step < Tier.Choose(100, 400, 400); step++)
         {
             string Folder() => random.Next(3) == 0 ? _root : Path.Combine(_root, $"dir-{random.Next(3)}");
             string File() => Path.Combine(Folder(), names[random.Next(names.Length)]);

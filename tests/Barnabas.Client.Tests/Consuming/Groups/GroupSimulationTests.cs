@@ -40,7 +40,7 @@ public sealed class GroupSimulationTests
 
     /// <summary>More than CI has time for: <c>BARNABAS_GROUP_SEEDS=200</c>.</summary>
     public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("BARNABAS_GROUP_SEEDS"), CultureInfo.InvariantCulture, out int seeds) ? seeds : Tier.Choose(2, 6, 6))];
+        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("BARNABAS_GROUP_SEEDS"), CultureInfo.InvariantCulture, out int seeds) ? seeds : Tier.Choose(1, 6, 6))];
 
     private static void Run(int seed, Func<Random, (ConsumerOptions, bool)> kind, bool moves = true, bool checksReaders = true)
     {

@@ -28,7 +28,7 @@ public sealed class PositionMachineTests
         world.CheckAllAreFound();
     }
 
-    public static TheoryData<int, string> Runs => new MatrixTheoryData<int, string>(Enumerable.Range(1, 5), ["earliest", "latest", "none", "by_duration:PT1H"]);
+    public static TheoryData<int, string> Runs => new MatrixTheoryData<int, string>(Enumerable.Range(1, Tier.Choose(1, 5, 5)), ["earliest", "latest", "none", "by_duration:PT1H"]);
 
     private enum QuestionKind
     {

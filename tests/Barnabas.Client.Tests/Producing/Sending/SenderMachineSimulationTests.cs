@@ -76,7 +76,8 @@ public sealed class SenderMachineSimulationTests
             }
         }
 
-        Assert.InRange(failed, 1, seeds * Records / 2);
+        // The share of failures varies more over a few seeds.
+        Assert.InRange(failed, 1, seeds * Records * Tier.Choose(75, 50, 50) / 100);
     }
 
     [Fact]
