@@ -61,7 +61,8 @@ public sealed class OwnControllerTests : IAsyncLifetime
             $"{_brokers} is a broker, not a controller: name it in bootstrap.servers, or name a controller in bootstrap.controllers.\n",
             (await RunAsync("cluster", $"cluster-id --bootstrap-controller {_brokers}")).Failed().Error);
         Assert.Contains($"{_controllers} does not answer as a broker: ", (await RunAsync("cluster", $"cluster-id --bootstrap-server {_controllers}")).Failed().Error);
-        Assert.StartsWith("No controller answers at 127.0.0.1:1 (", (await RunAsync("cluster", "cluster-id --bootstrap-controller 127.0.0.1:1")).Failed().Error);
+        string unused = $"127.0.0.1:{Ports.Next()}";
+        Assert.StartsWith($"No controller answers at {unused} (", (await RunAsync("cluster", $"cluster-id --bootstrap-controller {unused}")).Failed().Error);
     }
 
     [Fact]

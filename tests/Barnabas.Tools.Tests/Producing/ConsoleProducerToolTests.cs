@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Barnabas.Tools.Tests.Embedding;
 using Barnabas.Tools.Tests.Running;
 
@@ -18,6 +19,7 @@ public sealed class ConsoleProducerToolTests(ToolsCluster cluster)
     [InlineData("unicode", "--command-property acks=1", "Grüße, мир, 世界", "null-Grüße, мир, 世界-NO_HEADERS")]
     public async Task Lines_become_records(string name, string arguments, string input, string records)
     {
+        Assert.SkipWhen(name == "zstd" && !NativeLibrary.TryLoad("libzstd.so.1", out _), "There is no libzstd (Debian: libzstd1).");
         string topic = $"lines-{name}";
         await cluster.CreateTopicAsync(topic);
         (await RunAsync($"--topic {topic} {arguments}", input)).Succeeded();
@@ -35,9 +37,9 @@ public sealed class ConsoleProducerToolTests(ToolsCluster cluster)
     public async Task A_line_without_its_separator_ends_the_run_as_in_apaches_tool(string name, string arguments, string input)
     {
         await cluster.CreateTopicAsync(name);
-        if (Comparison.Records)
+        if (Recording.IsOn)
         {
-            var apache = await ApacheTool.RunAsync("console-producer", OurTool.Words($"--bootstrap-server {cluster.BootstrapServers} --topic {name} {arguments}"), input);
+            var apache = await Recording.RunApacheToolAsync("console-producer", OurTool.Words($"--bootstrap-server {cluster.BootstrapServers} --topic {name} {arguments}"), input);
             Assert.Equal(1, apache.ExitCode);
         }
 
@@ -65,9 +67,10 @@ public sealed class ConsoleProducerToolTests(ToolsCluster cluster)
     [Fact]
     public async Task Nobody_at_the_address_gets_a_sentence_that_says_what_to_do()
     {
-        var result = (await OurTool.RunAsync("console-producer", "--bootstrap-server 127.0.0.1:1 --topic t")).Failed();
+        string address = $"127.0.0.1:{Ports.Next()}";
+        var result = (await OurTool.RunAsync("console-producer", $"--bootstrap-server {address} --topic t")).Failed();
         Assert.Equal(
-            "No broker answers at 127.0.0.1:1 (connection refused): start one, for example with bin/kafka-server-start.sh config/server.properties, or name another one with --bootstrap-server.\n",
+            $"No broker answers at {address} (connection refused): start one, for example with bin/kafka-server-start.sh config/server.properties, or name another one with --bootstrap-server.\n",
             result.Error);
     }
 

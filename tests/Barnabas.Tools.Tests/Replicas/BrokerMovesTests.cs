@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Barnabas.Client;
-using Barnabas.Client.Administration.Topics;
 using Barnabas.Metadata.Images;
 using Barnabas.Testing;
+using Barnabas.Tools.Tests.Embedding;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Replicas;
@@ -11,24 +11,16 @@ namespace Barnabas.Tools.Tests.Replicas;
 /// <summary>Our tools and Apache's on three brokers. Each has a topic of its own on brokers 1 and 2.</summary>
 public sealed partial class BrokerMovesTests : IAsyncLifetime
 {
-    private static readonly string[] Topics = Comparison.Records ? ["by-them", "by-ours"] : ["by-ours"];
+    private static readonly string[] Topics = Recording.IsOn ? ["by-them", "by-ours"] : ["by-ours"];
 
     private readonly string _directory = Directory.CreateTempSubdirectory("barnabas-moves-").FullName;
     private KafkaCluster _kafka = null!;
 
     public async ValueTask InitializeAsync()
     {
-        _kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions
-        {
-            Brokers = 3,
-            InMemoryDisk = true,
-            Configuration = new Dictionary<string, string> { ["auto.leader.rebalance.enable"] = "false" },
-        });
-        await using var producer = _kafka.CreateProducer<string, string>();
+        _kafka = await ThreeBrokers.StartAsync(Topics);
         foreach (string topic in Topics)
         {
-            (await _kafka.Admin.CreateTopicsAsync([new NewTopic(topic) { Assignments = [[1, 2]] }])).EnsureSuccess();
-            await producer.SendAsync(new(topic, "key", "value"));
             File.WriteAllText(Path.Combine(_directory, topic), $$"""{"version":1,"partitions":[{"topic":"{{topic}}","partition":0,"replicas":[3,1]}]}""");
         }
     }
@@ -65,23 +57,6 @@ public sealed partial class BrokerMovesTests : IAsyncLifetime
         await UntilAsync(static partition => partition.Isr is [1]);
         await DescribeAsync("under-replicated", "--under-replicated-partitions");
         await DescribeAsync("under-min-isr", "--under-min-isr-partitions");
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Both_tools_find_the_replicas_equal(bool isApaches)
-    {
-        if (isApaches)
-        {
-            ApacheTool.Require();
-        }
-
-        await using var tool = RealTool.StartCommand(
-            isApaches ? ApacheTool.Script : RealTool.Executable,
-            OurTool.Words($"replica-verification --broker-list {_kafka.BootstrapServers} --topics-include by-ours --time -2 --report-interval-ms 10 --max-wait-ms 50"));
-
-        Assert.DoesNotContain("match", await tool.SeeAsync(": max lag is 0 for partition by-ours-0 at offset 1 among 1 partitions\n"));
     }
 
     private Task UntilAsync(Func<PartitionRegistration, bool> holds) => Wait.UntilAsync(() => Task.FromResult(

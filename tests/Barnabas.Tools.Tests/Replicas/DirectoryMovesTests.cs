@@ -40,7 +40,7 @@ public sealed class DirectoryMovesTests : IAsyncLifetime
         await CompareAsync("verify", "", "reassign-directories-verify-cancelled");
         await CompareAsync("execute", "--additional", "reassign-directories-execute-again");
         await Until.ReachedAsync("the replica has moved", async () => (await _cluster.Admin.DescribeReplicaLogDirsAsync([new(new("by-ours", 0), 1), new(new("by-them", 0), 1)])).EnsureSuccess()
-            .Where(static replica => Comparison.Records || replica.Key.Partition.Topic == "by-ours").All(static replica => replica.Value is { FuturePath: null, Path: var path } && path!.EndsWith('b')));
+            .Where(static replica => Recording.IsOn || replica.Key.Partition.Topic == "by-ours").All(static replica => replica.Value is { FuturePath: null, Path: var path } && path!.EndsWith('b')));
         await CompareAsync("verify", "", "reassign-directories-verify-done");
     }
 

@@ -5,15 +5,11 @@ namespace Barnabas.Tools.Tests.Running;
 
 /// <summary>
 /// Holds what a tool of ours says against what Apache Kafka's tool of version 4.3.0 said of the same cluster: standard output, exit code, and standard
-/// error without log lines. What Apache's tools say stands in the files of the Expected folder; with <c>BARNABAS_RECORD_APACHE=1</c> they are made
-/// anew, by running Apache's tool on the test's cluster just before ours. Ports, identifiers and times have names in the files.
+/// error without log lines. What Apache's tools say stands in the files of the Expected folder; a <see cref="Recording"/> makes them
+/// again, by running Apache's tool on the test's cluster just before ours. Ports, identifiers and times have names in the files.
 /// </summary>
 internal static partial class Comparison
 {
-    private const string Variable = "BARNABAS_RECORD_APACHE";
-
-    public static bool Records => Environment.GetEnvironmentVariable(Variable) == "1";
-
     private static string SourceFolder => Path.Combine(Repository.Root, "tests", "Barnabas.Tools.Tests", "Expected");
 
     /// <param name="cluster">Both are asked about it.</param>
@@ -55,13 +51,13 @@ internal static partial class Comparison
 
     private static async Task<ToolResult> SameAsync(string name, string tool, string[] theirs, string[] ours, string input, int? exitCode, Func<string, string> shape, Func<string, string, string> named)
     {
-        if (Records)
+        if (Recording.IsOn)
         {
-            var apache = await ApacheTool.RunAsync(tool, theirs, input);
+            var apache = await Recording.RunApacheToolAsync(tool, theirs, input);
             await File.WriteAllTextAsync(Path.Combine(SourceFolder, name + ".txt"), shape(Describe(apache, text => named(text, "them"))));
         }
 
-        string file = Path.Combine(Records ? SourceFolder : Path.Combine(AppContext.BaseDirectory, "Expected"), name + ".txt");
+        string file = Path.Combine(Recording.IsOn ? SourceFolder : Path.Combine(AppContext.BaseDirectory, "Expected"), name + ".txt");
         var result = await OurTool.RunAsync(OurNameOf(tool), ours, input);
         string expected = await File.ReadAllTextAsync(file);
         if (exitCode is { } own)

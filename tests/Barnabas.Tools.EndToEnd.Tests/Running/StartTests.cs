@@ -1,6 +1,6 @@
 using Barnabas.Tools.Tests.Embedding;
 
-namespace Barnabas.Tools.Tests.Running;
+namespace Barnabas.Tools.EndToEnd.Tests.Running;
 
 /// <summary>Tools start in a fraction of a second (docs/decisions/0008-start-of-the-tools.md) as long as they load what they need and nothing else.</summary>
 [Collection(SharedCluster.Name)]

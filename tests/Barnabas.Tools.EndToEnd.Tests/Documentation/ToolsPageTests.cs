@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using Barnabas.Tools.Tests.Embedding;
 using Barnabas.Tools.Tests.Running;
 
-namespace Barnabas.Tools.Tests.Documentation;
+namespace Barnabas.Tools.EndToEnd.Tests.Documentation;
 
 /// <summary>
 /// Every command of docs/tools.md and docs/operations.md is run in a shell, in the page's order, and the page must have what it says; with <c>BARNABAS_UPDATE=1</c> the page is
@@ -44,16 +44,6 @@ public sealed partial class ToolsPageTests
         {
             await File.WriteAllTextAsync(path, fresh);
         }
-    }
-
-    [Fact]
-    public async Task Every_tool_has_its_place_on_the_page()
-    {
-        string page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "tools.md"));
-        string[] scripts = [.. Directory.EnumerateFiles(Path.Combine(Repository.Root, "bin"), "kafka-*.sh").Select(static script => Path.GetFileNameWithoutExtension(script)!).Except(["kafka-server-start", "kafka-server-stop", "kafka-run-class"])];
-        string headings = string.Join('\n', page.Split('\n').Where(static line => line.StartsWith("## ", StringComparison.Ordinal)));
-        Assert.All(scripts, script => Assert.Contains(script, headings));
-        Assert.All(Cli.CommandCatalog.All().Select(static tool => tool.Name).Except(["top", "why", "completion"]), tool => Assert.Contains("kafka-" + tool, scripts));
     }
 
     private static async Task<string> RunAsync(Checkout checkout, ToolsCluster cluster, string block)

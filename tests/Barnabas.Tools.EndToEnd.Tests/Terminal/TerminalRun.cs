@@ -1,6 +1,7 @@
+using Barnabas.Tools.EndToEnd.Tests.Running;
 using Barnabas.Tools.Tests.Running;
 
-namespace Barnabas.Tools.Tests.Terminal;
+namespace Barnabas.Tools.EndToEnd.Tests.Terminal;
 
 /// <summary>Runs a tool at a terminal of 120 columns and 40 lines, as a person does.</summary>
 internal static class TerminalRun

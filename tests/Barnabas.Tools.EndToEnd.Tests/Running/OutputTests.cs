@@ -1,6 +1,6 @@
 using Barnabas.Tools.Tests.Embedding;
 
-namespace Barnabas.Tools.Tests.Running;
+namespace Barnabas.Tools.EndToEnd.Tests.Running;
 
 /// <summary>An output that takes no more, as on a full disk. Linux has a device for it.</summary>
 [Collection(SharedCluster.Name)]

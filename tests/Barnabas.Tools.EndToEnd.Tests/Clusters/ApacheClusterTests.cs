@@ -1,9 +1,8 @@
 using System.Text.Json;
-using Barnabas.Tools.Tests.Embedding;
 using Barnabas.Tools.Tests.Running;
 using Barnabas.Tools.Tests.Tokens;
 
-namespace Barnabas.Tools.Tests.Clusters;
+namespace Barnabas.Tools.EndToEnd.Tests.Clusters;
 
 /// <summary>The tools on a cluster of Apache Kafka. What Apache's tools say of the same stands in the tests.</summary>
 public sealed class ApacheClusterTests(ApacheCluster cluster) : IClassFixture<ApacheCluster>

@@ -1,8 +1,9 @@
 using System.Text.RegularExpressions;
-using Barnabas.Tools.Tests.Documentation;
+using Barnabas.Tools.EndToEnd.Tests.Documentation;
+using Barnabas.Tools.EndToEnd.Tests.Running;
 using Barnabas.Tools.Tests.Running;
 
-namespace Barnabas.Tools.Tests.Server;
+namespace Barnabas.Tools.EndToEnd.Tests.Server;
 
 public sealed class StartScriptTests
 {

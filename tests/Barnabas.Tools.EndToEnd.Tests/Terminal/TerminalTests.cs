@@ -1,8 +1,9 @@
 using Barnabas.Client;
+using Barnabas.Tools.EndToEnd.Tests.Running;
 using Barnabas.Tools.Tests.Embedding;
 using Barnabas.Tools.Tests.Running;
 
-namespace Barnabas.Tools.Tests.Terminal;
+namespace Barnabas.Tools.EndToEnd.Tests.Terminal;
 
 [Collection(SharedCluster.Name)]
 public sealed class TerminalTests(ToolsCluster cluster)

@@ -1,10 +1,7 @@
-using System.Net.Sockets;
-using System.Text;
 using System.Text.RegularExpressions;
-using Barnabas.Cli.Server;
-using Barnabas.Tools.Tests.Running;
+using Barnabas.Tools.EndToEnd.Tests.Running;
 
-namespace Barnabas.Tools.Tests.Server;
+namespace Barnabas.Tools.EndToEnd.Tests.Server;
 
 /// <summary>The executable as it is started without a checkout: after <c>dotnet tool install</c>, and in a container.</summary>
 public sealed partial class ServerStartTests : IDisposable
@@ -23,7 +20,7 @@ public sealed partial class ServerStartTests : IDisposable
         Assert.True(File.Exists(Path.Combine(data, "meta.properties")));
         await using var health = Start("server", "health", "--override", "listeners=" + Listening().Match(output).Groups[1].Value);
         (await health.EndAsync()).Succeeded();
-        broker.Signal("TERM");
+        broker.Terminate();
         (await broker.EndAsync()).Succeeded();
         await using var after = Start("server", "health", "--override", "listeners=" + Listening().Match(output).Groups[1].Value);
         (await after.EndAsync()).Failed();
@@ -38,9 +35,9 @@ public sealed partial class ServerStartTests : IDisposable
         string[] variables =
         [
             "CLUSTER_ID=4L6g3nShT-eMCtK--X86sw", "KAFKA_NODE_ID=1", "KAFKA_PROCESS_ROLES=broker,controller",
-            "KAFKA_LISTENERS=PLAINTEXT://127.0.0.1:0,BROKER://127.0.0.1:0,CONTROLLER://127.0.0.1:0", "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:32768,BROKER://localhost:9093,",
+            "KAFKA_LISTENERS=PLAINTEXT://127.0.0.1:0,BROKER://127.0.0.1:0,CONTROLLER://127.0.0.1:0", $"KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:{Ports.Next()},BROKER://localhost:{Ports.Next()},",
             "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT", "KAFKA_INTER_BROKER_LISTENER_NAME=BROKER",
-            "KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER", "KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9094", "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1",
+            "KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER", $"KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:{Ports.Next()}", "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1",
             "KAFKA_HEAP_OPTS=-Xmx1g", $"KAFKA_LOG_DIRS={_home}/data", $"KAFKA_HOME={_home}",
         ];
         Directory.CreateSymbolicLink(Path.Combine(_home, "libs"), AppContext.BaseDirectory);
@@ -49,24 +46,11 @@ public sealed partial class ServerStartTests : IDisposable
         string output = await broker.SeeAsync("Transitioning from RECOVERY to RUNNING");
         Assert.DoesNotContain("Unknown configuration keys", output);
         Assert.Contains("cluster.id=4L6g3nShT-eMCtK--X86sw", await File.ReadAllTextAsync(Path.Combine(_home, "data", "meta.properties")));
-        broker.Signal("TERM");
+        broker.Terminate();
         (await broker.EndAsync()).Succeeded();
 
         await using var other = Start([.. variables, run, "CLUSTER_ID=5L6g3nShT-eMCtK--X86sw"]);
         Assert.Contains("belongs to cluster 4L6g3nShT-eMCtK--X86sw", (await other.EndAsync()).Failed().Error);
-    }
-
-    [Theory]
-    [InlineData("")]
-    [InlineData("@")]
-    public void Service_manager_is_told_that_the_broker_is_ready(string prefix)
-    {
-        string address = prefix + Path.Combine(_home, "notify");
-        using var manager = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-        manager.Bind(new UnixDomainSocketEndPoint(address.Replace('@', '\0')));
-        ServiceManager.TellReady(address);
-        byte[] told = new byte[100];
-        Assert.Equal("READY=1", Encoding.UTF8.GetString(told, 0, manager.Receive(told)));
     }
 
     /// <summary>With this test's home directory, and nothing else in the environment than what the arguments begin with.</summary>

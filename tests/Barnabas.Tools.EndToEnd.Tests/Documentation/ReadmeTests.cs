@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Barnabas.Tools.EndToEnd.Tests.Terminal;
 using Barnabas.Tools.Tests.Running;
-using Barnabas.Tools.Tests.Terminal;
 
-namespace Barnabas.Tools.Tests.Documentation;
+namespace Barnabas.Tools.EndToEnd.Tests.Documentation;
 
 /// <summary>
 /// The first minutes of a new user, as the README has them: each command is pasted into a terminal, from the start of the broker to its stop, and what the

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Text;
+using Barnabas.Tools.EndToEnd.Tests.Running;
 using Barnabas.Tools.Tests.Running;
 
-namespace Barnabas.Tools.Tests.Monitoring;
+namespace Barnabas.Tools.EndToEnd.Tests.Monitoring;
 
 /// <summary>The executable, as probes, scrapers and collectors see it.</summary>
 public sealed class ExportTests : IDisposable
@@ -47,7 +48,7 @@ public sealed class ExportTests : IDisposable
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("/metrics")).StatusCode);
         http.DefaultRequestHeaders.Authorization = new("Bearer", "sesame");
         Assert.Contains("\nkafka_controller_kafkacontroller_activecontrollercount 1\n", await http.GetStringAsync("/metrics"));
-        node.Signal("TERM");
+        node.Terminate();
         Assert.DoesNotContain("sesame", (await node.EndAsync()).Succeeded().Out);
     }
 }

@@ -1,6 +1,6 @@
-using Barnabas.Tools.Tests.Running;
+using Barnabas.Tools.EndToEnd.Tests.Running;
 
-namespace Barnabas.Tools.Tests.Documentation;
+namespace Barnabas.Tools.EndToEnd.Tests.Documentation;
 
 /// <summary>
 /// A directory in which a user could stand: the real scripts of <c>bin/</c>, which run the executable of the tests' own build instead of building one, and

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Text;
+using Barnabas.Tools.Tests.Running;
 
-namespace Barnabas.Tools.Tests.Running;
+namespace Barnabas.Tools.EndToEnd.Tests.Running;
 
 /// <summary>
 /// The executable that users run, as a process: <c>barnabas</c> with a subcommand. Its output is read while it runs, and it can be sent signals. Owned by one
@@ -91,13 +91,11 @@ internal sealed class RealTool : IAsyncDisposable
 
     public Task<string> SeeAsync(string text) => SeeAsync(output => output.Contains(text, StringComparison.Ordinal), $"'{text}'");
 
-    /// <param name="signal">INT or TERM.</param>
-    public void Signal(string signal)
-    {
-        using var kill = Process.Start("kill", [$"-{signal}", _process.Id.ToString(CultureInfo.InvariantCulture)]);
-        kill.WaitForExit();
-        Assert.Equal(0, kill.ExitCode);
-    }
+    /// <summary>SIGINT, as after Ctrl-C.</summary>
+    public void Interrupt() => Signal.SendInterrupt(RunningId());
+
+    /// <summary>SIGTERM.</summary>
+    public void Terminate() => Signal.SendTerminate(RunningId());
 
     /// <summary>Waits for its end.</summary>
     public async Task<ToolResult> EndAsync()
@@ -127,6 +125,12 @@ internal sealed class RealTool : IAsyncDisposable
         await _reading;
         _process.Dispose();
         _changed.Dispose();
+    }
+
+    private int RunningId()
+    {
+        Assert.False(HasEnded, $"The tool exited before the signal. Output:\n{Output}");
+        return Id;
     }
 
     private async Task ReadAsync()
