@@ -1,4 +1,4 @@
-using Barnabas.WebConsole.Tests.Fixtures;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 
 namespace Barnabas.ConsoleLoad;
 

@@ -1,4 +1,4 @@
-using Barnabas.WebConsole.Tests.Fixtures;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Microsoft.Playwright;
 
 namespace Barnabas.ConsoleLoad;

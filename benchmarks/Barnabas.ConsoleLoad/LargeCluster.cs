@@ -3,7 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
-using Barnabas.WebConsole.Tests.Fixtures;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Microsoft.Playwright;
 
 namespace Barnabas.ConsoleLoad;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Barnabas.WebConsole.Tests.Fixtures;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 
 namespace Barnabas.ConsoleLoad;
 

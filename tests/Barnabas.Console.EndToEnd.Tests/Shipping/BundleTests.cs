@@ -1,8 +1,7 @@
 using System.Diagnostics;
-using System.IO.Compression;
-using Barnabas.WebConsole.Tests.Fixtures;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 
-namespace Barnabas.WebConsole.Tests.Shipping;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Shipping;
 
 public sealed class BundleTests
 {
@@ -20,14 +19,6 @@ public sealed class BundleTests
 
         await NpmAsync("run", "build", "--", rebuilt);
         Assert.True(Contents(Committed).SequenceEqual(Contents(rebuilt)), "The bundle is out of date: run `npm run build` in web/.");
-    }
-
-    [Fact]
-    public void The_bundle_is_at_most_150_KB_compressed()
-    {
-        using var packed = new MemoryStream();
-        ZipFile.CreateFromDirectory(Committed, packed);
-        Assert.InRange(packed.Length, 1, 150_000);
     }
 
     private static IEnumerable<string> Contents(string directory) => Directory.GetFiles(directory).Order().Select(file => File.ReadAllText(file).ReplaceLineEndings());

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Deque.AxeCore.Commons;
 using Microsoft.Playwright;
 
-namespace Barnabas.WebConsole.Tests.Fixtures;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 
 /// <summary>A browser tab that finds everything as a screen reader does, by role and name.</summary>
 internal sealed class Tab(IPage page)

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
-namespace Barnabas.WebConsole.Tests.Fixtures;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 
 /// <summary>A real Prometheus on loopback that scrapes some nodes every second, as one job.</summary>
 internal sealed class PrometheusServer(Process process, DirectoryInfo data) : IDisposable

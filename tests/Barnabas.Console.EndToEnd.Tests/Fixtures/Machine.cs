@@ -1,6 +1,6 @@
 using Microsoft.Playwright;
 
-namespace Barnabas.WebConsole.Tests.Fixtures;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 
 /// <summary>The checkout and the programs of the machine.</summary>
 internal static class Machine

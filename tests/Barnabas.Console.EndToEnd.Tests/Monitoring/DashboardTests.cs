@@ -2,9 +2,10 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Barnabas.WebConsole.Tests.Fixtures;
 
-namespace Barnabas.WebConsole.Tests.Monitoring;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Monitoring;
 
 /// <summary>Asks a real Prometheus what Grafana would ask it for the shipped dashboard, and tries the alerts of the manual.</summary>
 public sealed class DashboardTests

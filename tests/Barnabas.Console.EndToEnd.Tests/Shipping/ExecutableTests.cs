@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Net.NetworkInformation;
-using Barnabas.WebConsole.Tests.Fixtures;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 
-namespace Barnabas.WebConsole.Tests.Shipping;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Shipping;
 
-public sealed class ExecutableTests(Shop shop)
+public sealed class ExecutableTests(ShopInBrowser shop)
 {
     private const string ConsoleOn = "barnabas.http.listener=127.0.0.1:0";
 

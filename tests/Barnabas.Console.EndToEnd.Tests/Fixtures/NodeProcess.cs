@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Barnabas.WebConsole.Tests.Fixtures;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 
 /// <summary>The executable as a single broker on loopback, with a data directory that goes with it.</summary>
 internal sealed class NodeProcess(ProcessStartInfo start, DirectoryInfo data) : IDisposable

@@ -1,11 +1,12 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Protocol.Messages;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Tests.Fixtures;
 
-namespace Barnabas.WebConsole.Tests.Screens;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Screens;
 
-public sealed class GroupScreenTests(Shop shop)
+public sealed class GroupScreenTests(ShopInBrowser shop)
 {
     [Fact]
     public async Task A_group_shows_members_lag_and_events_and_is_reset_once_it_is_empty()

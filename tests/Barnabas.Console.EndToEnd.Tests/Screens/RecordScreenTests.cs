@@ -3,11 +3,12 @@ using Barnabas.Client.Records;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing.Fakes;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Barnabas.WebConsole.Tests.Fixtures;
 
-namespace Barnabas.WebConsole.Tests.Screens;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Screens;
 
-public sealed class RecordScreenTests(Shop shop)
+public sealed class RecordScreenTests(ShopInBrowser shop)
 {
     // Encoded by avsc 5.7 and protobuf.js 8.8.
     private const string AvroBytes = "d7040204fb2e0404c3a90262000206766174000000000000d03f000202000205000000";
@@ -99,7 +100,7 @@ public sealed class RecordScreenTests(Shop shop)
         await tab.ChooseAsync("Value format", format);
         if (schema is not null)
         {
-            await tab.FillAsync("Value schema", await File.ReadAllTextAsync(Machine.InCheckout($"tests/Barnabas.Console.Tests/Schemas/{schema}")));
+            await tab.FillAsync("Value schema", await File.ReadAllTextAsync(Machine.InCheckout($"tests/Barnabas.Console.EndToEnd.Tests/Schemas/{schema}")));
             await tab.InspectAsync("formats");
         }
 

@@ -1,10 +1,10 @@
 using Barnabas.Client.Administration.Configs;
-using Barnabas.WebConsole.Tests.Fixtures;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Microsoft.Playwright;
 
-namespace Barnabas.WebConsole.Tests.Screens;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Screens;
 
-public sealed class TopicScreenTests(Shop shop)
+public sealed class TopicScreenTests(ShopInBrowser shop)
 {
     [Fact]
     public async Task The_list_follows_typing_and_keeps_its_order_in_the_address()

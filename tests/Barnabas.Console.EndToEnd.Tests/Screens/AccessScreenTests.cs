@@ -1,11 +1,12 @@
 using System.Net;
 using Barnabas.Network.Serving;
 using Barnabas.Testing;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Barnabas.WebConsole.Tests.Fixtures;
 
-namespace Barnabas.WebConsole.Tests.Screens;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Screens;
 
-public sealed class AccessScreenTests(Shop shop)
+public sealed class AccessScreenTests(ShopInBrowser shop)
 {
     [Fact]
     public async Task An_administrator_adds_a_user_with_a_right_and_a_quota_and_removes_them()

@@ -5,11 +5,12 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing.Fakes;
+using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Barnabas.WebConsole.Tests.Fixtures;
 
-namespace Barnabas.WebConsole.Tests.Screens;
+namespace Barnabas.WebConsole.EndToEnd.Tests.Screens;
 
-public sealed class ClusterScreenTests(Shop shop)
+public sealed class ClusterScreenTests(ShopInBrowser shop)
 {
     [Fact]
     public async Task A_lost_broker_is_explained_and_drained()
