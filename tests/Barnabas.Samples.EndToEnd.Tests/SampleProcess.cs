@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Threading.Channels;
+using Barnabas.Samples.Tests;
 using Barnabas.Samples.Tests.Compilation;
 
-namespace Barnabas.Samples.Tests.Running;
+namespace Barnabas.Samples.EndToEnd.Tests;
 
 /// <summary>A sample that runs until a signal comes, in a process of its own.</summary>
 internal sealed class SampleProcess : IAsyncDisposable
@@ -44,13 +45,10 @@ internal sealed class SampleProcess : IAsyncDisposable
     }
 
     /// <summary>Sends a signal, waits for the end, and gives the lines that were left.</summary>
-    public async Task<string[]> EndAsync(string signal)
+    /// <param name="send">A method of <see cref="Signal"/>.</param>
+    public async Task<string[]> EndAsync(Action<int> send)
     {
-        using (Process kill = Process.Start("kill", ["-" + signal, $"{_process.Id}"]))
-        {
-            await kill.WaitForExitAsync().WaitAsync(SampleCluster.Bound);
-        }
-
+        send(_process.Id);
         await _process.WaitForExitAsync().WaitAsync(SampleCluster.Bound);
         await _reading.WaitAsync(SampleCluster.Bound);
         List<string> rest = [];
