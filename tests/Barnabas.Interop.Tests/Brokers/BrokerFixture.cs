@@ -4,16 +4,15 @@ namespace Barnabas.Interop.Tests.Brokers;
 public sealed class BrokerFixture : IAsyncLifetime
 {
     private static int _topics;
-    private BrokerProcess? _broker;
 
-    public BrokerProcess Broker => _broker ?? throw new InvalidOperationException("The broker has not started.");
+    public TargetBroker Broker { get; } = new(BrokerTarget.Kind);
 
     public string Bootstrap => Broker.Bootstrap;
 
     /// <summary>A topic name that no other test has.</summary>
     public static string NewTopicName(string what) => $"{what}-{Interlocked.Increment(ref _topics)}";
 
-    public async ValueTask InitializeAsync() => _broker = await BrokerProcess.StartAsync(BrokerTarget.Kind);
+    public async ValueTask InitializeAsync() => await Broker.StartAsync();
 
     /// <summary>A new topic, made by the broker's admin interface.</summary>
     public async Task<string> CreateTopicAsync(string what, int partitions = 1, params string[] configs)
@@ -23,11 +22,5 @@ public sealed class BrokerFixture : IAsyncLifetime
         return topic;
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        if (_broker is not null)
-        {
-            await _broker.DisposeAsync();
-        }
-    }
+    public ValueTask DisposeAsync() => Broker.DisposeAsync();
 }

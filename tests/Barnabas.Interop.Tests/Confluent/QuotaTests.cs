@@ -23,7 +23,7 @@ public sealed class QuotaTests(ITestOutputHelper output)
     public async Task Librdkafka_is_slowed_down_and_told_so_but_loses_nothing(BrokerKind kind)
     {
         Storm.Require();
-        await using BrokerProcess broker = new(kind, null, ("quota.window.num", "2"));
+        await using TargetBroker broker = new(kind, ("quota.window.num", "2"));
         await broker.StartAsync();
         await LimitAsync(broker, "limited");
         await TopicAdmin.CreateAsync(broker.Port, "orders", 1);
@@ -52,7 +52,7 @@ public sealed class QuotaTests(ITestOutputHelper output)
 
     private static int ThrottlesIn(string statistics) => JsonNode.Parse(statistics)!["brokers"]!.AsObject().Count(static broker => (long)broker.Value!["throttle"]!["max"]! > 0);
 
-    private static async Task LimitAsync(BrokerProcess broker, string client)
+    private static async Task LimitAsync(TargetBroker broker, string client)
     {
         await using Client.Administration.AdminClient admin = new(new() { BootstrapServers = broker.Bootstrap });
         (await admin.AlterClientQuotasAsync(new Dictionary<QuotaEntity, IReadOnlyDictionary<string, double?>>

@@ -24,7 +24,7 @@ public sealed class GroupRestartTests
         await classic.JoinAsync(ClientKind.Confluent, "c1", "c2");
         await consumer.JoinAsync(ClientKind.JavaConsumer, "j1", "j2");
         await left.JoinAsync(ClientKind.KafkaPython, "gone");
-        List<string> values = [.. await GroupBroker.ProduceAsync(broker, "topic", Partitions, 10)];
+        List<string> values = [.. await GroupBroker.ProduceAsync(broker.Bootstrap, "topic", Partitions, 10)];
         await left.ReadsAsync(values);
         await left.LeaveAsync("gone");
         await SettleAsync(classic, values, "c1", "c2");
@@ -33,7 +33,7 @@ public sealed class GroupRestartTests
         await RestartTests.EndAsync(broker, ending);
         await broker.StartAsync();
 
-        string[] more = await GroupBroker.ProduceAsync(broker, "topic", Partitions, 5);
+        string[] more = await GroupBroker.ProduceAsync(broker.Bootstrap, "topic", Partitions, 5);
         using ObservedGroup back = new(broker.Bootstrap, "left", "topic", SessionTimeoutMs);
         await back.JoinAsync(ClientKind.Kcat, "back");
         values.AddRange(more);

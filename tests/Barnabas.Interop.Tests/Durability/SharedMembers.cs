@@ -14,7 +14,7 @@ internal static class SharedMembers
     public static async Task<List<string>> WriteAsync(BrokerProcess broker)
     {
         await TopicAdmin.CreateAsync(broker.Port, "topic", Partitions);
-        List<string> values = [.. await GroupBroker.ProduceAsync(broker, "topic", Partitions, 10)];
+        List<string> values = [.. await GroupBroker.ProduceAsync(broker.Bootstrap, "topic", Partitions, 10)];
         using ObservedGroup classic = await ReadAsync(broker, "classic", ClientKind.Confluent, values);
         using ObservedGroup consumer = await ReadAsync(broker, "consumer", ClientKind.JavaConsumer, values);
         await classic.LeaveAsync("member");
@@ -41,7 +41,7 @@ internal static class SharedMembers
     /// <summary>New members begin where the old ones were, in the protocol of the other group too.</summary>
     public static async Task GoOnAsync(BrokerProcess broker, List<string> values)
     {
-        string[] more = await GroupBroker.ProduceAsync(broker, "topic", Partitions, 5);
+        string[] more = await GroupBroker.ProduceAsync(broker.Bootstrap, "topic", Partitions, 5);
         using ObservedGroup classic = new(broker.Bootstrap, "classic", "topic");
         using ObservedGroup consumer = new(broker.Bootstrap, "consumer", "topic");
         await classic.JoinAsync(ClientKind.Confluent, "c1", "c2");

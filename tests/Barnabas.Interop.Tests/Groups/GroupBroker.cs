@@ -6,7 +6,6 @@ namespace Barnabas.Interop.Tests.Groups;
 public sealed class GroupBroker : IAsyncLifetime
 {
     private static int _names;
-    private BrokerProcess? _broker;
 
     /// <summary>Short enough to see members die, long enough for those that live on a machine with much to do.</summary>
     public const int SessionTimeoutMs = 6000;
@@ -24,13 +23,13 @@ public sealed class GroupBroker : IAsyncLifetime
         ("offsets.topic.num.partitions", "3"),
     ];
 
-    public BrokerProcess Broker => _broker ?? throw new InvalidOperationException("The broker has not started.");
+    public TargetBroker Broker { get; } = new(BrokerTarget.Kind, Settings);
 
     public string Bootstrap => Broker.Bootstrap;
 
     public static string NewName(string what) => $"{what}-{Interlocked.Increment(ref _names)}";
 
-    public async ValueTask InitializeAsync() => _broker = await BrokerProcess.StartAsync(BrokerTarget.Kind, Settings);
+    public async ValueTask InitializeAsync() => await Broker.StartAsync();
 
     public async Task<string> CreateTopicAsync(int partitions)
     {
@@ -40,27 +39,21 @@ public sealed class GroupBroker : IAsyncLifetime
     }
 
     /// <summary>So many records on each partition; gives their values, all different.</summary>
-    public Task<string[]> ProduceAsync(string topic, int partitions, int each) => ProduceAsync(Broker, topic, partitions, each);
+    public Task<string[]> ProduceAsync(string topic, int partitions, int each) => ProduceAsync(Bootstrap, topic, partitions, each);
 
-    internal static async Task<string[]> ProduceAsync(BrokerProcess broker, string topic, int partitions, int each)
+    internal static async Task<string[]> ProduceAsync(string bootstrap, string topic, int partitions, int each)
     {
         List<string> values = [];
         for (int partition = 0; partition < partitions; partition++)
         {
             string round = NewName($"r{partition}");
             string[] part = [.. Enumerable.Range(0, each).Select(i => $"{round}-{i}")];
-            (await Tool.KcatAsync(broker.Bootstrap, $"-P -t {topic} -p {partition}", string.Concat(part.Select(value => value + "\n")))).Succeeded();
+            (await Tool.KcatAsync(bootstrap, $"-P -t {topic} -p {partition}", string.Concat(part.Select(value => value + "\n")))).Succeeded();
             values.AddRange(part);
         }
 
         return [.. values];
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        if (_broker is not null)
-        {
-            await _broker.DisposeAsync();
-        }
-    }
+    public ValueTask DisposeAsync() => Broker.DisposeAsync();
 }

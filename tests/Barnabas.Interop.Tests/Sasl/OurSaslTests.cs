@@ -11,8 +11,8 @@ public sealed class OurSaslTests(SaslBroker.Ours broker) : SaslSuite(broker), IC
     [Fact]
     public void Unsigned_tokens_come_with_a_warning()
     {
-        Assert.Contains("Listener SASL_SSL accepts UNSIGNED", Broker.Process.Log);
-        Assert.DoesNotContain("Listener OIDC accepts UNSIGNED", Broker.Process.Log);
+        Assert.Contains("Listener SASL_SSL accepts UNSIGNED", Broker.Node.Log);
+        Assert.DoesNotContain("Listener OIDC accepts UNSIGNED", Broker.Node.Log);
     }
 
     [Theory]
@@ -32,14 +32,17 @@ public sealed class OurSaslTests(SaslBroker.Ours broker) : SaslSuite(broker), IC
     }
 
     [Fact]
-    public async Task Kcat_logs_in()
+    public async Task Kcat_logs_in_to_our_executable()
     {
         Assert.SkipUnless(Tool.OnPath("kcat"), "kcat is not installed (Debian: kcat).");
-        await EachWritesAsync(Every(Enabled, Broker.LibrdkafkaProperties), async (topic, logins) =>
+        await using OurExecutable executable = new();
+        await executable.InitializeAsync();
+
+        await EachWritesAsync(executable, Every(Enabled, executable.LibrdkafkaProperties), async (topic, logins) =>
         {
             foreach (var login in logins)
             {
-                (await Tool.RunAsync("kcat", ["-F", Broker.FileOf(login), "-P", "-t", topic], "value\n", Broker.Kdc.Environment)).Succeeded();
+                (await Tool.RunAsync("kcat", ["-F", executable.FileOf(login), "-P", "-t", topic], "value\n", executable.Kdc.Environment)).Succeeded();
             }
         });
     }
@@ -48,7 +51,7 @@ public sealed class OurSaslTests(SaslBroker.Ours broker) : SaslSuite(broker), IC
     [Theory]
     [InlineData("kafka")]
     [InlineData("confluent_kafka")]
-    public Task Python_logs_in(string module) => EachWritesAsync(Every(Enabled, Broker.LibrdkafkaProperties), async (topic, logins) =>
+    public Task Python_logs_in(string module) => EachWritesAsync(Broker, Every(Enabled, Broker.LibrdkafkaProperties), async (topic, logins) =>
     {
         Tool.RequirePython(module);
         Assert.SkipUnless(module != "kafka" || !KeyDistributionCenter.IsInstalled || Directory.Exists("/usr/lib/python3/dist-packages/gssapi"), "Python has no gssapi (Debian: python3-gssapi).");
@@ -70,7 +73,7 @@ public sealed class OurSaslTests(SaslBroker.Ours broker) : SaslSuite(broker), IC
             SaslOauthbearerClientSecret = IdentityProvider.Secret,
             SaslOauthbearerExtensions = "logicalCluster=one",
         };
-        await EachWritesAsync([.. Every(Mechanisms, Broker.LibrdkafkaProperties), oidc.ToDictionary()], static (topic, logins) => Task.WhenAll(logins.Select(async login =>
+        await EachWritesAsync(Broker, [.. Every(Mechanisms, Broker.LibrdkafkaProperties), oidc.ToDictionary()], static (topic, logins) => Task.WhenAll(logins.Select(async login =>
         {
             using var producer = new ProducerBuilder<Null, string>(new ProducerConfig(login) { MessageTimeoutMs = 60_000 }).Build();
             await producer.ProduceAsync(topic, new() { Value = "value" });
@@ -89,7 +92,7 @@ public sealed class OurSaslTests(SaslBroker.Ours broker) : SaslSuite(broker), IC
         string program = Path.Combine(AppContext.BaseDirectory.Replace("Barnabas.Interop.Tests", "Barnabas.Copier"), "Barnabas.Copier");
         Dictionary<string, string> environment = new(Broker.Kdc.Environment) { [Confluent.Librdkafka.Variable] = "librdkafka.so.1" };
 
-        await EachWritesAsync(Every(["GSSAPI"], Broker.LibrdkafkaProperties), async (topic, logins) =>
+        await EachWritesAsync(Broker, Every(["GSSAPI"], Broker.LibrdkafkaProperties), async (topic, logins) =>
             (await Tool.RunAsync(program, ["send", topic], JsonSerializer.Serialize(logins), environment)).Succeeded());
     }
 
@@ -104,7 +107,7 @@ public sealed class OurSaslTests(SaslBroker.Ours broker) : SaslSuite(broker), IC
             ["sasl.jaas.config"] = $"{Scram} username=\"{token.TokenId}\" password=\"{Convert.ToBase64String(token.Hmac.Span)}\" tokenauth=true;",
         };
 
-        await EachWritesAsync([.. Every(Enabled, Broker.JavaProperties), delegated, Broker.JavaPropertiesOfProvider()], async (topic, logins) =>
+        await EachWritesAsync(Broker, [.. Every(Enabled, Broker.JavaProperties), delegated, Broker.JavaPropertiesOfProvider()], async (topic, logins) =>
         {
             string input = Broker.FileOf(new() { ["one"] = "record" });
             string Command(string tool, Dictionary<string, string> login, string more = "") =>
@@ -148,12 +151,12 @@ public sealed class OurSaslTests(SaslBroker.Ours broker) : SaslSuite(broker), IC
         [.. Protocols.SelectMany(_ => mechanisms, properties)];
 
     /// <summary>Has a client write one record with each login, and counts the records.</summary>
-    private async Task EachWritesAsync(Dictionary<string, string>[] logins, Func<string, Dictionary<string, string>[], Task> write)
+    private static async Task EachWritesAsync(SaslBroker target, Dictionary<string, string>[] logins, Func<string, Dictionary<string, string>[], Task> write)
     {
-        string topic = await Broker.CreateTopicAsync();
+        string topic = await target.CreateTopicAsync();
         await write(topic, logins);
 
-        await using Client.Consuming.KafkaConsumer<string, string> consumer = new(new() { BootstrapServers = Broker.Process.Bootstrap });
+        await using Client.Consuming.KafkaConsumer<string, string> consumer = new(new() { BootstrapServers = target.Node.Bootstrap });
         Assert.Equal(logins.Length, Assert.Single(await consumer.EndOffsetsAsync([new(topic, 0)])).Value);
     }
 }

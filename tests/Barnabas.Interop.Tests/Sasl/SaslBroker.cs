@@ -10,7 +10,7 @@ namespace Barnabas.Interop.Tests.Sasl;
 /// A broker on which alice can log in with every mechanism, over SASL_PLAINTEXT and SASL_SSL. Both take unsigned OAuth tokens; a third listener takes
 /// those of an identity provider.
 /// </summary>
-public abstract class SaslBroker(BrokerKind kind) : IAsyncLifetime
+public abstract class SaslBroker(BrokerKind kind, bool isExecutable = false) : IAsyncLifetime
 {
     public const string Password = "hunter2";
     public const string Plain = "org.apache.kafka.common.security.plain.PlainLoginModule required";
@@ -28,13 +28,13 @@ public abstract class SaslBroker(BrokerKind kind) : IAsyncLifetime
 
     public static string[] Enabled { get; } = KeyDistributionCenter.IsInstalled ? [.. Mechanisms, "GSSAPI"] : Mechanisms;
 
-    public BrokerProcess Process { get; } = new(kind);
+    public TargetBroker Node { get; } = new(kind) { IsExecutable = isExecutable };
 
-    public string CertificateFile => $"{Process.Directory}/certificate.pem";
+    public string CertificateFile => $"{Node.Directory}/certificate.pem";
 
     internal IdentityProvider Provider { get; } = new();
 
-    internal KeyDistributionCenter Kdc => field ??= new(Process.Directory);
+    internal KeyDistributionCenter Kdc => field ??= new(Node.Directory);
 
     public static void RequireKerberos() => Assert.SkipUnless(KeyDistributionCenter.IsInstalled, "There is no KDC (Debian: krb5-kdc, krb5-admin-server, libsasl2-modules-gssapi-mit).");
 
@@ -89,7 +89,7 @@ public abstract class SaslBroker(BrokerKind kind) : IAsyncLifetime
 
     public string FileOf(Dictionary<string, string> properties)
     {
-        string path = $"{Process.Directory}/{Guid.NewGuid()}.properties";
+        string path = $"{Node.Directory}/{Guid.NewGuid()}.properties";
         File.WriteAllLines(path, properties.Select(static pair => $"{pair.Key}={pair.Value}"));
         return path;
     }
@@ -97,8 +97,8 @@ public abstract class SaslBroker(BrokerKind kind) : IAsyncLifetime
     public async Task<string> CreateTopicAsync()
     {
         string topic = BrokerFixture.NewTopicName("sasl");
-        await TopicAdmin.CreateAsync(Process.Port, topic, 1);
-        await using AdminClient admin = new(new() { BootstrapServers = Process.Bootstrap });
+        await TopicAdmin.CreateAsync(Node.Port, topic, 1);
+        await using AdminClient admin = new(new() { BootstrapServers = Node.Bootstrap });
         await Poll.UntilAsync("the broker knows the topic", TimeSpan.FromMinutes(1), async () => (await admin.ListTopicsAsync()).Any(listed => listed.Name == topic));
         return topic;
     }
@@ -114,12 +114,12 @@ public abstract class SaslBroker(BrokerKind kind) : IAsyncLifetime
         if (KeyDistributionCenter.IsInstalled)
         {
             await Kdc.StartAsync();
-            Process.JavaFlags.Add($"-Djava.security.krb5.conf={Kdc.Configuration}");
+            Node.JavaFlags.Add($"-Djava.security.krb5.conf={Kdc.Configuration}");
         }
 
         Configure();
-        await Process.StartAsync();
-        await using AdminClient admin = new(new() { BootstrapServers = Process.Bootstrap });
+        await Node.StartAsync();
+        await using AdminClient admin = new(new() { BootstrapServers = Node.Bootstrap });
         (await admin.AlterUserScramCredentialsAsync([ScramAlteration.Upsert("alice", ScramMechanism.Sha256, Password)])).EnsureSuccess();
         (await admin.AlterUserScramCredentialsAsync([ScramAlteration.Upsert("alice", ScramMechanism.Sha512, Password)])).EnsureSuccess();
         // A broker that knows a later topic has the credentials too.
@@ -130,40 +130,40 @@ public abstract class SaslBroker(BrokerKind kind) : IAsyncLifetime
     {
         Provider.Dispose();
         Kdc.Dispose();
-        await Process.DisposeAsync();
-        Assert.DoesNotContain(Password, Process.Log);
+        await Node.DisposeAsync();
+        Assert.DoesNotContain(Password, Node.Log);
         GC.SuppressFinalize(this);
     }
 
     private void Configure()
     {
-        string listeners = $"PLAINTEXT://{Process.Bootstrap},{string.Join(',', _ports.Keys.Select(name => $"{name}://{AddressOf(name)}"))}";
-        Process.Set("advertised.listeners", listeners);
-        Process.Set("listeners", $"{listeners.Replace("localhost", "127.0.0.1")},CONTROLLER://127.0.0.1:{Process.ControllerPort}");
-        Process.Set("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,OIDC:SASL_PLAINTEXT,BRIEF:SASL_PLAINTEXT");
-        Process.Set("num.network.threads", "1");
-        Process.Set("ssl.keystore.type", "PEM");
-        Process.Set("ssl.keystore.location", WriteKeyStore());
-        Process.Set("sasl.enabled.mechanisms", string.Join(',', Enabled));
-        Process.Set("sasl.kerberos.service.name", "kafka");
-        Process.Set("sasl.kerberos.principal.to.local.rules", "RULE:[1:$1](alice)");
-        Process.Set("delegation.token.secret.key", Password);
-        Process.Set("connections.max.reauth.ms", $"{SessionMs}");
-        Process.Set("listener.name.brief.scram-sha-256.connections.max.reauth.ms", "2000");
+        string listeners = $"PLAINTEXT://{Node.Bootstrap},{string.Join(',', _ports.Keys.Select(name => $"{name}://{AddressOf(name)}"))}";
+        Node.Set("advertised.listeners", listeners);
+        Node.Set("listeners", $"{listeners.Replace("localhost", "127.0.0.1")},CONTROLLER://127.0.0.1:{Node.ControllerPort}");
+        Node.Set("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,OIDC:SASL_PLAINTEXT,BRIEF:SASL_PLAINTEXT");
+        Node.Set("num.network.threads", "1");
+        Node.Set("ssl.keystore.type", "PEM");
+        Node.Set("ssl.keystore.location", WriteKeyStore());
+        Node.Set("sasl.enabled.mechanisms", string.Join(',', Enabled));
+        Node.Set("sasl.kerberos.service.name", "kafka");
+        Node.Set("sasl.kerberos.principal.to.local.rules", "RULE:[1:$1](alice)");
+        Node.Set("delegation.token.secret.key", Password);
+        Node.Set("connections.max.reauth.ms", $"{SessionMs}");
+        Node.Set("listener.name.brief.scram-sha-256.connections.max.reauth.ms", "2000");
         foreach (string prefix in _ports.Keys.Select(static name => $"listener.name.{name.ToLowerInvariant()}"))
         {
-            Process.Set($"{prefix}.plain.sasl.jaas.config", $"{Plain} user_alice=\"{Password}\" user_bob=\"{Password}\";");
-            Process.Set($"{prefix}.scram-sha-256.sasl.jaas.config", $"{Scram};");
-            Process.Set($"{prefix}.scram-sha-512.sasl.jaas.config", $"{Scram};");
-            Process.Set($"{prefix}.oauthbearer.sasl.jaas.config", $"{OAuth} unsecuredLoginStringClaim_sub=\"broker\";");
-            Process.Set($"{prefix}.gssapi.sasl.jaas.config", $"{Kerberos} isInitiator=false useKeyTab=true storeKey=true keyTab=\"{Kdc.BrokerKeytab}\" principal=\"kafka/localhost@{KeyDistributionCenter.Realm}\";");
+            Node.Set($"{prefix}.plain.sasl.jaas.config", $"{Plain} user_alice=\"{Password}\" user_bob=\"{Password}\";");
+            Node.Set($"{prefix}.scram-sha-256.sasl.jaas.config", $"{Scram};");
+            Node.Set($"{prefix}.scram-sha-512.sasl.jaas.config", $"{Scram};");
+            Node.Set($"{prefix}.oauthbearer.sasl.jaas.config", $"{OAuth} unsecuredLoginStringClaim_sub=\"broker\";");
+            Node.Set($"{prefix}.gssapi.sasl.jaas.config", $"{Kerberos} isInitiator=false useKeyTab=true storeKey=true keyTab=\"{Kdc.BrokerKeytab}\" principal=\"kafka/localhost@{KeyDistributionCenter.Realm}\";");
         }
 
-        Process.JavaFlags.Add($"-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls={Provider.KeysUrl}");
-        Process.Set("listener.name.oidc.oauthbearer.sasl.server.callback.handler.class", "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler");
-        Process.Set("listener.name.oidc.sasl.oauthbearer.jwks.endpoint.url", Provider.KeysUrl);
-        Process.Set("sasl.oauthbearer.expected.issuer", IdentityProvider.Issuer);
-        Process.Set("sasl.oauthbearer.expected.audience", IdentityProvider.Audience);
+        Node.JavaFlags.Add($"-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls={Provider.KeysUrl}");
+        Node.Set("listener.name.oidc.oauthbearer.sasl.server.callback.handler.class", "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler");
+        Node.Set("listener.name.oidc.sasl.oauthbearer.jwks.endpoint.url", Provider.KeysUrl);
+        Node.Set("sasl.oauthbearer.expected.issuer", IdentityProvider.Issuer);
+        Node.Set("sasl.oauthbearer.expected.audience", IdentityProvider.Audience);
     }
 
     private string WriteKeyStore()
@@ -173,13 +173,15 @@ public abstract class SaslBroker(BrokerKind kind) : IAsyncLifetime
         names.AddDnsName("localhost");
         CertificateRequest request = new("CN=localhost", key, HashAlgorithmName.SHA256) { CertificateExtensions = { names.Build() } };
         using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddYears(1));
-        string store = $"{Process.Directory}/store.pem";
+        string store = $"{Node.Directory}/store.pem";
         File.WriteAllText(CertificateFile, certificate.ExportCertificatePem());
         File.WriteAllLines(store, [key.ExportPkcs8PrivateKeyPem(), certificate.ExportCertificatePem()]);
         return store;
     }
 
     public sealed class Ours() : SaslBroker(BrokerKind.Barnabas);
+
+    public sealed class OurExecutable() : SaslBroker(BrokerKind.Barnabas, isExecutable: true);
 
     public sealed class Apache() : SaslBroker(BrokerKind.Apache);
 }

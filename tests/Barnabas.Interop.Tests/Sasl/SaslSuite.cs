@@ -42,9 +42,9 @@ public abstract class SaslSuite(SaslBroker broker)
         string topic = await broker.CreateTopicAsync();
         var properties = broker.JavaProperties("SASL_SSL", "GSSAPI");
         properties.Remove("sasl.jaas.config", out string? entry);
-        string jaas = $"{broker.Process.Directory}/client-jaas.conf";
+        string jaas = $"{broker.Node.Directory}/client-jaas.conf";
         File.WriteAllText(jaas, $"KafkaClient {{ {entry} }};");
-        string noRealm = $"{broker.Process.Directory}/no-realm.conf";
+        string noRealm = $"{broker.Node.Directory}/no-realm.conf";
         File.WriteAllText(noRealm, "[libdefaults]\ndns_lookup_kdc = false\n");
 
         var withKeytab = await ListTopicsAsync(properties, new() { ["KRB5_CONFIG"] = noRealm, ["KAFKA_OPTS"] = $"-Djava.security.auth.login.config={jaas} -Djava.security.krb5.conf={broker.Kdc.Configuration}" });
@@ -99,7 +99,7 @@ public abstract class SaslSuite(SaslBroker broker)
             (good with { Sasl = SaslOptions.Plain("alice", "wrong") }, "(Authentication failed: Invalid username or password)"),
             (good with { Sasl = SaslOptions.ScramSha512("alice", "wrong") }, "due to invalid credentials with SASL mechanism SCRAM-SHA-512)"),
             (good with { Sasl = SaslOptions.OAuthBearer(static _ => Task.FromResult(new OAuthToken("a.b.", default))) }, "refused the OAUTHBEARER login"),
-            (good with { BootstrapServers = broker.Process.Bootstrap }, "does not use SASL on this port"),
+            (good with { BootstrapServers = broker.Node.Bootstrap }, "does not use SASL on this port"),
             (new() { BootstrapServers = good.BootstrapServers }, "requires a SASL login"),
             (AdminOptions.FromProperties(broker.JavaProperties("SASL_SSL", "PLAIN")) with { Tls = new() }, "ssl.truststore.location"),
         ];
@@ -159,7 +159,7 @@ public abstract class SaslSuite(SaslBroker broker)
             await wire.ReceiveAsync();
             await wire.ReceiveAsync();
         });
-        await TopicAdmin.CreateAsync(broker.Process.Port, "uninvited", 1);
+        await TopicAdmin.CreateAsync(broker.Node.Port, "uninvited", 1);
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using Barnabas.Interop.Tests.Brokers;
+
 namespace Barnabas.Interop.Tests.Tls;
 
 /// <summary>
@@ -7,7 +9,7 @@ namespace Barnabas.Interop.Tests.Tls;
 public sealed class TlsBrokers : IAsyncDisposable
 {
     private readonly TemporaryDirectory _stores = new();
-    private readonly Dictionary<BrokerKind, (BrokerProcess Process, string Address)> _brokers = [];
+    private readonly Dictionary<(BrokerKind Kind, bool IsExecutable), (TargetBroker Broker, string Address)> _brokers = [];
 
     public string Stores => _stores.Path;
 
@@ -22,13 +24,14 @@ public sealed class TlsBrokers : IAsyncDisposable
         ["ssl.key.location"] = $"{Stores}/alice.key",
     };
 
-    public string LogOf(BrokerKind kind) => _brokers[kind].Process.Log;
+    /// <summary>The logs of those of our brokers that have started.</summary>
+    public string OurLogs => string.Join('\n', _brokers.Where(static pair => pair.Key.Kind == BrokerKind.Barnabas).Select(static pair => pair.Value.Broker.Log));
 
     /// <summary>Returns the address of the SSL listener.</summary>
-    public async Task<string> AddressAsync(BrokerKind kind = BrokerKind.Barnabas)
+    public async Task<string> AddressAsync(BrokerKind kind = BrokerKind.Barnabas, bool isExecutable = false)
     {
         Assert.SkipUnless(Tool.OnPath("keytool") && Tool.OnPath("openssl"), "keytool or openssl is not installed (Debian: openjdk-17-jre-headless, openssl).");
-        if (_brokers.TryGetValue(kind, out var running))
+        if (_brokers.TryGetValue((kind, isExecutable), out var running))
         {
             return running.Address;
         }
@@ -39,9 +42,8 @@ public sealed class TlsBrokers : IAsyncDisposable
         }
 
         string address = $"127.0.0.1:{Ports.Next()}";
-        var broker = new BrokerProcess(
+        var broker = new TargetBroker(
             kind,
-            null,
             ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL"),
             ("config.providers", "file"),
             ("config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider"),
@@ -52,7 +54,10 @@ public sealed class TlsBrokers : IAsyncDisposable
             ("ssl.client.auth", "required"),
             ("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"),
             ("super.users", @"User:ANONYMOUS;User:1.2.840.113549.1.9.1=#16056140622e63,CN=alice,O=Shop\\, Inc.,C=DE"),
-            ("offsets.topic.num.partitions", "1"));
+            ("offsets.topic.num.partitions", "1"))
+        {
+            IsExecutable = isExecutable,
+        };
         broker.Set("listeners", $"SSL://{address},PLAINTEXT://{broker.Bootstrap},CONTROLLER://127.0.0.1:{broker.ControllerPort}");
         broker.Set("advertised.listeners", $"SSL://{address},PLAINTEXT://{broker.Bootstrap}");
         try
@@ -65,15 +70,15 @@ public sealed class TlsBrokers : IAsyncDisposable
             throw;
         }
 
-        _brokers[kind] = (broker, address);
+        _brokers[(kind, isExecutable)] = (broker, address);
         return address;
     }
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var (process, _) in _brokers.Values)
+        foreach (var (broker, _) in _brokers.Values)
         {
-            await process.DisposeAsync();
+            await broker.DisposeAsync();
         }
 
         _stores.Dispose();

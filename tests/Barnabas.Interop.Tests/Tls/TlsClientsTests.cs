@@ -13,9 +13,9 @@ public sealed class TlsClientsTests(TlsBrokers brokers) : IClassFixture<TlsBroke
     private readonly string _topic = BrokerFixture.NewTopicName("tls");
 
     [Fact]
-    public async Task Kcat()
+    public async Task Kcat_with_our_executable()
     {
-        string address = await brokers.AddressAsync();
+        string address = await brokers.AddressAsync(isExecutable: true);
         string[] settings = [.. brokers.Librdkafka.Select(static pair => $"-X{pair.Key}={pair.Value}")];
         (await Tool.KcatAsync(address, $"-P -t {_topic}", Value + "\n", settings)).Succeeded();
         Assert.Equal([Value], (await Tool.KcatAsync(address, $"-C -t {_topic} -c 1 -m 30", null, settings)).Succeeded().Lines);
@@ -51,7 +51,7 @@ public sealed class TlsClientsTests(TlsBrokers brokers) : IClassFixture<TlsBroke
         await using ToolSession java = await ToolSession.StartAsync();
         (await java.RunAsync("console-producer", $"{common} --command-property ssl.enabled.protocols=TLSv1.2", Value + "\n")).Succeeded();
         Assert.Contains(Value, (await java.RunAsync("console-consumer", $"{common} --from-beginning --max-messages 1")).Succeeded().Lines);
-        Assert.DoesNotMatch("WARN Closed|ERROR|-secret", brokers.LogOf(BrokerKind.Barnabas));
+        Assert.DoesNotMatch("WARN Closed|ERROR|-secret", brokers.OurLogs);
     }
 
     [Fact]
