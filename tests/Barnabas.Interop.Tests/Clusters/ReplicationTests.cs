@@ -2,18 +2,21 @@ namespace Barnabas.Interop.Tests.Clusters;
 
 /// <summary>
 /// Three nodes, of which one at a time is taken away, and clients that do not notice: no record that was acknowledged is lost, doubled or out of order, groups go on from their
-/// committed offsets, and no call or callback has an error. With BARNABAS_STORM=1 nodes are killed until the clients have written a million records,
+/// committed offsets, and no call or callback has an error. With <c>./test.sh --storm</c> nodes are killed until the clients have written a million records,
 /// and sessions have their default length.
 /// </summary>
 public sealed class ReplicationTests(ITestOutputHelper output)
 {
     private static readonly BrokerKind[] Ours = [BrokerKind.Barnabas, BrokerKind.Barnabas, BrokerKind.Barnabas];
 
-    private static readonly TimeSpan AfterDeath = TimeSpan.FromSeconds(3), AfterSilence = TimeSpan.FromSeconds(9 + 2);
+    /// <summary>The limit for a test that shares two cores with others. It is well below the two minutes after which the load gives up.</summary>
+    private static readonly TimeSpan Generous = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan AfterDeath = TimeSpan.FromSeconds(Storm.IsOn ? 3 : 15), AfterSilence = Storm.IsOn ? TimeSpan.FromSeconds(9 + 2) : Generous;
 
     private static long Records => Storm.IsOn ? 1_000_000 : 0;
 
-    [Fact]
+    [TimedFact]
     public async Task Clients_do_not_notice_that_each_node_is_killed_frozen_restarted_or_wiped()
     {
         await using LoadedCluster cluster = await LoadedCluster.StartAsync(Ours);
@@ -52,7 +55,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
     }
 
     /// <summary>Clients still reach the node, which goes on believing that it leads. Its consumers get no error until it disconnects them.</summary>
-    [Fact]
+    [TimedFact]
     public async Task A_node_that_is_cut_off_is_replaced_and_catches_up()
     {
         using ClusterNetwork network = await ClusterNetwork.CreateAsync(3);
@@ -109,7 +112,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
                 Pauses pauses = await cluster.KillAsync(node);
                 await cluster.ReturnAsync(node);
                 // A controller of Apache Kafka waits for the end of the session.
-                TimeSpan limit = cluster.Nodes.All(static other => other.Kind == BrokerKind.Barnabas) ? AfterDeath : TimeSpan.MaxValue;
+                TimeSpan limit = cluster.Nodes.All(static other => other.Kind == BrokerKind.Barnabas) ? AfterDeath : Generous;
                 Judge($"{node.Kind} node {Array.IndexOf(cluster.Nodes, node) + 1} killed, {cluster.Acknowledged} records so far", pauses, limit);
                 shortest = pauses.Longest < shortest ? pauses.Longest : shortest;
             }
@@ -118,10 +121,9 @@ public sealed class ReplicationTests(ITestOutputHelper output)
         return shortest;
     }
 
-    /// <summary>Only a storm has the machine to itself, so only there the limit counts.</summary>
     private void Judge(string what, Pauses pauses, TimeSpan limit)
     {
         output.WriteLine($"{what}: {pauses}");
-        Assert.True(!Storm.IsOn || pauses.Longest <= limit, $"{what}: {pauses}, but the limit is {limit.TotalSeconds} s.");
+        Assert.True(pauses.Longest <= limit, $"{what}: {pauses}, but the limit is {limit.TotalSeconds} s.");
     }
 }
