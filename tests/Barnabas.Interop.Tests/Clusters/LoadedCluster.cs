@@ -18,11 +18,13 @@ internal sealed class LoadedCluster : IAsyncDisposable
     ];
 
     private readonly string _bootstrap;
+    private readonly bool _isHeavy;
     private readonly List<Load> _loads = [];
     private ITestOutputHelper? _output;
 
-    private LoadedCluster(BrokerKind[] kinds, ClusterNetwork? network)
+    private LoadedCluster(BrokerKind[] kinds, ClusterNetwork? network, bool isHeavy)
     {
+        _isHeavy = isHeavy;
         Nodes = [.. kinds.Select((kind, index) => new BrokerProcess(kind, null, Settings) { Network = network?[index + 1] })];
         for (int id = 1; id <= Nodes.Length; id++)
         {
@@ -41,7 +43,8 @@ internal sealed class LoadedCluster : IAsyncDisposable
     /// <summary>How many records all producers together have been told are written.</summary>
     public long Acknowledged => _loads.Sum(static load => load.Acknowledged);
 
-    public static Task<LoadedCluster> StartAsync(BrokerKind[] kinds, ClusterNetwork? network = null) => new LoadedCluster(kinds, network).StartAsync(
+    /// <summary>In a storm the load is heavy: it takes all the CPU that there is.</summary>
+    public static Task<LoadedCluster> StartAsync(BrokerKind[] kinds, ClusterNetwork? network = null) => new LoadedCluster(kinds, network, isHeavy: Storm.IsOn).StartAsync(
         static async nodes =>
         {
             await Task.WhenAll(nodes.Select(static node => node.FormatAsync()));
@@ -54,7 +57,7 @@ internal sealed class LoadedCluster : IAsyncDisposable
     /// <param name="enroll">Configures the broker of an id. The first starts before the others.</param>
     /// <param name="output">Gets the brokers' logs if the test does not finish.</param>
     public static Task<LoadedCluster> StartOnZooKeeperAsync(int ours, Action<BrokerProcess, int> enroll, ITestOutputHelper output) =>
-        new LoadedCluster([.. Enumerable.Range(0, 3).Select(node => node < ours ? BrokerKind.Barnabas : BrokerKind.Apache39)], null) { _output = output }.StartAsync(
+        new LoadedCluster([.. Enumerable.Range(0, 3).Select(node => node < ours ? BrokerKind.Barnabas : BrokerKind.Apache39)], null, isHeavy: false) { _output = output }.StartAsync(
             async nodes =>
             {
                 Array.ForEach(nodes, node => enroll(node, Array.IndexOf(nodes, node) + 1));
@@ -156,8 +159,8 @@ internal sealed class LoadedCluster : IAsyncDisposable
         await Poll.UntilAsync("all brokers are there", Patience, async () => (await Admin.DescribeClusterAsync()).Nodes.Length == Nodes.Length);
         (await Admin.CreateTopicsAsync([new("ours", Partitions, 3), new("theirs", Partitions, 3)])).EnsureSuccess();
         SentRecords ours = new(Partitions), theirs = new(Partitions);
-        _loads.Add(new(new BarnabasClient(_bootstrap, "ours", ours), ours, groups));
-        _loads.Add(new(new LibrdkafkaClient(_bootstrap, "theirs", theirs), theirs, "librdkafka"));
+        _loads.Add(new(new BarnabasClient(_bootstrap, "ours", ours), ours, _isHeavy, groups));
+        _loads.Add(new(new LibrdkafkaClient(_bootstrap, "theirs", theirs), theirs, _isHeavy, "librdkafka"));
         await GoOnAsync();
         await AwaitInSyncAsync();
     }

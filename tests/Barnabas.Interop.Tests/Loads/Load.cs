@@ -11,10 +11,6 @@ internal sealed class Load : IAsyncDisposable
     /// <summary>How long clients wait for an answer of a leader that is frozen before they look for another. The defaults, half a minute and more, prove nothing else.</summary>
     public const int RequestTimeoutMs = 5000;
 
-    /// <summary>How many records may wait for their acknowledgement. They are topped up every few milliseconds, so brokers that are busy get fewer.</summary>
-    private static readonly int InFlight = Storm.IsOn ? 400 : 50;
-
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(Storm.IsOn ? 10 : 50);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
     private readonly ILoadClient _client;
@@ -26,12 +22,12 @@ internal sealed class Load : IAsyncDisposable
     private volatile bool _isRead;
     private volatile int _generation;
 
-    public Load(ILoadClient client, SentRecords records, params string[] groups)
+    public Load(ILoadClient client, SentRecords records, bool isHeavy, params string[] groups)
     {
         _client = client;
         _records = records;
         _groups = [.. groups.Select(group => new GroupProgress(records, group))];
-        _producing = Task.Run(ProduceAsync);
+        _producing = Task.Run(() => isHeavy ? ProduceAsync(inFlight: 400, paceMs: 10) : ProduceAsync(inFlight: 50, paceMs: 50));
         _consuming = Task.WhenAll(_groups.Select(group => Task.Run(() => ConsumeAsync(group))));
     }
 
@@ -76,14 +72,16 @@ internal sealed class Load : IAsyncDisposable
         await Task.WhenAll(_producing, _consuming);
     }
 
-    private async Task ProduceAsync()
+    /// <param name="inFlight">How many records may wait for their acknowledgement, so brokers that are busy get fewer.</param>
+    /// <param name="paceMs">How often they are topped up.</param>
+    private async Task ProduceAsync(int inFlight, int paceMs)
     {
-        using PeriodicTimer timer = new(Pace);
+        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(paceMs));
         try
         {
             while (!_isOver)
             {
-                for (long free = InFlight - (_records.Sent - _records.Acknowledged); free > 0; free--)
+                for (long free = inFlight - (_records.Sent - _records.Acknowledged); free > 0; free--)
                 {
                     (int partition, long value) = _records.Next();
                     _client.Send(partition, value);

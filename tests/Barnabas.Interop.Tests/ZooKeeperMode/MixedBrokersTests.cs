@@ -12,7 +12,7 @@ public sealed class MixedBrokersTests(ITestOutputHelper output)
     [InlineData(0, false)]
     public async Task A_cluster_is_administered_and_survives_its_controllers(int ours, bool onOriginal)
     {
-        Storm.Require(when: ours != 2);
+        Storm.Require(when: ours is 0 or 3);
         await using var zooKeeper = await TestZooKeeper.StartAsync(onOriginal);
         await using var cluster = await LoadedCluster.StartOnZooKeeperAsync(ours, zooKeeper.Enroll, output);
         BrokerProcess[] nodes = cluster.Nodes;
@@ -26,6 +26,7 @@ public sealed class MixedBrokersTests(ITestOutputHelper output)
             await zooKeeper.UntilGoneAsync($"/brokers/ids/{other}");
             await cluster.GoOnAsync(withGroups: false);
             await nodes[other - 1].WakeAsync();
+            await zooKeeper.UntilInSyncAsync(other, "ours", LoadedCluster.Partitions);
             await cluster.AwaitInSyncAsync();
             if (Storm.IsOn || nodes[other - 1].Kind == BrokerKind.Barnabas)
             {

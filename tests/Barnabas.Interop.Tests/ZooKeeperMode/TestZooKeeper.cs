@@ -74,6 +74,13 @@ internal sealed class TestZooKeeper : IAsyncDisposable
 
     public Task UntilGoneAsync(string path) => Poll.UntilAsync($"{path} is gone", Patience, async () => !(await SendAsync(Operation.Exists(path))).IsOk, 100);
 
+    /// <summary>Waits until a broker is in the ISR of all these partitions. Brokers cannot be asked, because one that was frozen still believes that it never left.</summary>
+    public Task UntilInSyncAsync(int id, string topic, int partitions) => Task.WhenAll(Enumerable.Range(0, partitions).Select(partition => Poll.UntilAsync(
+        $"broker {id} is in sync for {topic}-{partition}",
+        Patience,
+        async () => (await GetAsync($"/brokers/topics/{topic}/partitions/{partition}/state"))!["isr"]!.AsArray().GetValues<int>().Contains(id),
+        100)));
+
     /// <summary>Lets one broker win an election, by freezing the others for that moment.</summary>
     public async Task ElectAsync(BrokerProcess[] nodes, int id)
     {
