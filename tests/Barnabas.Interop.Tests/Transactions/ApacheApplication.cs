@@ -6,12 +6,13 @@ internal static class ApacheApplication
     private const string Version = "4.3";
 
     /// <summary>The application that is in this jar. Skips the test if the reference directory lacks it.</summary>
-    public static ClientProcess Of(string jar, string main, params string[] arguments)
+    public static async Task<ClientProcess> OfAsync(string jar, string main, params string[] arguments)
     {
-        Storm.Require();
         ApacheKafka.Require(Version);
-        string[] command = JavaCommand.Describe(Version, ["-Xmx512m"], main, arguments);
-        command[Array.IndexOf(command, "-cp") + 1] += $":{ApacheKafka.Libraries(Version, jar)}/*";
+        string libraries = ApacheKafka.Libraries(Version, jar);
+        string[] command = await JavaCommand.DescribeAsync(Version, "512m", main, arguments);
+        // At the end, because the class archive counts only for a class path that begins with its own.
+        command[Array.IndexOf(command, "-cp") + 1] += $":{libraries}/*";
         return new("java", command);
     }
 }

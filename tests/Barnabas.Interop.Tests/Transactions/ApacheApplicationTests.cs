@@ -2,13 +2,18 @@ using System.Net.Http.Json;
 
 namespace Barnabas.Interop.Tests.Transactions;
 
-/// <summary>Kafka Streams, Connect and MirrorMaker 2 work exactly once on three of our nodes, while each node and then the application is killed.</summary>
+/// <summary>
+/// Kafka Streams, Connect and MirrorMaker 2 work exactly once on three of our nodes, while a node and then the application is killed. <c>./test.sh --storm</c> kills
+/// each node, and has twenty times the records.
+/// </summary>
 public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposable
 {
     private const int Nodes = 3;
-    private const int Portion = 10_000;
-    private const int Total = (Nodes + 1) * Portion;
     private const int Step = 250;
+
+    private static readonly int KilledNodes = Storm.IsOn ? Nodes : 1;
+    private static readonly int Portion = Storm.IsOn ? 10_000 : 1000;
+    private static readonly int Total = (KilledNodes + 1) * Portion;
 
     private readonly TemporaryDirectory _directory = new();
 
@@ -19,7 +24,7 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
     {
         await using CrashingCluster cluster = new(Nodes, output);
         string program = Path.Combine(Repository.Root, "tests", "Barnabas.Interop.Tests", "Transactions", "WordCount.java");
-        cluster.Add(ApacheApplication.Of("kafka-streams", program, cluster.Bootstrap, _directory.Path));
+        cluster.Add(await ApacheApplication.OfAsync("kafka-streams", program, cluster.Bootstrap, _directory.Path));
         await cluster.StartAsync("lines", "counts");
         await using CommittedReader counts = new(cluster.Bootstrap, "counts", CrashingCluster.Partitions);
 
@@ -37,7 +42,7 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
     {
         await using CrashingCluster cluster = new(Nodes, output);
         string rest = $"http://127.0.0.1:{Ports.Next()}", file = Path.Combine(_directory.Path, "lines.txt");
-        cluster.Add(Worker("org.apache.kafka.connect.cli.ConnectDistributed", $"""
+        cluster.Add(await WorkerAsync("org.apache.kafka.connect.cli.ConnectDistributed", $"""
             bootstrap.servers={cluster.Bootstrap}
             listeners={rest}
             group.id=connect
@@ -50,7 +55,7 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
             {WorkerSettings("")}
             """));
         await cluster.StartAsync();
-        (await cluster.Admin.CreateTopicsAsync([new("lines", 1, Nodes)])).EnsureSuccess();
+        await cluster.CreateTopicsAsync(1, "lines");
         // After a full batch, the connector keeps the lines in its buffer until the file grows again.
         Dictionary<string, string> source = new() { ["connector.class"] = "FileStreamSource", ["file"] = file, ["topic"] = "lines", ["batch.size"] = $"{Total}", ["exactly.once.support"] = "required" };
         await cluster.UntilAsync("the worker has accepted the connector", () => PutAsync($"{rest}/connectors/lines/config", source));
@@ -67,7 +72,7 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
     public async Task MirrorMaker_copies_each_record_once_to_and_from_Apache_Kafka()
     {
         await using CrashingCluster theirs = new(1, output, BrokerKind.Apache), ours = new(Nodes, output);
-        ours.Add(Worker("org.apache.kafka.connect.mirror.MirrorMaker", $"""
+        ours.Add(await WorkerAsync("org.apache.kafka.connect.mirror.MirrorMaker", $"""
             clusters=ours,theirs
             ours.bootstrap.servers={ours.Bootstrap}
             theirs.bootstrap.servers={theirs.Bootstrap}
@@ -99,11 +104,11 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
     private async Task StormAsync(CrashingCluster cluster, Func<int, Task> feed, params CommittedReader[] readers)
     {
         int fed = 0;
-        for (int round = 1; round <= Nodes + 1; round++)
+        for (int round = 1; round <= KilledNodes + 1; round++)
         {
             await FeedUntilAsync((round * Portion) - (Portion / 2));
-            output.WriteLine($"Killing {(round <= Nodes ? $"node {round}" : "the application")} with {readers[0].Count} of {fed} records committed");
-            await (round <= Nodes ? cluster.CrashAsync(round, () => FeedUntilAsync(round * Portion)) : cluster.KillClientsAsync());
+            output.WriteLine($"Killing {(round <= KilledNodes ? $"node {round}" : "the application")} with {readers[0].Count} of {fed} records committed");
+            await (round <= KilledNodes ? cluster.CrashAsync(round, () => FeedUntilAsync(round * Portion)) : cluster.KillClientsAsync());
         }
 
         await FeedUntilAsync(Total);
@@ -123,11 +128,11 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
         });
     }
 
-    private ClientProcess Worker(string main, string properties)
+    private Task<ClientProcess> WorkerAsync(string main, string properties)
     {
         string file = Path.Combine(_directory.Path, "worker.properties");
         File.WriteAllText(file, properties);
-        return ApacheApplication.Of("connect-runtime", main, file);
+        return ApacheApplication.OfAsync("connect-runtime", main, file);
     }
 
     /// <summary>A worker that starts quickly, and takes over the tasks of its killed predecessor at once.</summary>

@@ -2,6 +2,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Producing;
 using Barnabas.Interop.Tests.Clusters;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Interop.Tests.Transactions;
 
@@ -48,7 +49,14 @@ internal sealed class CrashingCluster : IAsyncDisposable
 
         await Task.WhenAll(_nodes.Select(static node => node.FormatAsync()));
         await Task.WhenAll(_nodes.Select(static node => node.StartAsync()));
-        (await Admin.CreateTopicsAsync(topics.Select(topic => new NewTopic(topic, Partitions, (short)_nodes.Length)))).EnsureSuccess();
+        await CreateTopicsAsync(Partitions, topics);
+    }
+
+    /// <summary>A topic may exist already, because the client sends its request again if the controller changes meanwhile.</summary>
+    public async Task CreateTopicsAsync(int partitions, params string[] topics)
+    {
+        var created = await Admin.CreateTopicsAsync(topics.Select(topic => new NewTopic(topic, partitions, (short)_nodes.Length)));
+        Assert.DoesNotContain(created.Failures, static failure => failure.Value.Code != ErrorCode.TopicAlreadyExists);
     }
 
     /// <summary>Adds an application, which runs whenever the test waits.</summary>
