@@ -4,7 +4,7 @@ namespace Barnabas.Interop.Tests.Clusters;
 
 /// <summary>
 /// Copies a topic in transactions while nodes and copiers are killed at random points. The output has each record of the input exactly once and in its order, for a
-/// reader that reads along and for one that comes afterwards. With BARNABAS_STORM=1 each copier, Apache's too, has 100,000 records on one node and on three.
+/// reader that reads along and for one that comes afterwards. With <c>./test.sh --storm</c> each copier, Apache's too, has 100,000 records on one node and on three.
 /// </summary>
 public sealed class ExactlyOnceTests(ITestOutputHelper output)
 {

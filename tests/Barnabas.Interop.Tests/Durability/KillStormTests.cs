@@ -2,7 +2,7 @@ using Barnabas.Interop.Tests.Brokers;
 
 namespace Barnabas.Interop.Tests.Durability;
 
-/// <summary>kill -9 again and again under an idempotent producer with acks=all: 5 times, or 20 with BARNABAS_STORM=1.</summary>
+/// <summary>kill -9 again and again under an idempotent producer with acks=all: 3 times, or 20 with <c>./test.sh --storm</c>.</summary>
 public sealed class KillStormTests
 {
     private const int Partitions = 4;

@@ -6,7 +6,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Interop.Tests.Hostile;
 
-/// <summary>20,000 mutated requests (100,000 with BARNABAS_STORM=1) over many connections: the broker lives, its memory stays bounded, and a decent connection beside them notices nothing.</summary>
+/// <summary>20,000 mutated requests (100,000 with <c>./test.sh --storm</c>) over many connections: the broker lives, its memory stays bounded, and a decent connection beside them notices nothing.</summary>
 public sealed class MutatedFramesTests
 {
     private const int Connections = 8;
