@@ -9,6 +9,10 @@ public sealed class ToolSession : IAsyncDisposable
     private const string Runner = "ToolRunner";
 
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
+
+    /// <summary>A rehearsal writes its archive as it exits, which can take minutes on a busy machine.</summary>
+    private static readonly TimeSpan ExitBound = TimeSpan.FromMinutes(5);
+
     private readonly Process _process;
     private readonly string _version;
 
@@ -62,7 +66,7 @@ public sealed class ToolSession : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _process.StandardInput.Close();
-        using var deadline = new CancellationTokenSource(Bound);
+        using var deadline = new CancellationTokenSource(ExitBound);
         await _process.WaitForExitAsync(deadline.Token);
         _process.Dispose();
     }
