@@ -3,10 +3,15 @@ namespace Barnabas.Tools.EndToEnd.Tests.Running;
 /// <summary>Runs Apache Kafka's tools for <see cref="Tools.Tests.Running.Recording"/>, which finds this class and its method by their names.</summary>
 internal static class ApacheTool
 {
-    /// <summary>Starts a JVM for each call, because a <see cref="ToolSession"/> passes output on by lines and a recording needs the exact text.</summary>
+    /// <summary>
+    /// A recording needs the exact text, so each call starts a plain JVM: a <see cref="ToolSession"/> passes output on by lines, and the
+    /// <see cref="ClassArchive"/> changes the order of the JSON properties that the verifiable tools find by reflection.
+    /// </summary>
     public static async Task<ToolResult> RunAsync(string tool, string[] arguments, string input)
     {
-        var result = await Tool.JavaAsync(tool, string.Join(' ', arguments), input);
+        const string Version = "4.3";
+        ApacheKafka.Require(Version);
+        var result = await Tool.RunAsync("java", JavaCommand.Describe(Version, ["-Xmx256m"], Tool.MainClass(tool, Version), arguments), input);
         return new(result.ExitCode, result.Out, result.Error);
     }
 }

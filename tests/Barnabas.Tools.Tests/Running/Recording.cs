@@ -17,7 +17,7 @@ internal static class Recording
     public static bool IsOn { get; } = Environment.GetEnvironmentVariable("BARNABAS_RECORD_APACHE") == "1";
 
     /// <param name="tool">By the name of its kafka-*.sh.</param>
-    /// <param name="arguments">None of them contains a blank.</param>
+    /// <param name="arguments">What follows it.</param>
     /// <param name="input">Standard input.</param>
     public static Task<ToolResult> RunApacheToolAsync(string tool, string[] arguments, string input) => Loaded.Value(tool, arguments, input);
 
