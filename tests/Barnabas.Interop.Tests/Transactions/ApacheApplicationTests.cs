@@ -68,9 +68,11 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
         static IEnumerable<string> Numbers(int first, int count) => Enumerable.Range(first, count).Select(static number => $"{number}");
     }
 
+    /// <summary>With two workers and a broker of Apache Kafka, even the small size costs nearly as much as both other tests.</summary>
     [Fact]
     public async Task MirrorMaker_copies_each_record_once_to_and_from_Apache_Kafka()
     {
+        Storm.Require();
         await using CrashingCluster theirs = new(1, output, BrokerKind.Apache), ours = new(Nodes, output);
         ours.Add(await WorkerAsync("org.apache.kafka.connect.mirror.MirrorMaker", $"""
             clusters=ours,theirs
