@@ -1,7 +1,5 @@
 using Barnabas.Interop.Tests.Clusters;
 using Barnabas.Interop.Tests.Differential;
-using Barnabas.Interop.Tests.Differential.Access;
-using Barnabas.Interop.Tests.Differential.Conversations;
 using Barnabas.Interop.Tests.Durability;
 using Barnabas.Interop.Tests.ZooKeeperMode;
 using Xunit.Sdk;
@@ -16,9 +14,9 @@ public sealed class LongestFirst : ITestCollectionOrderer
 {
     private static readonly Type[] Long =
     [
-        typeof(SharedDirectoryTests), typeof(ReplicationTests), typeof(DifferentialTests), typeof(MixedClusterTests), typeof(RestartTests), typeof(ClassicConversationTests),
+        typeof(ApacheAnswersTests), typeof(SharedDirectoryTests), typeof(ReplicationTests), typeof(MixedClusterTests), typeof(RestartTests),
         typeof(MigrationTests), typeof(MixedBrokersTests), typeof(SharedSettingsTests),
-        typeof(OlderDifferentialTests), typeof(SecuredCollection), typeof(CutOffTests), typeof(ExactlyOnceTests),
+        typeof(SecuredCollection), typeof(CutOffTests), typeof(ExactlyOnceTests),
     ];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)

@@ -8,6 +8,9 @@ namespace Barnabas.Differential.Tests.Wire;
 /// <summary>Record batches to send: right ones, and right ones made wrong.</summary>
 internal static class Batches
 {
+    /// <summary>The only timestamp that depends on the day. Recordings call it by its name.</summary>
+    public static long Tomorrow { get; } = DateTimeOffset.UtcNow.AddHours(23).ToUnixTimeMilliseconds();
+
     /// <summary>One record a value, a second apart from <see cref="Peer.T0"/> on.</summary>
     public static byte[] Of(params string[] values) => With(RecordBatchOptions.Default, values);
 

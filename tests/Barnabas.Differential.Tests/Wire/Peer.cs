@@ -1,18 +1,22 @@
 using Barnabas.Differential.Tests.Access;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Differential.Tests.Wire;
 
 /// <summary>
-/// One of the two brokers under comparison, as a scenario sees it: what it asks by <see cref="AskAsync"/> is written to the
+/// A broker as a scenario sees it: what it asks by <see cref="AskAsync"/> is written to the
 /// <see cref="Transcript"/>, what it only needs to get there is not. Used by one scenario at a time.
 /// </summary>
-internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
+/// <param name="port">Of 127.0.0.1.</param>
+/// <param name="account">Logs in, unless it is null or anonymous.</param>
+/// <param name="requests">Gets the requests, if the answers are compared with a recording.</param>
+internal sealed class Peer(int port, Account? account = null, RequestDigest? requests = null) : IAsyncDisposable
 {
     /// <summary>Thousands of topics are waited for.</summary>
-    private const int PollMilliseconds = 5;
+    private const int PollMilliseconds = 2;
 
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
 
@@ -21,9 +25,10 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
     private WireConnection? _preparing;
     private string _prefix = "";
     private int _topics;
+    private int _brokers;
 
-    /// <summary>Kafka's timestamp for "now minus one hour", the same for both peers: too young for retention.</summary>
-    public static long T0 { get; } = DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1000 - 3_600_000;
+    /// <summary>The timestamp of the first record in a batch: 1 January 2025. It is fixed, because recordings contain it.</summary>
+    public static long T0 => 1_735_689_600_000;
 
     public Transcript Transcript { get; private set; } = new();
 
@@ -36,7 +41,7 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
         await ReconnectAsync();
         Transcript = new Transcript();
         _prefix = prefix;
-        _topics = 0;
+        _topics = _brokers = 0;
     }
 
     /// <summary>Returns what was written down so far, and starts anew on the same connection.</summary>
@@ -55,14 +60,17 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
         foreach (bool removes in (bool[])[false, true])
         {
             List<AlterClientQuotasRequest.OpData> change = [new() { Key = "producer_byte_rate", Value = 1, Remove = removes }];
-            await PrepareAsync(new AlterClientQuotasRequest { Entries = [new() { Entity = [new() { EntityType = "user", EntityName = "marker" }], Ops = change }] }, 1);
+            await SendAsync(new AlterClientQuotasRequest { Entries = [new() { Entity = [new() { EntityType = "user", EntityName = "marker" }], Ops = change }] }, 1);
             var describe = new DescribeClientQuotasRequest { Components = [new() { EntityType = "user", Match = "marker" }] };
-            await Poll.UntilAsync("the metadata is applied", Bound, async () => (await PrepareAsync(describe, 1)).Entries is [] == removes, PollMilliseconds);
+            await Poll.UntilAsync("the metadata is applied", Bound, async () => (await SendAsync(describe, 1)).Entries is [] == removes, PollMilliseconds);
         }
     }
 
-    /// <summary>A name of a topic that only this scenario uses, the same on both peers.</summary>
+    /// <summary>A name of a topic that only this scenario uses, the same on every broker.</summary>
     public string Name(string what = "t") => $"{_prefix}-{what}";
+
+    /// <summary>A broker id that only this scenario uses, whatever ran before it.</summary>
+    public int NewBrokerId() => 1000 + (Convert.ToInt32(RequestDigest.Hash(_prefix)[..7], 16) / 2 * 10) + _brokers++;
 
     /// <summary>The id of a topic of <see cref="NewTopicAsync"/>.</summary>
     public Guid IdOf(string topic) => _ids[topic];
@@ -70,6 +78,7 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
     public async Task<string> NewTopicAsync(int partitions = 1, params string[] configs)
     {
         string name = Name($"{++_topics}");
+        NoteTopic(name, partitions, configs);
         await CreateAsync(name, partitions, configs);
         return name;
     }
@@ -77,7 +86,7 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
     /// <summary>Waits until the broker's metadata has the topic with all its leaders.</summary>
     public Task AwaitTopicAsync(string name, int partitions = 1) => Poll.UntilAsync($"topic {name} is there", Bound, async () =>
     {
-        var metadata = await PrepareAsync(new MetadataRequest { Topics = [new() { Name = name }], AllowAutoTopicCreation = false }, 12);
+        var metadata = await SendAsync(new MetadataRequest { Topics = [new() { Name = name }], AllowAutoTopicCreation = false }, 12);
         var topic = metadata.Topics[0];
         _ids[name] = topic.TopicId;
         return topic.ErrorCode == ErrorCode.None && topic.Partitions.Count == partitions && topic.Partitions.All(p => p.LeaderId >= 0 && p.ErrorCode == ErrorCode.None)
@@ -86,7 +95,7 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
 
     public Task AwaitNoTopicAsync(string name) => Poll.UntilAsync($"topic {name} is gone", Bound, async () =>
     {
-        var metadata = await PrepareAsync(new MetadataRequest { Topics = [new() { Name = name }], AllowAutoTopicCreation = false }, 12);
+        var metadata = await SendAsync(new MetadataRequest { Topics = [new() { Name = name }], AllowAutoTopicCreation = false }, 12);
         return metadata.Topics[0].ErrorCode == ErrorCode.UnknownTopicOrPartition;
     }, PollMilliseconds);
 
@@ -107,6 +116,8 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
 
     public async Task<string> SharedTopicAsync(string name, string[] configs, byte[][] batches)
     {
+        NoteTopic(name, 1, configs);
+        Array.ForEach(batches, NoteBatch);
         if (_ids.ContainsKey(name))
         {
             return name;
@@ -115,7 +126,7 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
         await CreateAsync(name, 1, configs);
         foreach (byte[] batch in batches)
         {
-            await ProduceAsync(name, batch);
+            await AppendAsync(name, batch);
         }
 
         return name;
@@ -127,6 +138,7 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
     /// </summary>
     public async Task<string> ReusedTopicAsync(string name, int partitions, params string[] configs)
     {
+        NoteTopic(name, partitions, configs);
         if (!_ids.ContainsKey(name))
         {
             await CreateAsync(name, partitions, configs);
@@ -135,10 +147,10 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
         return name;
     }
 
-    public async Task ProduceAsync(string topic, byte[] batch)
+    public Task ProduceAsync(string topic, byte[] batch)
     {
-        var produced = await PrepareAsync(Batches.Request(topic, batch), 9);
-        Assert.Equal(ErrorCode.None, produced.Responses[0].PartitionResponses[0].ErrorCode);
+        NoteBatch(batch);
+        return AppendAsync(topic, batch);
     }
 
     public async Task<long> NewProducerIdAsync()
@@ -147,7 +159,7 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
         long id = -1;
         await Poll.UntilAsync("a producer id", Bound, async () =>
         {
-            id = (await PrepareAsync(new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = 60_000 }, 4)).ProducerId;
+            id = (await SendAsync(new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = 60_000 }, 4)).ProducerId;
             return id >= 0;
         });
         return id;
@@ -162,6 +174,7 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
         string name = $"{request.ApiKey} v{version}";
+        requests?.Add($"{requests.Describe(request, version)}{bodyVersion}");
         try
         {
             var response = await _connection!.AskAsync(request, version, bodyVersion, Patience);
@@ -191,14 +204,18 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
     }
 
     /// <summary>Sends a request that gets no answer, such as a produce with acks=0.</summary>
-    public Task TellAsync(IRequest request, short version) => _connection!.TellAsync(request, version);
+    public Task TellAsync(IRequest request, short version)
+    {
+        requests?.Add(requests.Describe(request, version));
+        return _connection!.TellAsync(request, version);
+    }
 
     /// <summary>Asks without writing it down.</summary>
-    public async Task<TResponse> PrepareAsync<TResponse>(IRequest<TResponse> request, short version)
+    public Task<TResponse> PrepareAsync<TResponse>(IRequest<TResponse> request, short version)
         where TResponse : IResponse, IMessageType<TResponse>, new()
     {
-        _preparing ??= await ConnectAsync();
-        return await _preparing.AskAsync(request, version);
+        requests?.AddPreparation(request, version);
+        return SendAsync(request, version);
     }
 
     public async ValueTask DisposeAsync()
@@ -214,9 +231,27 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
         }
     }
 
+    /// <summary>Asks without a trace in the digest, because whether a shared topic must be created depends on the scenarios before.</summary>
+    private async Task<TResponse> SendAsync<TResponse>(IRequest<TResponse> request, short version)
+        where TResponse : IResponse, IMessageType<TResponse>, new()
+    {
+        _preparing ??= await ConnectAsync();
+        return await _preparing.AskAsync(request, version);
+    }
+
+    private void NoteTopic(string name, int partitions, string[] configs) => requests?.Add($"topic {name} {partitions} {string.Join(' ', configs)}");
+
+    private void NoteBatch(byte[] batch) => requests?.Add(RequestDigest.Describe(new RecordData(batch)));
+
+    private async Task AppendAsync(string topic, byte[] batch)
+    {
+        var produced = await SendAsync(Batches.Request(topic, batch), 9);
+        Assert.Equal(ErrorCode.None, produced.Responses[0].PartitionResponses[0].ErrorCode);
+    }
+
     private async Task CreateAsync(string name, int partitions, string[] configs)
     {
-        var created = await PrepareAsync(
+        var created = await SendAsync(
             new CreateTopicsRequest
             {
                 Topics =
@@ -239,7 +274,7 @@ internal sealed class Peer(int port, Account? account = null) : IAsyncDisposable
     {
         const long Latest = -1;
         var all = Enumerable.Range(0, partitions).Select(i => new ListOffsetsRequest.ListOffsetsPartition { PartitionIndex = i, Timestamp = Latest });
-        var listed = await PrepareAsync(new ListOffsetsRequest { ReplicaId = -1, Topics = [new() { Name = topic, Partitions = [.. all] }] }, 5);
+        var listed = await SendAsync(new ListOffsetsRequest { ReplicaId = -1, Topics = [new() { Name = topic, Partitions = [.. all] }] }, 5);
         return listed.Topics[0].Partitions.All(p => p.ErrorCode == ErrorCode.None);
     }
 

@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
-using System.Text;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 
@@ -14,6 +13,9 @@ namespace Barnabas.Differential.Tests.Wire;
 /// <param name="nameOf">What stands for a text that is made up by the broker, such as a member id; null where everything stands for itself.</param>
 internal sealed class Transcript(Func<string, string>? nameOf = null)
 {
+    /// <summary>A longer value is written as its beginning and its hash, which keeps the recordings small.</summary>
+    private const int Longest = 256, ShownOfLong = 60;
+
     private static readonly ConcurrentDictionary<Type, PropertyInfo[]> s_properties = [];
 
     /// <summary>Fields that name an element, for lists without an order.</summary>
@@ -45,7 +47,7 @@ internal sealed class Transcript(Func<string, string>? nameOf = null)
                 Line(path, id == Guid.Empty ? "none" : $"id {id}");
                 break;
             case RecordData records:
-                WalkRecords(path, records);
+                RecordLines.Of(path, records).ForEach(line => Line(line.Key, line.Value));
                 break;
             case ReadOnlyMemory<byte> bytes:
                 Line(path, Convert.ToHexString(bytes.Span));
@@ -96,95 +98,11 @@ internal sealed class Transcript(Func<string, string>? nameOf = null)
         }
     }
 
-    private void WalkRecords(string path, RecordData records)
-    {
-        if (records.IsNull)
-        {
-            Line($"{path}.Length", "null");
-            return;
-        }
-
-        var rest = records.Memory;
-        if (OldMessage.IsAt(rest.Span))
-        {
-            WalkMessages(path, OldMessage.In(rest.Span));
-            return;
-        }
-
-        if (rest.Length < RecordBatchHeader.Size || new RecordBatchHeader(rest.Span).Attributes.Codec == CompressionCodec.None)
-        {
-            Line($"{path}.Length", $"{records.Length}");
-        }
-
-        for (int i = 0; rest.Length >= RecordBatchHeader.Size; i++)
-        {
-            var batch = new RecordBatchHeader(rest.Span);
-            if (batch.Magic != RecordBatchHeader.CurrentMagic)
-            {
-                Line($"{path}[{i}]", Convert.ToHexString(rest.Span));
-                return;
-            }
-
-            string at = $"{path}[{i}]";
-            Line($"{at}.Offsets", $"{batch.BaseOffset}..{batch.LastOffset}, {batch.RecordCount} records, epoch {batch.PartitionLeaderEpoch}");
-            Line($"{at}.Attributes", $"{batch.Attributes}");
-            Line($"{at}.Timestamps", batch.Attributes.IsLogAppendTime ? "the broker's" : $"{batch.BaseTimestamp}..{batch.MaxTimestamp}");
-            Line($"{at}.ProducerId", batch.HasProducerId ? "id" : "none");
-            Line($"{at}.Sequence", $"{batch.ProducerEpoch}/{batch.BaseSequence}");
-            int size = Math.Min(batch.SizeInBytes, rest.Length);
-            Line($"{at}.Records", batch.Attributes.Codec == CompressionCodec.None ? Convert.ToHexString(rest.Span[RecordBatchHeader.Size..size]) : Decompressed(rest[..size]));
-            rest = rest[size..];
-        }
-    }
-
-    /// <summary>All that a message says; where it is compressed, what is inside.</summary>
-    private void WalkMessages(string path, List<OldMessage> messages)
-    {
-        Line($"{path}.Messages", $"{messages.Count}");
-        for (int i = 0; i < messages.Count; i++)
-        {
-            var message = messages[i];
-            string time = message.HasLogAppendTime ? "the broker's" : $"{message.Timestamp}";
-            Line($"{path}[{i}]", $"{message.Offset}, format {message.Magic}, attributes {message.Attributes}, at {time}, {Hex(message.Key)}");
-            if (message.Codec == CompressionCodec.None)
-            {
-                Line($"{path}[{i}].Value", Hex(message.Value));
-            }
-            else
-            {
-                WalkMessages($"{path}[{i}]", message.Unfold());
-            }
-        }
-    }
-
-    /// <summary>Two right compressors need not give the same bytes.</summary>
-    private static string Decompressed(ReadOnlyMemory<byte> batch)
-    {
-        const int MostBytes = 1 << 20;
-        bool isTheirs = new RecordBatchHeader(batch.Span).Attributes.IsLogAppendTime;
-        var text = new StringBuilder();
-        try
-        {
-            using var records = BatchRecords.Open(batch, MostBytes);
-            foreach (var record in records)
-            {
-                text.Append($"{record.Offset} {(isTheirs ? "the broker's" : record.Timestamp)} {Hex(record.Key)}={Hex(record.Value)}, {record.Headers.Count} headers; ");
-            }
-        }
-        catch (InvalidRecordsException e)
-        {
-            return e.ErrorCode.ToString();
-        }
-
-        return text.ToString();
-    }
-
     private string NameOf(string text) => nameOf?.Invoke(text) ?? text;
 
-    private static string Hex(ReadOnlyMemory<byte>? bytes) => bytes is { } present ? Convert.ToHexString(present.Span) : "null";
+    private void Line(string path, string value) => _lines.Add(new(
+        path, value.Length > Longest ? $"{value[..ShownOfLong]}… ({value.Length} characters, hash {RequestDigest.Hash(value)})" : value.ReplaceLineEndings(@"\n").TrimEnd()));
 
-    private void Line(string path, string value) => _lines.Add(new(path, value));
-
-    private static PropertyInfo[] PropertiesOf(Type type) => s_properties.GetOrAdd(type, static t =>
+    public static PropertyInfo[] PropertiesOf(Type type) => s_properties.GetOrAdd(type, static t =>
         [.. t.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(p => p.Name != "UnknownTaggedFields" && p.GetIndexParameters().Length == 0).OrderBy(p => p.MetadataToken)]);
 }

@@ -42,7 +42,7 @@ public sealed class BrokerProcess : IAsyncDisposable
     /// <summary>May change between two starts.</summary>
     public BrokerKind Kind { get; set; }
 
-    public int Port { get; }
+    public int Port { get; init; }
 
     public int ControllerPort { get; } = Ports.Next();
 

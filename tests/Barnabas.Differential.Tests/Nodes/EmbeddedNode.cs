@@ -1,0 +1,48 @@
+using Barnabas.Broker;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Loggers;
+using Barnabas.Metadata.Features;
+using Barnabas.Metadata.Records;
+using Barnabas.Raft.Formatting;
+using Barnabas.Storage;
+using Barnabas.Storage.Disk;
+using Barnabas.Testing.Disks;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Differential.Tests.Nodes;
+
+/// <summary>Our node, in the test's process. Unlike a <c>KafkaCluster</c>, it has a controller listener that tests can connect to, and no defaults of its own.</summary>
+/// <param name="needsFiles">Whether the test reads the data directory. If not, the first tier keeps it in memory, because the scenarios create thousands of topics.</param>
+internal sealed class EmbeddedNode(bool needsFiles = false) : Node
+{
+    private readonly IDisk _disk = Tier.Choose(needsFiles, true, true) ? FileDisk.Instance : new MemoryDisk(TimeProvider.System);
+    private readonly NodeLog _log = new();
+    private KafkaBroker? _broker;
+
+    public string ClusterId { get; init; } = "4L6g3nShT-eMCtK--X86sw";
+
+    public override bool IsApache => false;
+
+    public override string Log => _log.ToString();
+
+    public override async Task StartAsync()
+    {
+        var configuration = BrokerConfiguration.Parse(Settings);
+        var random = new Random();
+        new StorageFormatter(new StorageContext(TimeProvider.System, random) { Disk = _disk }, random).Format(new FormatOptions
+        {
+            LogDirectories = [DataDirectory],
+            ClusterId = ClusterId,
+            NodeId = configuration.NodeId,
+            BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.Latest).Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
+            InitialVoters = configuration.QuorumVoters.Count > 0 ? null : [new(configuration.NodeId, Guid.NewGuid(), "CONTROLLER", "127.0.0.1", (ushort)ControllerPort)],
+        });
+        _broker = await KafkaBroker.StartAsync(new BrokerOptions { Configuration = configuration, Disk = _disk, Logging = new LoggerLevels(_log, LogLevel.Information) });
+    }
+
+    /// <summary>Stops the node cleanly.</summary>
+    public Task StopAsync() => _broker!.StopAsync();
+
+    public override Task KillAsync() => _broker?.KillAsync() ?? Task.CompletedTask;
+}

@@ -1,0 +1,33 @@
+using Barnabas.Differential.Tests.Nodes;
+
+namespace Barnabas.Interop.Tests.Differential;
+
+/// <summary>A process of Apache Kafka, as the differential tests see it.</summary>
+internal sealed class ApacheNode(string version = "4.3") : Node
+{
+    private BrokerProcess? _process;
+
+    public override bool IsApache => true;
+
+    public override string Log => _process?.Log ?? "";
+
+    public override Task StartAsync()
+    {
+        var kind = version == BrokerKind.Apache39.Version() ? BrokerKind.Apache39 : BrokerKind.Apache;
+        _process = new BrokerProcess(kind, null, [.. Settings.Select(static setting => (setting.Key, setting.Value))]) { Port = Port };
+        return _process.StartAsync();
+    }
+
+    public override Task KillAsync() => _process is { IsAlive: true } ? _process.KillAsync() : Task.CompletedTask;
+
+    public override async ValueTask DisposeAsync()
+    {
+        if (_process is not null)
+        {
+            await _process.DisposeAsync();
+            _process = null;
+        }
+
+        await base.DisposeAsync();
+    }
+}
