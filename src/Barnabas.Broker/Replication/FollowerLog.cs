@@ -78,7 +78,8 @@ internal static class FollowerLog
 
     private static ErrorCode Append(Partition partition, FollowedPartition followed, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data)
     {
-        var error = FirstOffsetBefore(partition, records, data.LogStartOffset) is { } first ? partition.StartOverAsFollower(first, followed.LeaderEpoch) : ErrorCode.None;
+        long? start = FirstOffsetBefore(partition, records, data.LogStartOffset) ?? EndIfUnverifiable(partition, followed, data.LogStartOffset);
+        var error = start is null ? ErrorCode.None : partition.StartOverAsFollower(start.Value, followed.LeaderEpoch);
         error = error != ErrorCode.None ? error : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
         followed.NeedsFlush = error == ErrorCode.KafkaStorageError && partition.Log.LogEndOffset > followed.Offset;
         return error;
@@ -133,6 +134,16 @@ internal static class FollowerLog
         return Math.Max(partition.Log.LogStartOffset, leaderStart) >= end && FetchedBatches.OffsetsOfFirst(records) is var (first, last) && first < end && last >= end
             ? first
             : null;
+    }
+
+    /// <summary>
+    /// A leader that has deleted all that this log holds cannot tell where the two diverged. The records go either way, but the sequences and open transactions of
+    /// those that were never committed must not stay. Returns the end of the log if it may have such records, otherwise null.
+    /// </summary>
+    private static long? EndIfUnverifiable(Partition partition, FollowedPartition followed, long leaderStart)
+    {
+        long end = partition.Log.LogEndOffset;
+        return leaderStart >= end && Math.Max(partition.HighWatermark, partition.Log.LogStartOffset) < end && LastEpochIn(partition) != followed.LeaderEpoch ? end : null;
     }
 
     /// <summary>An epoch that began without records does not count: the leader need not know it.</summary>

@@ -52,6 +52,21 @@ public sealed class FollowerLogTests : IDisposable
         Assert.Equal((3, 5), (_partition.Log.LogStartOffset, _partition.Log.LogEndOffset));
     }
 
+    [Theory]
+    [InlineData(Epoch - 1, 0, 5)]
+    [InlineData(Epoch - 1, 1, 1)]
+    [InlineData(Epoch, 0, 1)]
+    public void Follower_forgets_an_open_transaction_only_if_its_deleted_records_may_be_uncommitted(int recordEpoch, long highWatermark, long lastStableOffset)
+    {
+        using var open = new RecordBatchBuilder(new() { PartitionLeaderEpoch = recordEpoch, ProducerId = 7, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true });
+        open.Append(1, null, new byte[5]);
+        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(open.ToArray(), Epoch, highWatermark, logStart: 0));
+
+        var error = FollowerLog.Take(_partition, FollowerLog.Begin(_partition, Epoch), new() { HighWatermark = 5, LogStartOffset = 1, Records = new(Batch(1, 4)) });
+
+        Assert.Equal((ErrorCode.None, 1, 5, lastStableOffset), (error, _partition.Log.LogStartOffset, _partition.Log.LogEndOffset, _partition.Log.LastStableOffset));
+    }
+
     [Fact]
     public void Follower_that_starts_over_within_a_compressed_message_of_an_old_format_copies_the_whole_message()
     {

@@ -29,6 +29,9 @@ public sealed class ReplicationSimulationTests
     [Fact]
     public void Seed_739_a_cancelled_move_keeps_the_second_copy() => Assert.Null(SimulatedCluster.Run(739, hasMoves: true, situations: Situations.None).Failure);
 
+    [Fact]
+    public void Seed_1063_a_follower_forgets_a_transaction_that_was_never_committed() => Assert.Null(SimulatedCluster.Run(1063, hasMoves: true).Failure);
+
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_mistake_is_noticed(string name)
