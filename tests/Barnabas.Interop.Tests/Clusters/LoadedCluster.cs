@@ -1,6 +1,7 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Interop.Tests.Loads;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Interop.Tests.Clusters;
 
@@ -157,7 +158,9 @@ internal sealed class LoadedCluster : IAsyncDisposable
     private async Task StartLoadAsync(string[] groups)
     {
         await Poll.UntilAsync("all brokers are there", Patience, async () => (await Admin.DescribeClusterAsync()).Nodes.Length == Nodes.Length);
-        (await Admin.CreateTopicsAsync([new("ours", Partitions, 3), new("theirs", Partitions, 3)])).EnsureSuccess();
+        var created = await Admin.CreateTopicsAsync([new("ours", Partitions, 3), new("theirs", Partitions, 3)]);
+        // The request is sent again if the controller changes meanwhile.
+        Assert.DoesNotContain(created.Failures, static failure => failure.Value.Code != ErrorCode.TopicAlreadyExists);
         SentRecords ours = new(Partitions), theirs = new(Partitions);
         _loads.Add(new(new BarnabasClient(_bootstrap, "ours", ours), ours, _isHeavy, groups));
         _loads.Add(new(new LibrdkafkaClient(_bootstrap, "theirs", theirs), theirs, _isHeavy, "librdkafka"));

@@ -52,7 +52,7 @@ internal sealed class CrashingCluster : IAsyncDisposable
         await CreateTopicsAsync(Partitions, topics);
     }
 
-    /// <summary>A topic may exist already, because the client sends its request again if the controller changes meanwhile.</summary>
+    /// <summary>A topic may exist already, because the request is sent again if the controller changes meanwhile.</summary>
     public async Task CreateTopicsAsync(int partitions, params string[] topics)
     {
         var created = await Admin.CreateTopicsAsync(topics.Select(topic => new NewTopic(topic, partitions, (short)_nodes.Length)));
