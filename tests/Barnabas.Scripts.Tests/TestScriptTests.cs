@@ -64,6 +64,7 @@ public sealed class TestScriptTests : IDisposable
     [InlineData("Unhandled exception. System.InvalidOperationException: too bad\nexit 134")]
     [InlineData("   A.Tests  Total: 5, Errors: 1, Failed: 0, Skipped: 0, Not Run: 0, Time: 1.6s\nexit 1")]
     [InlineData("   A.Tests  Total: 5, Errors: 0, Failed: 0, Skipped: 0, Not Run: 0, Time: 1.6s\nexit 139")]
+    [InlineData("    A.T.Reads [FAIL]\nexit 134")]
     [InlineData("wait")]
     public void A_project_that_ends_badly_runs_again_as_a_whole(string end)
     {

@@ -20,8 +20,11 @@ failed_methods() {
     sed -nE 's/^ +([^ (<]+).* \[FAIL\]$/\1/p' "$1" | sort | uniq -c
 }
 
+# Whether the run got to its end.
+has_summary() { grep -q ' Total: .* Failed: ' "$1"; }
+
 show_failures() {
-    if grep -q ' Total: .* Failed: ' "$1"; then
+    if has_summary "$1"; then
         # A failed test begins with its name and [FAIL]; what it says is indented below.
         awk '/\[FAIL\]/ { on = 1 } /\[SKIP\]|^ *Finished:/ { on = 0 } on' "$1" | head -n 400
     else

@@ -45,7 +45,7 @@ record() {
             named=$((named + times))
             methods+=("$project $method $times")
         done < <(failed_methods "$log")
-        if [ "$named" -eq "$failed" ]; then again+=("${methods[@]}"); else again+=("$project * $failed"); fi
+        if [ "$named" -eq "$failed" ] && has_summary "$log"; then again+=("${methods[@]}"); else again+=("$project * $failed"); fi
     fi
     skips "$log" | sed 's/^[^ ]*/        skipped:/' | sort | uniq -c | sort -rn | head -n 20
 }
