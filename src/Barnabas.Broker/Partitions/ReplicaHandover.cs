@@ -39,8 +39,8 @@ internal sealed partial class ReplicaHandover(
         }
 
         // Apache Kafka's controller needs some reports twice. It lets a lost replica back into the ISR, and elects one that has returned only at the next report.
-        var (before, now) = (_reported.Union(withdrawn.TakeNoLongerTiered()), _reported = withdrawn.Unwritable.Union(withdrawn.Tiered));
-        TopicPartition[] returned = [.. before.Except(now).Union(_returning.Where(id => !now.Contains(id)))];
+        var (before, now) = (_reported, _reported = withdrawn.Unwritable.Union(withdrawn.Tiered));
+        TopicPartition[] returned = [.. before.Union(_returning).Union(withdrawn.TakeNoLongerTiered()).Except(now)];
         TopicPartition[] news = [.. now.Where(id => !before.Contains(id) || IsInTheWay(StateOf(id))), .. returned];
         _returning = [.. returned.Where(id => StateOf(id) is { Leader: < 0 } state && (state.Isr.Contains(brokerId) || state.EligibleLeaderReplicas.Contains(brokerId)))];
         if (news.Length > 0)
