@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Moving;
 using Barnabas.Storage.Tests.Support;
@@ -64,6 +65,28 @@ public sealed class MovingLogsTests : IDisposable
         original.TruncateFullyAndStartAt(50);
         CopyAll(original, copy);
         Assert.Equal((50, 50), (copy.LogStartOffset, copy.LogEndOffset));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Copy_forgets_the_transactions_of_an_original_that_started_over(int records)
+    {
+        using LogManager manager = Open();
+        PartitionLog original = Fill(manager, 0);
+        using var open = new RecordBatchBuilder(new() { PartitionLeaderEpoch = 3, ProducerId = 7, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true });
+        open.Append(Batch.Time, null, new byte[5]);
+        Assert.Equal(ErrorCode.None, original.AppendAsFollower(open.ToArray()).ErrorCode);
+        Fill(manager, records - 1, epoch: 3);
+        PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+        CopyAll(original, copy);
+
+        original.TruncateFullyAndStartAt(1);
+        Fill(manager, 4, epoch: 4);
+        CopyAll(original, copy);
+
+        Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(original, copy, static () => { }));
+        Assert.Equal((1, 5, 5), (copy.LogStartOffset, copy.LogEndOffset, copy.LastStableOffset));
     }
 
     [Theory]

@@ -41,7 +41,11 @@ internal static class FollowerLog
         {
             var own = partition.Log.OffsetForLeaderEpoch(data.DivergingEpoch.Epoch);
             long shared = Math.Min(own.Epoch >= 0 ? own.EndOffset : partition.Log.LogEndOffset, data.DivergingEpoch.EndOffset);
-            var truncated = partition.TruncateAsFollower(shared, followed.LeaderEpoch);
+
+            // The logs may have diverged even earlier, among the records that the leader has deleted: see EndIfUnverifiable.
+            var truncated = shared <= data.LogStartOffset && shared > partition.Log.LogStartOffset
+                ? partition.StartOverAsFollower(shared, followed.LeaderEpoch)
+                : partition.TruncateAsFollower(shared, followed.LeaderEpoch);
             followed.UnconfirmedFrom = truncated == ErrorCode.None ? UnconfirmedIn(partition, from: 0) : null;
             return truncated;
         }

@@ -59,7 +59,9 @@ internal static class LogCopy
             long end = to.LogEndOffset;
             int last = to.Epochs.EpochOf(end - 1);
             int latest = from.Epochs.LatestEpoch;
-            if (end < from.LogStartOffset)
+
+            // If the original has deleted all that the copy has, only a shared epoch shows that the copy's producers are those of the original.
+            if (end < from.LogStartOffset || (end == from.LogStartOffset && end > to.LogStartOffset && last != from.Epochs.EpochOf(end)))
             {
                 return to.TruncateFullyAndStartAt(from.LogStartOffset);
             }

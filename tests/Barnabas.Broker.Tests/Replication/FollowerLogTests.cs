@@ -58,13 +58,23 @@ public sealed class FollowerLogTests : IDisposable
     [InlineData(Epoch, 0, 1)]
     public void Follower_forgets_an_open_transaction_only_if_its_deleted_records_may_be_uncommitted(int recordEpoch, long highWatermark, long lastStableOffset)
     {
-        using var open = new RecordBatchBuilder(new() { PartitionLeaderEpoch = recordEpoch, ProducerId = 7, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true });
-        open.Append(1, null, new byte[5]);
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(open.ToArray(), Epoch, highWatermark, logStart: 0));
+        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(Transactional(0, recordEpoch), Epoch, highWatermark, logStart: 0));
 
         var error = FollowerLog.Take(_partition, FollowerLog.Begin(_partition, Epoch), new() { HighWatermark = 5, LogStartOffset = 1, Records = new(Batch(1, 4)) });
 
         Assert.Equal((ErrorCode.None, 1, 5, lastStableOffset), (error, _partition.Log.LogStartOffset, _partition.Log.LogEndOffset, _partition.Log.LastStableOffset));
+    }
+
+    [Fact]
+    public void Follower_forgets_its_transactions_when_an_unclean_leader_has_deleted_where_they_diverged()
+    {
+        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower((byte[])[.. Transactional(0, Epoch - 1), .. Transactional(1, Epoch - 1)], Epoch, highWatermark: 2, logStart: 0));
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+
+        FollowerLog.Take(_partition, followed, new() { HighWatermark = 5, LogStartOffset = 1, DivergingEpoch = new() { Epoch = Epoch - 1, EndOffset = 1 } });
+        FollowerLog.Take(_partition, followed, new() { HighWatermark = 5, LogStartOffset = 1, Records = new(Batch(1, 4)) });
+
+        Assert.Equal((1, 5, 5), (_partition.Log.LogStartOffset, _partition.Log.LogEndOffset, _partition.Log.LastStableOffset));
     }
 
     [Fact]
@@ -185,6 +195,15 @@ public sealed class FollowerLogTests : IDisposable
             batch.Append(1, null, new byte[5]);
         }
 
+        return batch.ToArray();
+    }
+
+    /// <summary>One record of a transaction that stays open.</summary>
+    private static byte[] Transactional(int offset, int epoch)
+    {
+        using var batch = new RecordBatchBuilder(
+            new() { BaseOffset = offset, PartitionLeaderEpoch = epoch, ProducerId = 7, ProducerEpoch = 0, BaseSequence = offset, IsTransactional = true });
+        batch.Append(1, null, new byte[5]);
         return batch.ToArray();
     }
 
