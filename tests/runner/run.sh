@@ -1,6 +1,7 @@
 # Part of test.sh: runs the test projects. A test that fails runs again, alone: if it passes then, it counts as passed and is listed as FLAKY.
 
-at_a_time=2
+# A project of the first tier waits a third of its time. Those of the others have child processes that keep the cores busy.
+if [ $tier = quick ]; then at_a_time=3; else at_a_time=2; fi
 # Seconds that a test project may take, and all that runs again after a failure together.
 if [ $tier = storm ]; then limit=${TEST_SECONDS:-5400}; else limit=${TEST_SECONDS:-1500}; fi
 
