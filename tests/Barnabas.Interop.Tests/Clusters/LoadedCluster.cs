@@ -21,7 +21,9 @@ internal sealed class LoadedCluster : IAsyncDisposable
     private readonly string _bootstrap;
     private readonly bool _isHeavy;
     private readonly List<Load> _loads = [];
-    private ITestOutputHelper? _output;
+
+    /// <summary>Gets the nodes' logs if the test does not finish.</summary>
+    private ITestOutputHelper? _output = TestContext.Current.TestOutputHelper;
 
     private LoadedCluster(BrokerKind[] kinds, ClusterNetwork? network, bool isHeavy)
     {
@@ -56,9 +58,8 @@ internal sealed class LoadedCluster : IAsyncDisposable
 
     /// <param name="ours">How many of the brokers are ours. The others are Apache Kafka 3.9, and come last.</param>
     /// <param name="enroll">Configures the broker of an id. The first starts before the others.</param>
-    /// <param name="output">Gets the brokers' logs if the test does not finish.</param>
-    public static Task<LoadedCluster> StartOnZooKeeperAsync(int ours, Action<BrokerProcess, int> enroll, ITestOutputHelper output) =>
-        new LoadedCluster([.. Enumerable.Range(0, 3).Select(node => node < ours ? BrokerKind.Barnabas : BrokerKind.Apache39)], null, isHeavy: false) { _output = output }.StartAsync(
+    public static Task<LoadedCluster> StartOnZooKeeperAsync(int ours, Action<BrokerProcess, int> enroll) =>
+        new LoadedCluster([.. Enumerable.Range(0, 3).Select(node => node < ours ? BrokerKind.Barnabas : BrokerKind.Apache39)], null, isHeavy: false).StartAsync(
             async nodes =>
             {
                 Array.ForEach(nodes, node => enroll(node, Array.IndexOf(nodes, node) + 1));

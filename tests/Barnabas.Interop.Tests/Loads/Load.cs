@@ -121,7 +121,8 @@ internal sealed class Load : IAsyncDisposable
     /// <summary>Reads everything once more: what was there for the groups must not have gone since, and nothing may come after the last record.</summary>
     private async Task AuditAsync()
     {
-        GroupProgress audit = new(_records, "audit");
+        // One group for each client: Apache Kafka 4.3 answers UNKNOWN_SERVER_ERROR to a member of the consumer protocol that joins a classic group in its first rebalance.
+        GroupProgress audit = new(_records, $"audit-{_groups[0].Name}");
         await using ILoadMember auditor = _client.Join(audit);
         await UntilAsync($"{audit.Name} has read everything", async () =>
         {

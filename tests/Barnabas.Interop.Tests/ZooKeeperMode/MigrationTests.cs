@@ -89,7 +89,7 @@ public sealed class MigrationTests(ITestOutputHelper output)
     /// <summary>Broker 1 is the last to be prepared, and starts first, so that the quorum waits for it.</summary>
     private async Task<LoadedCluster> MigrateAsync(TestZooKeeper zooKeeper, BrokerProcess controller)
     {
-        var cluster = await LoadedCluster.StartOnZooKeeperAsync(2, Enroll, output);
+        var cluster = await LoadedCluster.StartOnZooKeeperAsync(2, Enroll);
         try
         {
             Assert.InRange(await zooKeeper.ControllerAsync(), 1, 3);

@@ -3,7 +3,7 @@ using Barnabas.Interop.Tests.Clusters;
 namespace Barnabas.Interop.Tests.ZooKeeperMode;
 
 /// <summary>Our brokers and those of Apache Kafka 3.9 in one cluster on ZooKeeper, each kind as the controller, under a load that must lose nothing.</summary>
-public sealed class MixedBrokersTests(ITestOutputHelper output)
+public sealed class MixedBrokersTests
 {
     [Theory]
     [InlineData(3, true)]
@@ -14,7 +14,7 @@ public sealed class MixedBrokersTests(ITestOutputHelper output)
     {
         Storm.Require(when: ours is 0 or 3);
         await using var zooKeeper = await TestZooKeeper.StartAsync(onOriginal);
-        await using var cluster = await LoadedCluster.StartOnZooKeeperAsync(ours, zooKeeper.Enroll, output);
+        await using var cluster = await LoadedCluster.StartOnZooKeeperAsync(ours, zooKeeper.Enroll);
         BrokerProcess[] nodes = cluster.Nodes;
         foreach (var (controller, other) in new[] { (1, 3), (3, 1) })
         {
