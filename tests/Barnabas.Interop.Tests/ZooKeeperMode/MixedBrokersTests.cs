@@ -14,6 +14,8 @@ public sealed class MixedBrokersTests
     {
         Storm.Require(when: ours is 0 or 3);
         await using var zooKeeper = await TestZooKeeper.StartAsync(onOriginal);
+        // The test waits for sessions to end.
+        zooKeeper.SessionTimeoutMs = 6000;
         await using var cluster = await LoadedCluster.StartOnZooKeeperAsync(ours, zooKeeper.Enroll);
         BrokerProcess[] nodes = cluster.Nodes;
         foreach (var (controller, other) in new[] { (1, 3), (3, 1) })

@@ -22,6 +22,9 @@ internal sealed class TestZooKeeper : IAsyncDisposable
 
     public string Connect => $"127.0.0.1:{_port}/kafka";
 
+    /// <summary>Of the brokers. Kafka's default, because Apache Kafka exits if a busy machine makes it miss a shorter one while it starts.</summary>
+    public int SessionTimeoutMs { get; set; } = 18_000;
+
     public static async Task<TestZooKeeper> StartAsync(bool isOriginal)
     {
         ApacheKafka.Require("3.9");
@@ -61,7 +64,7 @@ internal sealed class TestZooKeeper : IAsyncDisposable
         node.Set("transaction.state.log.num.partitions", "3");
         node.Set("transaction.state.log.replication.factor", "3");
         node.Set("zookeeper.connect", Connect);
-        node.Set("zookeeper.session.timeout.ms", "6000");
+        node.Set("zookeeper.session.timeout.ms", $"{SessionTimeoutMs}");
         node.Set("zookeeper.connection.timeout.ms", "60000");
     }
 
