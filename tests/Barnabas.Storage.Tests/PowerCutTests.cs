@@ -19,12 +19,15 @@ public sealed class PowerCutTests
     /// <summary>They found what only one life in thousands finds.</summary>
     private static readonly int[] RareSeeds = [797, 1686, 2549];
 
+    /// <summary>The same for lives in which the log learns its cleanup policy after the load.</summary>
+    private static readonly int[] RareSeedsWithLatePolicy = [2976, 5652, 7410, 14250, 16408];
+
     private static int Lives => Tier.Choose(25, 100, 20_000);
 
     [Fact]
     public void Power_cut_at_any_moment_keeps_what_was_flushed_and_a_beginning_of_the_rest()
     {
-        Parallel.ForEach(Enumerable.Range(0, Lives).Union(RareSeeds), new ParallelOptions { MaxDegreeOfParallelism = 2 }, static seed =>
+        Parallel.ForEach(Enumerable.Range(0, Lives).Union(RareSeeds).Union(RareSeedsWithLatePolicy), new ParallelOptions { MaxDegreeOfParallelism = 2 }, static seed =>
         {
             try
             {

@@ -231,8 +231,10 @@ internal sealed class LogLoader
         if (fault is null && deleteLater && index + 1 < _segments.Count && _segments[index + 1].BaseOffset is var next && next > lastOffset + 1)
         {
             fault = _options.IsWithoutGaps ? $"the next segment starts at offset {next}" : null;
-            _gap ??= fault is null && MayBeLost(segment, lastOffset + 1, next) ? (lastOffset + 1, next) : null;
-            _anyGap ??= fault is null ? lastOffset + 1 : null;
+            if (fault is null)
+            {
+                NoteGap(segment, lastOffset + 1, next);
+            }
         }
 
         if (fault is not null)
@@ -251,6 +253,25 @@ internal sealed class LogLoader
         return true;
     }
 
+    private void NoteGap(LogSegment segment, long start, long end)
+    {
+        _anyGap ??= start;
+        if (!MayBeLost(segment, start, end))
+        {
+            return;
+        }
+
+        if (end > _options.LogStartOffset)
+        {
+            _gap ??= (start, end);
+        }
+        else
+        {
+            // The lost records were deleted anyway, but they may have had later sequences and the markers of open transactions.
+            _producers.Clear(end);
+        }
+    }
+
     /// <summary>
     /// Whether the offsets between two segments may be the unflushed end of the first. Without a recovery point the whole log is read, including parts that were
     /// compacted before the topic's policy changed. The copy of a move is new, and may not have a recovery point yet.
@@ -258,7 +279,6 @@ internal sealed class LogLoader
     private bool MayBeLost(LogSegment segment, long start, long end) =>
         (_options.RecoveryPoint > 0 || _options.Directory.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal))
         && start >= Math.Max(_options.RecoveryPoint, _options.CleanedUpTo)
-        && end > _options.LogStartOffset
         && segment.CanHold(end - 1)
         && segment != _compacted;
 

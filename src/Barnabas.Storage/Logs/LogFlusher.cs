@@ -57,7 +57,12 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         _syncedSegmentBase = Math.Min(_syncedSegmentBase, state.Segments.Active.BaseOffset);
         _closedEnd = -1;
         _staleRecoveryStart = Math.Max(_staleRecoveryStart, _recoveryStart);
-        _recoveryStart = Math.Min(_recoveryStart, StartFor(state.RecoveryPoint));
+
+        // Only if it was cut off. Otherwise each restart with a truncation would lower it, down to 0, where recovery no longer notices gaps.
+        if (_recoveryStart >= state.LogEndOffset)
+        {
+            _recoveryStart = Math.Min(_recoveryStart, StartFor(state.RecoveryPoint));
+        }
     }
 
     /// <summary>

@@ -107,11 +107,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         SegmentSet segments = state.Segments;
         int keep = segments.Floor(offset) + 1;
         state.Segments = segments.Take(keep);
-        foreach (LogSegment segment in segments.All[keep..])
-        {
-            segment.Delete();
-        }
-
+        Delete(segments.All[keep..]);
         segments[keep - 1].TruncateTo(offset, state.Context.Now);
         state.LogEndOffset = offset;
         SettleAfterTruncation(offset, Math.Min(state.LogStartOffset, offset));
@@ -124,11 +120,17 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
 
     public void StartOver(long offset)
     {
+        // The later segments go first. If only they outlasted a loss of power, the log would start with them, as if the records before had been deleted.
         SegmentSet old = state.Segments;
-        foreach (LogSegment segment in old.All)
+        int later = old.Floor(offset) + 1;
+        if (later > 0 && later < old.Count)
         {
-            segment.Delete();
+            Delete(old.All[later..]);
+            state.Context.Disk.SyncDirectory(state.Directory);
+            old = old.Take(later);
         }
+
+        Delete(old.All);
 
         LogSegment first = state.NewSegment(offset);
         try
@@ -149,6 +151,14 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
 
         SaveEpochs(hasDeletedSegments: true);
         StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
+    }
+
+    private static void Delete(ReadOnlySpan<LogSegment> segments)
+    {
+        foreach (LogSegment segment in segments)
+        {
+            segment.Delete();
+        }
     }
 
     private void CutAt(long offset)
