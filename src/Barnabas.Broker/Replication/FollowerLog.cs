@@ -42,8 +42,9 @@ internal static class FollowerLog
             var own = partition.Log.OffsetForLeaderEpoch(data.DivergingEpoch.Epoch);
             long shared = Math.Min(own.Epoch >= 0 ? own.EndOffset : partition.Log.LogEndOffset, data.DivergingEpoch.EndOffset);
 
-            // The logs may have diverged even earlier, among the records that the leader has deleted: see EndIfUnverifiable.
-            var truncated = shared <= data.LogStartOffset && shared > partition.Log.LogStartOffset
+            // The logs may have diverged even earlier, among the records that the leader has deleted: see EndIfUnverifiable. Not so if exactly the
+            // uncommitted records differ, as after an ordinary election.
+            var truncated = shared <= data.LogStartOffset && shared > partition.Log.LogStartOffset && shared != partition.HighWatermark
                 ? partition.StartOverAsFollower(shared, followed.LeaderEpoch)
                 : partition.TruncateAsFollower(shared, followed.LeaderEpoch);
             followed.UnconfirmedFrom = truncated == ErrorCode.None ? UnconfirmedIn(partition, from: 0) : null;

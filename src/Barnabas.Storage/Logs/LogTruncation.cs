@@ -126,7 +126,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         if (later > 0 && later < old.Count)
         {
             Delete(old.All[later..]);
-            state.Context.Disk.SyncDirectory(state.Directory);
+            SyncDeletions();
             old = old.Take(later);
         }
 
@@ -158,6 +158,19 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         foreach (LogSegment segment in segments)
         {
             segment.Delete();
+        }
+    }
+
+    private void SyncDeletions()
+    {
+        try
+        {
+            state.Context.Disk.SyncDirectory(state.Directory);
+        }
+        catch (IOException exception) when (exception.IsPassing())
+        {
+            // Wrap the failure, so that the log goes offline instead of offering segments that are gone.
+            throw new IOException($"{state.TopicPartition} could not start over: {exception.Message}", exception);
         }
     }
 

@@ -65,16 +65,19 @@ public sealed class FollowerLogTests : IDisposable
         Assert.Equal((ErrorCode.None, 1, 5, lastStableOffset), (error, _partition.Log.LogStartOffset, _partition.Log.LogEndOffset, _partition.Log.LastStableOffset));
     }
 
-    [Fact]
-    public void Follower_forgets_its_transactions_when_an_unclean_leader_has_deleted_where_they_diverged()
+    [Theory]
+    [InlineData(2, 5)]
+    [InlineData(0, 5)]
+    [InlineData(1, 1)]
+    public void Follower_that_diverges_at_the_leaders_start_keeps_its_transactions_only_if_that_is_its_high_watermark(long highWatermark, long lastStableOffset)
     {
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower((byte[])[.. Transactional(0, Epoch - 1), .. Transactional(1, Epoch - 1)], Epoch, highWatermark: 2, logStart: 0));
+        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower((byte[])[.. Transactional(0, Epoch - 1), .. Transactional(1, Epoch - 1)], Epoch, highWatermark, logStart: 0));
         FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
 
         FollowerLog.Take(_partition, followed, new() { HighWatermark = 5, LogStartOffset = 1, DivergingEpoch = new() { Epoch = Epoch - 1, EndOffset = 1 } });
         FollowerLog.Take(_partition, followed, new() { HighWatermark = 5, LogStartOffset = 1, Records = new(Batch(1, 4)) });
 
-        Assert.Equal((1, 5, 5), (_partition.Log.LogStartOffset, _partition.Log.LogEndOffset, _partition.Log.LastStableOffset));
+        Assert.Equal((1, 5, lastStableOffset), (_partition.Log.LogStartOffset, _partition.Log.LogEndOffset, _partition.Log.LastStableOffset));
     }
 
     [Fact]
