@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Monitoring;
@@ -6,6 +7,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Transports;
+using Barnabas.Protocol.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker;
@@ -68,6 +70,7 @@ public sealed class KafkaBroker : IAsyncDisposable
     {
         options = options with { Logging = LoggerLevels.Of(options.Logging) };
         var logger = options.Logging.CreateLogger<KafkaBroker>();
+        BrokerLog.Starting(logger, BuildVersion.Current, RuntimeInformation.FrameworkDescription, RuntimeInformation.RuntimeIdentifier);
         long began = options.Time.GetTimestamp();
         var parts = await BrokerParts.StartAsync(options, cancellation).ConfigureAwait(false);
         BrokerLog.Started(logger, parts.Identity.NodeId, parts.Identity.ClusterId, options.Time.GetElapsedTime(began).TotalMilliseconds);

@@ -5,6 +5,9 @@ namespace Barnabas.Broker.Lifecycle;
 /// <summary>Log messages about a broker's start and stop.</summary>
 internal static partial class BrokerLog
 {
+    [LoggerMessage(Level = LogLevel.Information, Message = "Starting Barnabas {Version} on {Runtime} ({Platform})")]
+    public static partial void Starting(ILogger logger, string version, string runtime, string platform);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {NodeId} of cluster {ClusterId} started in {Milliseconds:F0} ms")]
     public static partial void Started(ILogger logger, int nodeId, string clusterId, double milliseconds);
 

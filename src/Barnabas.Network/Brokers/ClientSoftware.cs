@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Configuration;
+
 namespace Barnabas.Network.Brokers;
 
 /// <summary>The name and version that this client reports to brokers (KIP-511). Immutable.</summary>
@@ -5,5 +7,5 @@ internal static class ClientSoftware
 {
     public const string Name = "barnabas-dotnet";
 
-    public static string Version { get; } = typeof(ClientSoftware).Assembly.GetName().Version is { } version ? version.ToString(3) : "unknown";
+    public static string Version => BuildVersion.Current;
 }

@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Configuration;
+
 namespace Barnabas.Tools.Running;
 
 /// <summary>The versions that tools print. Stateless.</summary>
@@ -6,5 +8,5 @@ internal static class ToolVersion
     /// <summary>The Kafka release whose tools these correspond to.</summary>
     public const string Kafka = "4.3.0";
 
-    public static string Own { get; } = typeof(ToolVersion).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
+    public static string Own => BuildVersion.Current;
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using Barnabas.Network.Serving;
+using Barnabas.Protocol.Configuration;
 using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.Serving;
@@ -26,7 +27,7 @@ internal static class FourLetterWords
     };
 
     /// <summary>Starts with the release of Apache ZooKeeper that ours is compared with, because tools choose features by it.</summary>
-    public static string Version => $"3.8.4-barnabas-{typeof(FourLetterWords).Assembly.GetName().Version!.ToString(3)}";
+    public static string Version => $"3.8.4-barnabas-{BuildVersion.Current}";
 
     /// <summary>Returns null if the first four bytes of a connection are not a word.</summary>
     public static string? Answer(ClientService service, int firstBytes)
