@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Barnabas.Broker.Lifecycle;
 
@@ -10,8 +11,15 @@ internal static class WebFramework
     /// <exception cref="BrokerStartException">It is not installed.</exception>
     public static void Require()
     {
+        string runtimeDirectory = RuntimeEnvironment.GetRuntimeDirectory();
+        if (File.Exists(Path.Combine(runtimeDirectory, "Microsoft.AspNetCore.dll")))
+        {
+            // A self-contained build has both frameworks in one directory, and the runtime finds them itself.
+            return;
+        }
+
         var runtime = Environment.Version;
-        var versions = new DirectoryInfo(Path.Combine(typeof(object).Assembly.Location, "..", "..", "..", "Microsoft.AspNetCore.App"));
+        var versions = new DirectoryInfo(Path.Combine(runtimeDirectory, "..", "..", "Microsoft.AspNetCore.App"));
         var newest = (versions.Exists ? versions.GetDirectories($"{runtime.Major}.{runtime.Minor}.*") : [])
             .MaxBy(static directory => Version.TryParse(directory.Name, out var version) ? version : null)
             ?? throw new BrokerStartException(
