@@ -1,0 +1,26 @@
+using System.Security.Cryptography.X509Certificates;
+using Barnabas.Network.Tls;
+
+namespace Barnabas.Fuzzing.Targets;
+
+/// <summary>The subject of a peer's certificate, in DER.</summary>
+internal sealed class NameTarget() : FuzzTarget("names")
+{
+    public override IEnumerable<byte[]> Samples =>
+    [
+        new X500DistinguishedName("CN=alice, OU=\"a, b\", O=J\u00fcrgen, C=DE, DC=example, E=alice@example.com").RawData,
+        // Two attributes in one part, as T61String and BMPString.
+        .. Hex("301A3118300906035504031402E920300B060355040B1E0400FC0023"),
+    ];
+
+    public override IEnumerable<byte[]> Tokens => Hex("3080", "3180", "0000", "0603550403", "0C01", "1301", "1401", "1E02", "1C04", "2C80", "0A", "E280A8", "84FFFFFFFF");
+
+    protected override bool Accepts(byte[] input)
+    {
+        X500DistinguishedName name = new(input);
+        string quoted = DistinguishedName.Quote(name);
+        return quoted.Length > 400 || quoted.Any(char.IsControl)
+            ? throw new InvalidOperationException($"The name {quoted} could forge lines of the log, or fill it.")
+            : Passes<TlsRefusalException>(() => DistinguishedName.Format(name));
+    }
+}
