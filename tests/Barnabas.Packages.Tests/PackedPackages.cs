@@ -46,12 +46,7 @@ public sealed class PackedPackages : IAsyncLifetime
     /// <returns>Where the executable is.</returns>
     public async Task<string> MakeAsync(string name, string command, params string[] arguments)
     {
-        string source = Path.Combine(_work.FullName, name), made = Path.Combine(_work.FullName, name + "-made");
-        Directory.CreateDirectory(source);
-        foreach (string file in Directory.EnumerateFiles(Path.Combine(Repository.Root, "tests", "packages", name)))
-        {
-            File.Copy(file, Path.Combine(source, Path.GetFileName(file)));
-        }
+        string source = Copy(name), made = Path.Combine(_work.FullName, name + "-made");
 
         // The packages of others are those that the build of the repository has unpacked, as far as they go.
         string others = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
@@ -59,6 +54,18 @@ public sealed class PackedPackages : IAsyncLifetime
             source,
             [command, "--output", made, "--verbosity", "quiet", $"-p:BarnabasVersion={Version}", $"-p:RestoreAdditionalProjectSources={Feed}", $"-p:RestoreFallbackFolders={others}", .. arguments]);
         return Path.Combine(made, OperatingSystem.IsWindows() ? name + ".exe" : name);
+    }
+
+    /// <summary>Copies a project out of the repository, beside the others, and returns its directory.</summary>
+    public string Copy(string name)
+    {
+        string copy = Directory.CreateDirectory(Path.Combine(_work.FullName, name)).FullName;
+        foreach (string file in Directory.EnumerateFiles(Path.Combine(Repository.Root, "tests", "packages", name)))
+        {
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+        }
+
+        return copy;
     }
 
     private static string[] ReadNames()
