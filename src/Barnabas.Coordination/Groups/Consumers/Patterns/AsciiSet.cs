@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 
 namespace Barnabas.Coordination.Groups.Consumers.Patterns;
 
@@ -96,34 +95,4 @@ internal readonly record struct AsciiSet(UInt128 Bits)
     public static AsciiSet operator |(AsciiSet a, AsciiSet b) => new(a.Bits | b.Bits);
 
     public bool Contains(int c) => (Bits >> c & 1) == 1;
-
-    /// <summary>Writes the set as a character class in .NET's syntax.</summary>
-    public void AppendTo(StringBuilder pattern)
-    {
-        if (Bits == 0)
-        {
-            pattern.Append(@"[^\u0000-\uFFFF]");
-            return;
-        }
-
-        pattern.Append('[');
-        for (int c = 0; c < Size; c++)
-        {
-            if (!Contains(c))
-            {
-                continue;
-            }
-
-            int last = c;
-            while (last + 1 < Size && Contains(last + 1))
-            {
-                last++;
-            }
-
-            pattern.Append(CultureInfo.InvariantCulture, $"\\u{c:X4}-\\u{last:X4}");
-            c = last;
-        }
-
-        pattern.Append(']');
-    }
 }

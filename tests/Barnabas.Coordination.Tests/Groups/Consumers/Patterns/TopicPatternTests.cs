@@ -16,6 +16,8 @@ public sealed class TopicPatternTests
     [InlineData("[[:upper:]]+", "K", "FOO")]
     [InlineData(@"\p{Greek}*a", "a")]
     [InlineData("oo")]
+    [InlineData("(ab)+|(|a)*b|k{0}0", "ab", "abab", "b", "0")]
+    [InlineData(@"^foo\b.*$|a\Ba{2,}", "foo", "foo-1", "foo.bar", "aaa")]
     public void A_pattern_matches_whole_names(string text, params string[] expected)
     {
         Assert.True(TopicPattern.TryParse(text, out TopicPattern? pattern, out _));
@@ -37,6 +39,40 @@ public sealed class TopicPatternTests
         Assert.False(TopicPattern.TryParse(text, out _, out string found));
 
         Assert.Equal(fault, found);
+    }
+
+    [Fact]
+    public void A_list_of_as_many_names_as_fit_in_a_request_matches_exactly_those()
+    {
+        string[] names = [.. Enumerable.Range(0, 2400).Select(static i => $"{i * 7919 % 10007}-orders.billing-events")];
+
+        Assert.True(TopicPattern.TryParse(string.Join('|', names[..1200]), out TopicPattern? pattern, out _));
+
+        Assert.Equal(names[..1200], names.Where(pattern.Matches));
+    }
+
+    [Theory]
+    [InlineData("(a{1000}){1000}")]
+    [InlineData("((((((){1000}){1000}){1000}){1000}){1000}){1000}")]
+    [InlineData("(a{1000}){60}(b{1000}){60}")]
+    public void A_pattern_that_is_too_large_to_match_is_refused_when_it_is_parsed(string text)
+    {
+        Assert.False(TopicPattern.TryParse(text, out _, out string fault));
+
+        Assert.StartsWith("expression too large (more than 100000 steps", fault, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_pattern_with_more_states_than_the_cache_holds_still_matches()
+    {
+        Random random = new(5);
+        Assert.True(TopicPattern.TryParse(".*a.{20}", out TopicPattern? pattern, out _));
+
+        for (int i = 0; i < 200; i++)
+        {
+            string name = random.GetString("ab", 200);
+            Assert.Equal(name[^21] == 'a', pattern.Matches(name));
+        }
     }
 
     [Fact]

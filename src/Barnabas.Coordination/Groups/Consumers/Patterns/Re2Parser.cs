@@ -1,14 +1,13 @@
-using System.Globalization;
 using System.Text;
 
 namespace Barnabas.Coordination.Groups.Consumers.Patterns;
 
-/// <summary>
-/// Translates an expression from RE2 to .NET syntax, keeping its meaning for topic names. The nesting of groups is limited, and everything else takes
-/// time linear in the expression. Created for each expression.
-/// </summary>
-internal sealed class Re2Translator(string text)
+/// <summary>Parses an expression in RE2 syntax, in time linear in its length. Created for each expression.</summary>
+internal sealed class Re2Parser(string text)
 {
+    /// <summary>Any list of names that fits in a request stays below this. Only counted repetitions, which are written out, can exceed it.</summary>
+    private const int MaxInstructions = 100_000;
+
     private const int DeepestNesting = 1000;
     private const int LargestRepetition = 1000;
     private const string MissingArgument = "missing argument to repetition operator";
@@ -16,23 +15,22 @@ internal sealed class Re2Translator(string text)
     private const string UnknownGroup = "invalid or unsupported group syntax";
 
     private readonly Re2Scanner _scanner = new(text);
-    private readonly StringBuilder _output = new();
-    private readonly Stack<(bool Folds, int Start)> _outer = new();
+    private readonly Stack<(bool Folds, List<PatternNode> Branches, List<PatternNode> Parts)> _outer = new();
     private readonly HashSet<string> _groupNames = new(StringComparer.Ordinal);
+    private List<PatternNode> _branches = [];
+    private List<PatternNode> _parts = [];
     private bool _folds;
-    private bool _hasAtom;
     private bool _isRepeated;
-    private int _atomStart;
-    private int _repetitions;
 
     /// <summary>What is wrong with the expression; empty if it is valid.</summary>
     public string Fault { get; private set; } = "";
 
-    public bool TryTranslate(out string translation)
+    /// <summary>Returns null if there is a <see cref="Fault"/>.</summary>
+    public PatternNode? Parse()
     {
         while (Fault.Length == 0 && _scanner.TryNext(out int c))
         {
-            Translate(c);
+            Read(c);
         }
 
         if (Fault.Length == 0 && _outer.Count > 0)
@@ -40,11 +38,10 @@ internal sealed class Re2Translator(string text)
             Fail("missing closing )");
         }
 
-        translation = _output.ToString();
-        return Fault.Length == 0;
+        return Fault.Length == 0 && EndGroup() is var root && Fits(root) ? root : null;
     }
 
-    private void Translate(int c)
+    private void Read(int c)
     {
         switch (c)
         {
@@ -55,11 +52,10 @@ internal sealed class Re2Translator(string text)
                 Close();
                 break;
             case '|':
-                _output.Append('|');
-                (_hasAtom, _isRepeated) = (false, false);
+                EndBranch();
                 break;
             case '*' or '+' or '?':
-                Repeat($"{(char)c}");
+                Repeat(c == '+' ? 1 : 0, c == '?' ? 1 : -1);
                 break;
             case '{' when _scanner.TryReadRepetition(out int from, out int to):
                 RepeatCounted(from, to);
@@ -70,10 +66,10 @@ internal sealed class Re2Translator(string text)
                 _isRepeated = true;
                 break;
             case '^':
-                Atom(@"\A");
+                Add(PatternNode.Of(Operation.AtStart));
                 break;
             case '$':
-                Atom(@"\z");
+                Add(PatternNode.Of(Operation.AtEnd));
                 break;
             case '.':
                 Atom(AsciiSet.All);
@@ -104,10 +100,8 @@ internal sealed class Re2Translator(string text)
             return;
         }
 
-        _outer.Push((_folds, _output.Length));
-        _folds = folds;
-        _output.Append("(?:");
-        (_hasAtom, _isRepeated) = (false, false);
+        _outer.Push((_folds, _branches, _parts));
+        (_folds, _branches, _parts, _isRepeated) = (folds, [], [], false);
     }
 
     /// <returns>Whether a group opens. If not, the name or the flags are invalid, or the flags apply to the rest of the enclosing group.</returns>
@@ -156,41 +150,41 @@ internal sealed class Re2Translator(string text)
 
     private void Close()
     {
-        if (!_outer.TryPop(out (bool Folds, int Start) outer))
+        if (!_outer.TryPop(out var outer))
         {
             Fail("missing opening (");
             return;
         }
 
-        _folds = outer.Folds;
-        _output.Append(')');
-        Begin(outer.Start);
+        PatternNode group = EndGroup();
+        (_folds, _branches, _parts) = outer;
+        Add(group);
     }
 
-    private void Repeat(string quantifier)
+    private void EndBranch()
     {
-        if (!_hasAtom || _isRepeated)
-        {
-            Fail(_hasAtom ? NestedRepetition : MissingArgument);
-            return;
-        }
+        _branches.Add(PatternNode.SequenceOf(_parts));
+        _parts.Clear();
+        _isRepeated = false;
+    }
 
-        if (_repetitions == DeepestNesting)
-        {
-            Fail(NestedRepetition);
-            return;
-        }
+    private PatternNode EndGroup()
+    {
+        EndBranch();
+        return PatternNode.ChoiceOf(_branches);
+    }
 
-        if (_repetitions > 0)
+    private void Repeat(int from, int to)
+    {
+        if (_parts.Count == 0 || _isRepeated)
         {
-            // Flags stand between two repetitions of the same part.
-            _output.Insert(_atomStart, "(?:").Append(')');
+            Fail(_parts.Count > 0 ? NestedRepetition : MissingArgument);
+            return;
         }
 
         _scanner.TrySkip("?");
-        _output.Append(quantifier);
-        _repetitions++;
-        _isRepeated = true;
+        _parts[^1] = _parts[^1].Repeated(from, to);
+        _isRepeated = Fits(_parts[^1]);
     }
 
     private void RepeatCounted(int from, int to)
@@ -201,7 +195,7 @@ internal sealed class Re2Translator(string text)
             return;
         }
 
-        Repeat(string.Create(CultureInfo.InvariantCulture, $"{{{from},{(to < 0 ? "" : to)}}}"));
+        Repeat(from, to);
     }
 
     private void Class()
@@ -220,19 +214,19 @@ internal sealed class Re2Translator(string text)
     {
         if (_scanner.TrySkip("A"))
         {
-            Atom(@"\A");
+            Add(PatternNode.Of(Operation.AtStart));
         }
         else if (_scanner.TrySkip("z"))
         {
-            Atom(@"\z");
+            Add(PatternNode.Of(Operation.AtEnd));
         }
         else if (_scanner.TrySkip("b"))
         {
-            Atom(@"\b");
+            Add(PatternNode.Of(Operation.AtWordBoundary));
         }
         else if (_scanner.TrySkip("B"))
         {
-            Atom(@"\B");
+            Add(PatternNode.Of(Operation.NotAtWordBoundary));
         }
         else if (_scanner.TrySkip("Q"))
         {
@@ -255,20 +249,16 @@ internal sealed class Re2Translator(string text)
         }
     }
 
-    private void Atom(AsciiSet set)
+    private void Atom(AsciiSet set) => Add(PatternNode.Of(set));
+
+    private void Add(PatternNode part)
     {
-        Begin(_output.Length);
-        set.AppendTo(_output);
+        _parts.Add(part);
+        _isRepeated = false;
     }
 
-    private void Atom(string anchor)
-    {
-        Begin(_output.Length);
-        _output.Append("(?:").Append(anchor).Append(')');
-    }
-
-    /// <summary>Marks the start, in the output, of a part that can be repeated.</summary>
-    private void Begin(int start) => (_hasAtom, _isRepeated, _atomStart, _repetitions) = (true, false, start, 0);
+    private bool Fits(PatternNode node) =>
+        node.Size <= MaxInstructions || Fail($"expression too large (more than {MaxInstructions} steps with its repetitions written out)");
 
     private bool Fail(string fault)
     {
