@@ -7,57 +7,82 @@ public sealed class CompressionTests
 {
     private static readonly int[] Sizes = [1, 2, 100, 32 * 1024, (32 * 1024) + 1, 64 * 1024, (64 * 1024) + 1, 1_000_000];
 
-    public static TheoryData<CompressionCodec> Codecs => [CompressionCodec.Gzip, CompressionCodec.Snappy, CompressionCodec.Lz4, CompressionCodec.Zstd];
+    public static TheoryData<string> Codecs => [.. TestCodecs.All.Keys];
 
     [Theory]
     [MemberData(nameof(Codecs))]
-    public void Bytes_of_any_size_and_kind_come_back(CompressionCodec codec)
+    public void Bytes_of_any_size_and_kind_are_read_by_every_library(string name)
     {
+        ICompressionCodec codec = TestCodecs.All[name];
         foreach (int size in Sizes)
         {
             byte[] random = new byte[size];
             new Random(size).NextBytes(random);
             foreach (byte[] bytes in new[] { TestBatches.Text(size, size), random, new byte[size] })
             {
-                Assert.Equal(bytes, Decompress(codec, Compress(codec, bytes), size));
+                byte[] compressed = codec.Compress(bytes);
+                Assert.All(TestCodecs.Of(codec.Codec), reader => Assert.Equal(bytes, reader.Decompress(compressed, size)));
             }
         }
     }
 
     [Theory]
     [MemberData(nameof(Codecs))]
-    public void Every_level_of_Kafka_is_accepted(CompressionCodec codec)
+    public void Every_level_of_Kafka_is_accepted(string name)
     {
+        ICompressionCodec codec = TestCodecs.All[name];
         byte[] bytes = TestBatches.Text(5000, 1);
-        CompressionLevels levels = Compression.For(codec).Levels;
+        CompressionLevels levels = codec.Levels;
         for (int level = Math.Max(levels.Min, -8); level <= levels.Max; level++)
         {
-            Assert.Equal(bytes, Decompress(codec, Compress(codec, bytes, level), bytes.Length));
+            byte[] compressed = codec.Compress(bytes, level);
+            Assert.All(TestCodecs.Of(codec.Codec), reader => Assert.Equal(bytes, reader.Decompress(compressed, bytes.Length)));
         }
     }
 
     [Theory]
     [MemberData(nameof(Codecs))]
-    public void Bomb_is_refused_by_name_before_it_grows(CompressionCodec codec)
+    public void Bomb_is_refused_by_name_before_it_grows(string name)
     {
-        byte[] bomb = Compress(codec, new byte[20_000_000]);
+        ICompressionCodec codec = TestCodecs.All[name];
+        byte[] bomb = codec.Compress(new byte[20_000_000]);
         long before = GC.GetAllocatedBytesForCurrentThread();
-        var refused = Assert.Throws<DecompressionLimitException>(() => Decompress(codec, bomb, 100_000));
+        var refused = Assert.Throws<DecompressionLimitException>(() => codec.Decompress(bomb, 100_000));
         Assert.Equal(100_000, refused.MaxBytes);
         Assert.Equal(ErrorCode.MessageTooLarge, refused.ErrorCode);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8_000_000);
-        Assert.Throws<DecompressionLimitException>(() => Decompress(codec, Compress(codec, new byte[1001]), 1000));
+        Assert.Throws<DecompressionLimitException>(() => codec.Decompress(codec.Compress(new byte[1001]), 1000));
     }
 
     [Theory]
     [MemberData(nameof(Codecs))]
-    public void Stream_cut_short_is_refused_by_name(CompressionCodec codec)
+    public void Stream_cut_short_is_refused_by_name(string name)
     {
+        ICompressionCodec codec = TestCodecs.All[name];
         byte[] bytes = TestBatches.Text(100_000, 3);
-        byte[] compressed = Compress(codec, bytes);
+        byte[] compressed = codec.Compress(bytes);
         foreach (int length in new[] { 1, 5, 20, 100, compressed.Length / 2, compressed.Length - 1 })
         {
-            Assert.Throws<InvalidRecordsException>(() => Decompress(codec, compressed[..length], bytes.Length));
+            Assert.Throws<InvalidRecordsException>(() => codec.Decompress(compressed[..length], bytes.Length));
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Codecs))]
+    public void Damaged_stream_is_refused_by_name_or_read_without_bytes_of_earlier_batches(string name)
+    {
+        ICompressionCodec codec = TestCodecs.All[name];
+        byte[] compressed = codec.Compress(TestBatches.Text(1500, 6));
+        var random = new Random(7);
+        for (int round = Tier.Choose(3000, 5000, 100_000); round > 0; round--)
+        {
+            byte[] damaged = compressed[..(round % 8 == 0 ? random.Next(compressed.Length) : compressed.Length)];
+            for (int changes = random.Next(1, 4); changes > 0 && damaged.Length > 0; changes--)
+            {
+                damaged[random.Next(damaged.Length)] = (byte)(random.Next(3) == 0 ? 0 : random.Next(256));
+            }
+
+            Assert.Equal(ReadOver(0xAA, codec, damaged), ReadOver(0x55, codec, damaged));
         }
     }
 
@@ -100,6 +125,22 @@ public sealed class CompressionTests
     [Fact]
     public void Codec_that_does_not_exist_is_refused_by_name() =>
         Assert.Throws<InvalidRecordsException>(() => Compression.For((CompressionCodec)5));
+
+    /// <summary>Decompresses into a buffer that is full of one byte, as a pooled one is full of other data. Null if the stream is refused.</summary>
+    private static byte[]? ReadOver(byte stale, ICompressionCodec codec, byte[] compressed)
+    {
+        using var target = new PooledBuffer(128 * 1024);
+        target.GetSpan()[..4096].Fill(stale);
+        try
+        {
+            codec.Decompress(compressed, 4096, target);
+            return target.WrittenMemory.ToArray();
+        }
+        catch (InvalidRecordsException)
+        {
+            return null;
+        }
+    }
 
     private static byte[] Compress(CompressionCodec codec, byte[] bytes, int? level = null, sbyte magic = 2)
     {

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Barnabas.Tools.Tests.Embedding;
 using Barnabas.Tools.Tests.Running;
 
@@ -19,7 +18,6 @@ public sealed class ConsoleProducerToolTests(ToolsCluster cluster)
     [InlineData("unicode", "--command-property acks=1", "Grüße, мир, 世界", "null-Grüße, мир, 世界-NO_HEADERS")]
     public async Task Lines_become_records(string name, string arguments, string input, string records)
     {
-        Assert.SkipWhen(name == "zstd" && !NativeLibrary.TryLoad("libzstd.so.1", out _), "There is no libzstd (Debian: libzstd1).");
         string topic = $"lines-{name}";
         await cluster.CreateTopicAsync(topic);
         (await RunAsync($"--topic {topic} {arguments}", input)).Succeeded();

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using IronSnappy;
+using Snappier;
 
 namespace Barnabas.Protocol.Records;
 
@@ -12,6 +12,9 @@ internal sealed class SnappyCodec : ICompressionCodec
     private const int FrameVersion = 1;
     private const int FrameHeaderSize = 16;
     private const int BlockSize = 32 * 1024;
+
+    /// <summary>No block expands by more than this: a copy of 64 bytes takes at least two.</summary>
+    private const long MaxRatio = 64;
 
     private static ReadOnlySpan<byte> FrameMagic => [0x82, (byte)'S', (byte)'N', (byte)'A', (byte)'P', (byte)'P', (byte)'Y', 0];
 
@@ -29,10 +32,10 @@ internal sealed class SnappyCodec : ICompressionCodec
         while (!source.IsEmpty)
         {
             ReadOnlySpan<byte> block = source[..Math.Min(BlockSize, source.Length)];
-            ReadOnlySpan<byte> compressed = Snappy.Encode(block);
-            BinaryPrimitives.WriteInt32BigEndian(target.GetSpan(sizeof(int)), compressed.Length);
-            target.Advance(sizeof(int));
-            target.Write(compressed);
+            Span<byte> free = target.GetSpan(sizeof(int) + Snappy.GetMaxCompressedLength(block.Length));
+            int size = Snappy.Compress(block, free[sizeof(int)..]);
+            BinaryPrimitives.WriteInt32BigEndian(free, size);
+            target.Advance(sizeof(int) + size);
             source = source[block.Length..];
         }
     }
@@ -41,7 +44,7 @@ internal sealed class SnappyCodec : ICompressionCodec
     {
         if (!source.StartsWith(FrameMagic))
         {
-            SnappyBlock.Decompress(source, target, target.Length, maxBytes);
+            ReadBlock(source, target, target.Length, maxBytes);
             return;
         }
 
@@ -61,10 +64,42 @@ internal sealed class SnappyCodec : ICompressionCodec
                 throw new InvalidRecordsException("A snappy block reaches past the end of its stream.");
             }
 
-            SnappyBlock.Decompress(source.Slice(sizeof(int), size), target, start, maxBytes);
+            ReadBlock(source.Slice(sizeof(int), size), target, start, maxBytes);
             source = source[(sizeof(int) + size)..];
         }
     }
+
+    /// <summary>Appends a block to the output of earlier ones, which begins at <paramref name="start"/> and counts towards the limit.</summary>
+    private static void ReadBlock(ReadOnlySpan<byte> block, PooledBuffer target, int start, int maxBytes)
+    {
+        try
+        {
+            // The library allocates as much as the block claims to hold, so the claim is checked first.
+            int size = Snappy.GetUncompressedLength(block);
+            if (size < 0 || size > block.Length * MaxRatio)
+            {
+                throw Malformed();
+            }
+
+            if (size > maxBytes - (target.Length - start))
+            {
+                throw new DecompressionLimitException(maxBytes);
+            }
+
+            if (!Snappy.TryDecompress(block, target.GetSpan(size)[..size], out int written) || written != size)
+            {
+                throw Malformed();
+            }
+
+            target.Advance(size);
+        }
+        catch (InvalidDataException e)
+        {
+            throw Malformed(e);
+        }
+    }
+
+    private static InvalidRecordsException Malformed(Exception? reason = null) => new("The snappy block is malformed.", innerException: reason);
 
     private static void SkipHeader(ref ReadOnlySpan<byte> source)
     {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Barnabas.Coordination.Catalog;
 
@@ -39,7 +40,7 @@ internal sealed class MetadataHash
             Put(bytes, Remembered(topic));
         }
 
-        return (long)Xxh3.Hash(bytes.WrittenSpan);
+        return (long)XxHash3.HashToUInt64(bytes.WrittenSpan);
     }
 
     public void Forget(string topic) => _topics.Remove(topic);
@@ -67,7 +68,7 @@ internal sealed class MetadataHash
             }
         }
 
-        return Xxh3.Hash(bytes.WrittenSpan);
+        return XxHash3.HashToUInt64(bytes.WrittenSpan);
     }
 
     private ulong Remembered(CatalogTopic topic)

@@ -1,7 +1,8 @@
-using Barnabas.Coordination.Groups.Consumers.Hashing;
+using System.IO.Hashing;
 
 namespace Barnabas.Coordination.Tests.Groups.Consumers.Hashing;
 
+/// <summary>The metadata hash equals Kafka's only if the two libraries agree at every length.</summary>
 public sealed class Xxh3Tests
 {
     /// <summary>Made by hash4j, the library that Kafka uses, of bytes that rise by 31 from 7.</summary>
@@ -38,6 +39,6 @@ public sealed class Xxh3Tests
     {
         byte[] bytes = [.. Enumerable.Range(0, length).Select(static i => unchecked((byte)((i * 31) + 7)))];
 
-        Assert.Equal(expected, (long)Xxh3.Hash(bytes));
+        Assert.Equal(expected, (long)XxHash3.HashToUInt64(bytes));
     }
 }

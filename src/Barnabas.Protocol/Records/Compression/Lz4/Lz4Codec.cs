@@ -1,0 +1,145 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+
+namespace Barnabas.Protocol.Records;
+
+/// <summary>
+/// Lz4 frames: a header, blocks that are each preceded by their size, and a size of 0. Writes them as Kafka does, and reads every option of the
+/// format. Only the blocks are left to a library, so the same frames are accepted on every machine. Stateless and thread-safe.
+/// </summary>
+/// <param name="brokenHeaderChecksum">
+/// Whether to write the header checksum of message format 0. When reading, both checksums are accepted, because Kafka's clients differed.
+/// </param>
+/// <param name="library">Null for the fastest one on this machine, which is loaded at its first use.</param>
+internal sealed class Lz4Codec(bool brokenHeaderChecksum, ILz4Library? library = null) : ICompressionCodec
+{
+    /// <summary>The lowest level of the library's high-compression mode. Kafka has no faster levels besides its default.</summary>
+    private const int HighCompressionMin = 3;
+    private const int HighCompressionMax = 12;
+    private const int Fast = 0;
+
+    /// <summary>Set in the size of a block that is stored uncompressed.</summary>
+    private const uint StoredFlag = 1u << 31;
+
+    /// <summary>No block expands by more than this: each further byte of a match's length adds 255.</summary>
+    private const int MaxRatio = 255;
+
+    /// <summary>How far back a block can refer.</summary>
+    private const int MaxHistory = 64 * 1024;
+
+    public CompressionCodec Codec => CompressionCodec.Lz4;
+
+    public CompressionLevels Levels { get; } = new(1, 17, 9);
+
+    private ILz4Library Library => library ?? (ILz4Library?)SystemLz4.Instance ?? ManagedLz4.Instance;
+
+    public void Compress(ReadOnlySpan<byte> source, int level, PooledBuffer target)
+    {
+        int mode = level == Levels.Default ? Fast : Math.Clamp(level, HighCompressionMin, HighCompressionMax);
+        Lz4FrameHeader.Write(target, brokenHeaderChecksum);
+        while (!source.IsEmpty)
+        {
+            ReadOnlySpan<byte> block = source[..Math.Min(Lz4FrameHeader.WrittenBlockSize, source.Length)];
+            WriteBlock(block, mode, target);
+            source = source[block.Length..];
+        }
+
+        target.Write([0, 0, 0, 0]);
+    }
+
+    public void Decompress(ReadOnlySpan<byte> source, int maxBytes, PooledBuffer target)
+    {
+        long limit = (long)target.Length + maxBytes;
+        do
+        {
+            Lz4FrameHeader header = Lz4FrameHeader.Read(source) ?? throw Malformed();
+            source = source[header.Size..];
+            int start = target.Length;
+            while (TakeUInt32(ref source) is var size and not 0)
+            {
+                ReadBlock(ref source, size, header, start, target);
+                if (target.Length > limit)
+                {
+                    throw new DecompressionLimitException(maxBytes);
+                }
+            }
+
+            ReadOnlySpan<byte> content = target.WrittenSpan[start..];
+            if ((header.ContentSize != 0 && header.ContentSize != (ulong)content.Length)
+                || (header.HasContentChecksum && TakeUInt32(ref source) != XxHash32.HashToUInt32(content)))
+            {
+                throw Malformed();
+            }
+        }
+        while (!source.IsEmpty);
+    }
+
+    private unsafe void WriteBlock(ReadOnlySpan<byte> block, int mode, PooledBuffer target)
+    {
+        // With room for the worst case (LZ4_compressBound), the library does not check the space as it goes.
+        Span<byte> free = target.GetSpan(sizeof(uint) + block.Length + (block.Length / MaxRatio) + 16);
+        Span<byte> body = free[sizeof(uint)..];
+        int size;
+        fixed (byte* from = block, to = body)
+        {
+            size = Library.Compress(from, block.Length, to, body.Length, mode);
+        }
+
+        bool isStored = size <= 0 || size >= block.Length;
+        if (isStored)
+        {
+            block.CopyTo(body);
+            size = block.Length;
+        }
+
+        BinaryPrimitives.WriteUInt32LittleEndian(free, (uint)size | (isStored ? StoredFlag : 0));
+        target.Advance(sizeof(uint) + size);
+    }
+
+    private unsafe void ReadBlock(ref ReadOnlySpan<byte> source, uint sizeAndFlag, Lz4FrameHeader header, int frameStart, PooledBuffer target)
+    {
+        int size = (int)(sizeAndFlag & ~StoredFlag);
+        if (size > header.MaxBlockSize || size > source.Length)
+        {
+            throw Malformed();
+        }
+
+        ReadOnlySpan<byte> block = source[..size];
+        source = source[size..];
+        if (header.HasBlockChecksums && TakeUInt32(ref source) != XxHash32.HashToUInt32(block))
+        {
+            throw Malformed();
+        }
+
+        if ((sizeAndFlag & StoredFlag) != 0)
+        {
+            target.Write(block);
+            return;
+        }
+
+        int capacity = Math.Min(header.MaxBlockSize, size * MaxRatio);
+        int history = header.HasIndependentBlocks ? 0 : Math.Min(target.Length - frameStart, MaxHistory);
+        int written;
+
+        // The buffer is one array, so pinning its free part also pins the history.
+        fixed (byte* from = block, to = target.GetSpan(capacity))
+        {
+            written = Library.Decompress(from, size, to, capacity, history);
+        }
+
+        target.Advance(written >= 0 ? written : throw Malformed());
+    }
+
+    private static uint TakeUInt32(ref ReadOnlySpan<byte> source)
+    {
+        if (!BinaryPrimitives.TryReadUInt32LittleEndian(source, out uint value))
+        {
+            throw Malformed();
+        }
+
+        source = source[sizeof(uint)..];
+        return value;
+    }
+
+    private static InvalidRecordsException Malformed() => new("The lz4 frame is malformed or truncated.");
+}
