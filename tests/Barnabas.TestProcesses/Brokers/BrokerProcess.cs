@@ -49,6 +49,9 @@ public sealed class BrokerProcess : IAsyncDisposable
     /// <summary>How many files and connections the process may have open, if not as many as this one.</summary>
     public int? OpenFiles { get; init; }
 
+    /// <summary>The command line that starts our executable, if not the one of this build.</summary>
+    public string[]? Command { get; init; }
+
     /// <summary>Further flags for the JVM of Apache Kafka.</summary>
     public List<string> JavaFlags { get; } = [];
 
@@ -126,7 +129,8 @@ public sealed class BrokerProcess : IAsyncDisposable
         }
 
         string configuration = WriteConfiguration();
-        var start = Kind == BrokerKind.Barnabas ? new ProcessStartInfo(Executable(), ["server", "start", configuration]) : await DescribeApacheAsync(configuration, Kind.Version());
+        var start = Kind != BrokerKind.Barnabas ? await DescribeApacheAsync(configuration, Kind.Version())
+            : new ProcessStartInfo(Command?[0] ?? Executable(), [.. Command?[1..] ?? [], "server", "start", configuration]);
         if (OpenFiles is { } limit)
         {
             start = new ProcessStartInfo("sh", ["-c", $"ulimit -n {limit}; exec \"$0\" \"$@\"", start.FileName, .. start.ArgumentList]);
