@@ -27,7 +27,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
     {
         var tls = address.HasTls ? new HttpsLayer(configuration, time, logging.CreateLogger<HttpsLayer>()) : null;
         var server = new ConsoleServer(new(address, tls, broker, time, logging.CreateLogger<ConsoleServer>())) { Monitoring = new(logging.CreateLogger<MonitoringPages>()) };
-        server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, logging);
+        server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, time, logging);
         return server;
     }
 

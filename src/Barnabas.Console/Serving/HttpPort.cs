@@ -13,15 +13,20 @@ namespace Barnabas.WebConsole.Serving;
 /// <summary>Kestrel on one port, without ASP.NET Core's host, dependency injection and routing.</summary>
 internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsyncDisposable
 {
-    private const int MostConnections = 500, LargestRequestBytes = 4 << 20;
+    private const int LargestRequestBytes = 4 << 20;
 
     /// <summary>With the actual port.</summary>
     public HttpAddress Address => address;
 
     /// <exception cref="BrokerStartException">The address cannot be bound.</exception>
-    public static async Task<HttpPort> OpenAsync(HttpAddress address, HttpsLayer? tls, RequestDelegate serve, ILoggerFactory logging)
+    public static async Task<HttpPort> OpenAsync(HttpAddress address, HttpsLayer? tls, RequestDelegate serve, TimeProvider time, ILoggerFactory logging)
     {
-        var options = new KestrelServerOptions { AddServerHeader = false, Limits = { MaxConcurrentConnections = MostConnections, MaxRequestBodySize = LargestRequestBytes } };
+        var connections = new HttpConnections(time, logging.CreateLogger<HttpConnections>());
+        var options = new KestrelServerOptions
+        {
+            AddServerHeader = false,
+            Limits = { MaxRequestBodySize = LargestRequestBytes, RequestHeadersTimeout = HttpConnections.RequestTimeout },
+        };
         var server = new KestrelServer(Options.Create(options), new SocketTransportFactory(Options.Create(new SocketTransportOptions()), logging), logging);
         try
         {
@@ -30,12 +35,13 @@ internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsy
             {
                 bound = listener;
                 listener.Protocols = HttpProtocols.Http1;
+                listener.Use(next => connection => connections.ServeAsync(connection, next));
                 if (tls is not null)
                 {
                     listener.Use(next => connection => tls.ServeAsync(connection, next));
                 }
             });
-            await server.StartAsync(new Application(serve), CancellationToken.None);
+            await server.StartAsync(new Application(serve, connections), CancellationToken.None);
             return new(server, address with { Port = bound!.IPEndPoint!.Port });
         }
         catch (Exception e) when (e is IOException or SocketException)
@@ -52,14 +58,16 @@ internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsy
         server.Dispose();
     }
 
-    private sealed class Application(RequestDelegate serve) : IHttpApplication<HttpContext>
+    private sealed class Application(RequestDelegate serve, HttpConnections connections) : IHttpApplication<HttpContext>
     {
-        public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+        public HttpContext CreateContext(IFeatureCollection contextFeatures)
+        {
+            connections.OnRequestStarted(contextFeatures);
+            return new DefaultHttpContext(contextFeatures);
+        }
 
         public Task ProcessRequestAsync(HttpContext context) => serve(context);
 
-        public void DisposeContext(HttpContext context, Exception? exception)
-        {
-        }
+        public void DisposeContext(HttpContext context, Exception? exception) => connections.OnRequestEnded(context.Features);
     }
 }

@@ -1,0 +1,99 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Barnabas.Testing.Time;
+using Barnabas.WebConsole.Serving;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Barnabas.WebConsole.Tests.Serving;
+
+public sealed class HttpPortTests : IAsyncLifetime
+{
+    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(1);
+
+    private readonly ManualTime _time = new();
+    private readonly List<Socket> _sockets = [];
+    private HttpPort _port = null!;
+
+    public async ValueTask InitializeAsync() => _port = await HttpPort.OpenAsync(HttpAddress.Parse("127.0.0.1:0"), null, ServeAsync, _time, NullLoggerFactory.Instance);
+
+    public async ValueTask DisposeAsync()
+    {
+        _sockets.ForEach(static socket => socket.Dispose());
+        await _port.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_connection_is_closed_if_it_sends_no_request_in_time()
+    {
+        Socket silent = await ConnectAsync(1), used = await ConnectAsync(1);
+        Assert.True(await IsServedAsync(used));
+
+        Task<bool> receiving = ReceivesAsync(silent);
+        await Wait.UntilEndAsync(receiving, () => _time.Advance(HttpConnections.RequestTimeout));
+
+        Assert.False(await receiving);
+        Assert.True(await IsServedAsync(used));
+    }
+
+    [Fact]
+    public async Task Idle_connections_of_several_addresses_make_room_for_a_new_one()
+    {
+        for (int i = 0; i < HttpConnections.MaxConnections; i++)
+        {
+            Assert.True(await IsServedAsync(await ConnectAsync(2 + (i % 3))));
+        }
+
+        Assert.True(await IsServedAsync(await ConnectAsync(1)));
+        Assert.False(await Task.WhenAny(_sockets.Select(ReceivesAsync)).Unwrap());
+    }
+
+    [Fact]
+    public async Task An_address_whose_connections_are_all_busy_gets_no_more_while_others_do()
+    {
+        for (int i = 0; i < HttpConnections.MaxPerAddress; i++)
+        {
+            Assert.True(await IsServedAsync(await ConnectAsync(2), "/endless"));
+        }
+
+        Assert.False(await ReceivesAsync(await ConnectAsync(2)));
+        Assert.True(await IsServedAsync(await ConnectAsync(1)));
+    }
+
+    private static async Task ServeAsync(HttpContext http)
+    {
+        if (http.Request.Path == "/endless")
+        {
+            await http.Response.Body.FlushAsync();
+            await Task.Delay(Timeout.Infinite, http.RequestAborted);
+        }
+    }
+
+    private static async Task<bool> IsServedAsync(Socket socket, string path = "/")
+    {
+        await socket.SendAsync(Encoding.ASCII.GetBytes($"GET {path} HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+        return await ReceivesAsync(socket);
+    }
+
+    private static async Task<bool> ReceivesAsync(Socket socket)
+    {
+        try
+        {
+            return await socket.ReceiveAsync(new byte[1024]).WaitAsync(Bound) > 0;
+        }
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.ConnectionReset or SocketError.OperationAborted)
+        {
+            return false;
+        }
+    }
+
+    private async Task<Socket> ConnectAsync(int from)
+    {
+        Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        _sockets.Add(socket);
+        socket.Bind(new IPEndPoint(IPAddress.Parse($"127.0.0.{from}"), 0));
+        await socket.ConnectAsync(IPAddress.Loopback, _port.Address.Port);
+        return socket;
+    }
+}
