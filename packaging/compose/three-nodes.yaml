@@ -1,0 +1,63 @@
+# Three nodes that survive the loss of any one. Programs on this machine connect to localhost:9092, 9093 and 9094, other containers to kafka-1:19092,
+# kafka-2:19092 and kafka-3:19092. From the repository's root:
+#   docker build --tag barnabas . && docker compose --file packaging/compose/three-nodes.yaml up --detach --wait
+name: barnabas-three-nodes
+
+x-environment: &environment
+  # The same on all nodes. 'barnabas storage random-uuid' makes another.
+  CLUSTER_ID: tUhPDcXgTYqq51kyxS8Cjg
+  KAFKA_PROCESS_ROLES: broker,controller
+  KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka-1:9093,2@kafka-2:9093,3@kafka-3:9093
+  KAFKA_LISTENERS: HOST://:9092,DOCKER://:19092,CONTROLLER://:9093
+  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: HOST:PLAINTEXT,DOCKER:PLAINTEXT,CONTROLLER:PLAINTEXT
+  KAFKA_INTER_BROKER_LISTENER_NAME: DOCKER
+  KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+  # Set all five: without them, groups, transactions or records would depend on a single node.
+  KAFKA_DEFAULT_REPLICATION_FACTOR: 3
+  KAFKA_MIN_INSYNC_REPLICAS: 2
+  KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
+  KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 3
+  KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 2
+
+# Nothing asks clients to log in, so the ports are published only to this machine.
+services:
+  kafka-1:
+    image: barnabas
+    pull_policy: never
+    ports:
+      - "127.0.0.1:9092:9092"
+    volumes:
+      - data-1:/var/lib/kafka/data
+    environment:
+      <<: *environment
+      KAFKA_NODE_ID: 1
+      KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092,DOCKER://kafka-1:19092
+
+  kafka-2:
+    image: barnabas
+    pull_policy: never
+    ports:
+      - "127.0.0.1:9093:9092"
+    volumes:
+      - data-2:/var/lib/kafka/data
+    environment:
+      <<: *environment
+      KAFKA_NODE_ID: 2
+      KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9093,DOCKER://kafka-2:19092
+
+  kafka-3:
+    image: barnabas
+    pull_policy: never
+    ports:
+      - "127.0.0.1:9094:9092"
+    volumes:
+      - data-3:/var/lib/kafka/data
+    environment:
+      <<: *environment
+      KAFKA_NODE_ID: 3
+      KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9094,DOCKER://kafka-3:19092
+
+volumes:
+  data-1:
+  data-2:
+  data-3:

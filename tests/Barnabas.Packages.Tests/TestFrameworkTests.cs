@@ -1,0 +1,28 @@
+using System.Xml.Linq;
+
+namespace Barnabas.Packages.Tests;
+
+/// <summary>The examples of the testing guide that need other packages: NUnit, MSTest and <c>WebApplicationFactory</c>.</summary>
+public sealed class TestFrameworkTests(PackedPackages packages)
+{
+    [Theory]
+    [InlineData("Shop/Program.cs")]
+    [InlineData("Shop.Tests/OrderEndpointTests.cs")]
+    [InlineData("Shop.Tests/WithMSTest.cs")]
+    [InlineData("Shop.Tests/WithNUnit.cs")]
+    public void Guide_shows_the_file_that_runs(string file) =>
+        Assert.Contains($"```cs\n{Repository.Read("tests/packages/" + file)}```\n", Repository.Read("docs/testing.md"), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Examples_pass_with_dotnet_test()
+    {
+        using TemporaryDirectory results = new();
+        packages.Copy("Shop");
+        await packages.MakeAsync("Shop.Tests", "test", "--logger", "trx", "--results-directory", results.Path);
+
+        // An adapter that finds no test is not an error to dotnet test.
+        IEnumerable<string> outcomes = XDocument.Load(Assert.Single(Directory.GetFiles(results.Path, "*.trx"))).Descendants()
+            .Where(static element => element.Name.LocalName == "UnitTestResult").Select(static result => result.Attribute("outcome")!.Value);
+        Assert.Equal(["Passed", "Passed", "Passed"], outcomes);
+    }
+}
