@@ -14,6 +14,9 @@ public sealed class KerberosNamesTests
     [InlineData("RULE:[2:$2-$1]s/a/o/g/U,DEFAULT", "kafka@HOME.TEST", "kafka")]
     [InlineData(@"RULE:[1:$1](App\..*)s/App\.(.*)/$1/", "App.billing@HOME.TEST", "billing")]
     [InlineData("RULE:[1:$1@$0],DEFAULT", "alice@HOME.TEST", null)]
+    [InlineData(@"RULE:[1:$1]s/(?<first>\w+)\.(\w+)/$1/", "alice.admin@HOME.TEST", "alice")]
+    [InlineData(@"RULE:[1:$1]s/\./\-/g", "a.b.c@HOME.TEST", "a-b-c")]
+    [InlineData(@"RULE:[1:$1](\w+)", "müller@HOME.TEST", null)]
     public void The_first_rule_that_applies_names_the_user(string rules, string principal, string? user) =>
         Assert.Equal(user, new KerberosNames(rules.Split(','), "HOME.TEST").UserOf(principal));
 
@@ -21,5 +24,8 @@ public sealed class KerberosNamesTests
     [InlineData("default")]
     [InlineData("RULE:[1:$2]")]
     [InlineData("RULE:[1:$1]s/[//")]
+    [InlineData("RULE:[1:$10]")]
+    [InlineData("RULE:[1:$1]s/a/$&/")]
+    [InlineData("RULE:[1:$1]s/(?U)a/b/")]
     public void A_malformed_rule_is_quoted(string rule) => Assert.Contains(rule, Assert.Throws<SettingException>(() => new KerberosNames([rule], "HOME.TEST")).Message);
 }

@@ -3,6 +3,7 @@ using System.Net.Security;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.Kerberos;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Java;
 using Barnabas.Threading;
 
 namespace Barnabas.Broker.Authentication.Kerberos;
@@ -80,8 +81,15 @@ internal sealed class KerberosExchange(string ownPrincipal, KerberosNames names,
 
         // Only the ticket names the client. The authorization id that follows the choice is ignored: kafka-python puts the broker's name there.
         string principal = context.RemoteIdentity.Name ?? "";
-        return names.UserOf(principal) is { } user
-            ? new LoginStep.Accepted([], KafkaPrincipal.User(user))
-            : LoginStep.Refused.Openly($"no rule in the broker's {KerberosNames.RulesKey} gives {principal} a user name");
+        try
+        {
+            return names.UserOf(principal) is { } user
+                ? new LoginStep.Accepted([], KafkaPrincipal.User(user))
+                : LoginStep.Refused.Openly($"no rule in the broker's {KerberosNames.RulesKey} gives {principal} a user name");
+        }
+        catch (JavaMatchException e)
+        {
+            return LoginStep.Refused.Openly($"a rule in the broker's {KerberosNames.RulesKey} cannot be applied to {principal}: {e.Message}");
+        }
     }
 }
