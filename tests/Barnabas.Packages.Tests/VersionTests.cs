@@ -1,3 +1,6 @@
+using System.Diagnostics;
+using System.IO.Compression;
+
 namespace Barnabas.Packages.Tests;
 
 /// <summary>The versions that <c>Directory.Build.targets</c> gives, in a small repository of the test's own.</summary>
@@ -44,6 +47,29 @@ public sealed class VersionTests : IDisposable
         Change("src/Some/Two.cs", new(2027, 2, 4, 12, 0, 0, DateTimeKind.Utc));
         Change("src/Some/Three.cs", new(2027, 2, 4, 10, 0, 0, DateTimeKind.Utc));
         Assert.Equal("0.1.20270204.120000", await VersionAsync());
+    }
+
+    [Fact]
+    public async Task Library_shows_the_version_of_its_package()
+    {
+        Write("other/Library/Library.csproj", "<Project Sdk=\"Microsoft.NET.Sdk\"><PropertyGroup><IsPackable>true</IsPackable></PropertyGroup></Project>");
+
+        await DotNet.RunAsync(_root, "pack", "other/Library", "--output", "feed");
+
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(_root, "feed", "Library.0.1.20270102.509.nupkg"), Path.Combine(_root, "package"));
+        Assert.Equal("0.1.20270102.509", FileVersionInfo.GetVersionInfo(Path.Combine(_root, "package", "lib", "net10.0", "Library.dll")).ProductVersion);
+    }
+
+    [Fact]
+    public async Task Executable_has_the_version_of_its_package_without_being_packed()
+    {
+        const string Properties = "<OutputType>Exe</OutputType><IsPackable>true</IsPackable><PackAsTool>true</PackAsTool>";
+        Write("other/Tool/Tool.csproj", $"<Project Sdk=\"Microsoft.NET.Sdk\"><PropertyGroup>{Properties}</PropertyGroup></Project>");
+        Write("other/Tool/Program.cs", "Console.Write(AppContext.GetData(\"Barnabas.Version\"));\n");
+        Assert.Equal("0.1.20270102.509", await DotNet.RunAsync(_root, "run", "--project", "other/Tool"));
+
+        Change("src/Some/One.cs", new(2027, 2, 4, 11, 0, 0, DateTimeKind.Utc));
+        Assert.Equal("0.1.20270204.110000", await DotNet.RunAsync(_root, "run", "--project", "other/Tool", "--no-restore"));
     }
 
     private async Task<string> VersionAsync() =>

@@ -3,6 +3,7 @@
 system_packages=(
     kcat python3-kafka python3-confluent-kafka python3-gssapi openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl
     chromium npm prometheus zsh fish krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
+    wine wine64 zip qemu-user-static libstdc++6-arm64-cross
 )
 
 # Whether what a package brings is there, from wherever.
@@ -20,6 +21,10 @@ is_there() {
         krb5-kdc) [ -x /usr/sbin/krb5kdc ] ;;
         krb5-admin-server) [ -x /usr/sbin/kadmin.local ] ;;
         libsasl2-modules-gssapi-mit) compgen -G "/usr/lib*/*/sasl2/libgssapiv2.so*" ;;
+        # Debian's "wine" is a script that needs this loader; other systems have no such split.
+        wine64) [ -x /usr/lib/wine/wine64 ] || { command -v wine && [ ! -d /usr/lib/wine ]; } ;;
+        qemu-user-static) command -v qemu-aarch64-static ;;
+        libstdc++6-arm64-cross) [ -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6 ] ;;
         *) command -v "$1" ;;
     esac >/dev/null 2>&1
 }
