@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Configuration;
@@ -55,7 +54,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _telemetry = new(options);
         _metrics = new(options.ClientId, _assignment, options.IsolationLevel);
         _poll = new(options.Time, "Kafka poll");
-        var random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue));
+        var random = new Random(RandomIds.Next().GetHashCode());
         _cluster = new(options, new Random(random.Next()), options.AllowAutoCreateTopics);
         _wakeups = new(options, _poll, _cluster);
         // New metadata may have topics that match a subscribed pattern, or errors that a poll has to throw.

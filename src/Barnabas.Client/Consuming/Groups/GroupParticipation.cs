@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Configuration;
@@ -321,7 +320,7 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
         }
 
         _membership = isConsumerProtocol
-            ? new ConsumerProtocolMembership(options, KafkaUuid.ToText(NewId()), backoff)
+            ? new ConsumerProtocolMembership(options, KafkaUuid.ToText(RandomIds.Next()), backoff)
             : new ClassicMembership(options, options.PartitionAssignmentStrategy, backoff);
         _loop = new(options, cluster, _membership, backoff, poll, logger);
         Tell();
@@ -329,6 +328,4 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
 
     /// <summary>Names of the settings that only the classic protocol uses and that differ from their defaults.</summary>
     private string Ignored() => string.Join(", ", ConsumerTable.Table.ToProperties(options).Keys.Where(static key => key is "session.timeout.ms" or "heartbeat.interval.ms" or "partition.assignment.strategy"));
-
-    private static Guid NewId() => new(RandomNumberGenerator.GetBytes(16));
 }

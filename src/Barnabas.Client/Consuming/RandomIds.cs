@@ -1,0 +1,10 @@
+namespace Barnabas.Client.Consuming;
+
+/// <summary>Where a consumer's randomness begins.</summary>
+internal static class RandomIds
+{
+    /// <summary>From the operating system. RandomNumberGenerator would need OpenSSL on Linux, and abort the process if it is missing.</summary>
+#pragma warning disable RS0030
+    public static Guid Next() => Guid.NewGuid();
+#pragma warning restore RS0030
+}
