@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Compaction;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
@@ -30,6 +31,7 @@ public sealed class LogManager : IDisposable
         _options = options;
         _context = options.Context with { OnDirectoryFailure = OnFailure };
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
+        Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
         _checkpoints = new LogCheckpoints(_directories, () => AllLogs, Guarded);
         _upkeep = new LogUpkeep(this, _deleted, options, _context);
@@ -41,6 +43,11 @@ public sealed class LogManager : IDisposable
 
     /// <summary>The copies of logs that are on their way to another directory.</summary>
     internal MovingLogs Moving { get; }
+
+    internal DirectoryRemovals Removals { get; }
+
+    /// <summary>Whether the file system of any log directory ignores the case of names.</summary>
+    internal bool IgnoresCase => _directories.Any(static directory => directory.IgnoresCase);
 
     /// <summary>The high watermarks of the last run, with which the broker starts. A partition that is not listed starts with 0.</summary>
     public IReadOnlyDictionary<TopicPartition, long> HighWatermarks { get; private set; } = new Dictionary<TopicPartition, long>();
@@ -76,7 +83,7 @@ public sealed class LogManager : IDisposable
     /// Returns the log of a partition and applies the settings to it. A new log is created in the given directory or, without one,
     /// in the online directory with the fewest logs.
     /// </summary>
-    /// <exception cref="IOException">No directory is online, or the disk failed or is full.</exception>
+    /// <exception cref="IOException">No directory is online, the disk failed or is full, or the partition's directory belongs to another topic.</exception>
     public PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory = null) =>
         GetOrCreate(partition, topicId, config, directory, isOnlyReplica: false);
 
@@ -96,6 +103,11 @@ public sealed class LogManager : IDisposable
                     }
                 }
             }
+        }
+
+        if (DirectoryNames.IsAnotherTopic(log.TopicId, topicId))
+        {
+            throw new IOException($"{log.DirectoryPath} belongs to the topic with id {KafkaUuid.ToText(log.TopicId)}, not {KafkaUuid.ToText(topicId)}. Move it away.");
         }
 
         log.UpdateConfig(config);
@@ -184,7 +196,11 @@ public sealed class LogManager : IDisposable
     public void CheckpointLogStartOffsets() => _checkpoints.Write(LogDirectory.LogStartOffsetFile);
 
     /// <summary>Writes the high watermarks that the broker has set on its logs (<c>replica.high.watermark.checkpoint.interval.ms</c>).</summary>
-    public void CheckpointHighWatermarks() => _checkpoints.Write(LogDirectory.HighWatermarkFile);
+    public void CheckpointHighWatermarks()
+    {
+        using InUseRetry.Scope scope = InUseRetry.Within(_stopped ? InUseRetry.Longest : InUseRetry.Brief);
+        _checkpoints.Write(LogDirectory.HighWatermarkFile);
+    }
 
     /// <summary>
     /// Flushes and closes every log and writes the checkpoints. Each directory in which all of that succeeded gets a clean-shutdown marker.
@@ -270,7 +286,7 @@ public sealed class LogManager : IDisposable
 
     private PartitionLog Create(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory directory)
     {
-        directory.DeletedNames.Sync();
+        ClaimName(partition, topicId, directory);
         _checkpoints.ForgetDeleted(partition, directory);
         PartitionLog log = PartitionLog.Open(new PartitionLogOptions
         {
@@ -316,19 +332,9 @@ public sealed class LogManager : IDisposable
 
             LogDirectory directory = DirectoryOf(log);
             directory.CountLogs(-1);
-            string path = Path.Combine(directory.DirectoryPath, PartitionDirectoryName.Of(partition, _context.NewId(), suffix));
             try
             {
-                // Close the log before the rename. Whoever then misses a file, such as a deletion that is due, finds a closed log and not a broken disk.
-                log.CloseHandles();
-                log.MoveTo(path);
-                directory.DeletedNames.Changed();
-                renamed = path;
-                if (suffix == PartitionDirectoryName.Deleted)
-                {
-                    _deleted.Add(path, _context.UptimeAfter(log.Config.FileDeleteDelayMs));
-                }
-
+                renamed = Removals.Remove(log, directory, suffix);
                 return ErrorCode.None;
             }
             catch (IOException exception)
@@ -337,6 +343,19 @@ public sealed class LogManager : IDisposable
                 return ErrorCode.KafkaStorageError;
             }
         }
+    }
+
+    /// <summary>Must be called, under the lock of creations, before a directory gets the name of a partition.</summary>
+    /// <exception cref="IOException">The name is taken or reserved, or the disk failed.</exception>
+    internal void ClaimName(TopicPartition partition, Guid topicId, LogDirectory directory)
+    {
+        Removals.Vacate(directory, partition);
+        if (DirectoryNames.Obstacle(_context.Disk, directory, partition, topicId) is { } obstacle)
+        {
+            throw new IOException($"{partition} cannot be stored in {directory.DirectoryPath}: {obstacle}");
+        }
+
+        directory.DeletedNames.Sync();
     }
 
     internal void Guarded(LogDirectory directory, Action action)
@@ -348,6 +367,10 @@ public sealed class LogManager : IDisposable
         catch (IOException exception) when (exception.IsDiskFull())
         {
             StorageLog.DiskFull(_context.Logger, directory.DirectoryPath, exception.Message);
+        }
+        catch (FileInUseException exception)
+        {
+            StorageLog.InUse(_context.Logger, directory.DirectoryPath, exception.Message);
         }
         catch (IOException exception) when (exception.IsOutOfFiles())
         {

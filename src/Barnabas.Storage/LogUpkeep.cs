@@ -1,4 +1,5 @@
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
 
 namespace Barnabas.Storage;
 
@@ -8,6 +9,9 @@ namespace Barnabas.Storage;
 /// </summary>
 internal sealed class LogUpkeep(LogManager manager, DeletedLogs deleted, LogManagerOptions options, StorageContext context)
 {
+    /// <summary>When a directory with an open file is deleted again.</summary>
+    private const long InUseDelayMs = 10_000;
+
     private long _nextRetention = context.UptimeAfter(options.InitialTaskDelayMs);
     private long _nextRecoveryCheckpoint = context.UptimeAfter(options.InitialTaskDelayMs);
     private long _nextStartCheckpoint = context.UptimeAfter(options.InitialTaskDelayMs);
@@ -18,6 +22,8 @@ internal sealed class LogUpkeep(LogManager manager, DeletedLogs deleted, LogMana
     /// <param name="uptime">The same moment as <see cref="StorageContext.Uptime"/>.</param>
     public void Run(IEnumerable<PartitionLog> logs, long now, long uptime)
     {
+        // All of this is repeated, so it does not wait long for a file that is in use.
+        using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
         bool retention = IsDue(ref _nextRetention, options.RetentionCheckIntervalMs, uptime);
         bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime);
         foreach (PartitionLog log in logs)
@@ -39,6 +45,7 @@ internal sealed class LogUpkeep(LogManager manager, DeletedLogs deleted, LogMana
         context.Batches.CleanUp();
         foreach (LogDirectory directory in manager.Directories.Where(static directory => directory.IsOnline))
         {
+            context.Try("Renaming partition directories", () => manager.Guarded(directory, () => manager.Removals.Retry(directory)));
             context.Try("Syncing a log directory", () => manager.Guarded(directory, directory.DeletedNames.Sync));
         }
 
@@ -89,8 +96,16 @@ internal sealed class LogUpkeep(LogManager manager, DeletedLogs deleted, LogMana
         {
             manager.Guarded(directory, () =>
             {
-                context.Disk.DeleteDirectory(deletion.Path);
-                StorageLog.DeletedDirectory(context.Logger, deletion.Path);
+                try
+                {
+                    context.Disk.DeleteDirectory(deletion.Path);
+                    StorageLog.DeletedDirectory(context.Logger, deletion.Path);
+                }
+                catch (FileInUseException)
+                {
+                    deleted.Add(deletion.Path, context.UptimeAfter(InUseDelayMs));
+                    throw;
+                }
             });
         }
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Loading;
 using Barnabas.Storage.Logs;
@@ -513,7 +514,7 @@ public sealed class PartitionLog
     internal void GoOffline() => _state.GoOffline();
 
     /// <summary>Renames the directory of the log within the same parent. The caller syncs the parent.</summary>
-    internal void MoveTo(string directory) => Relocation.MoveTo(directory);
+    internal void MoveTo(string directory) => Relocation.MoveTo(directory, InUseRetry.Longest);
 
     /// <summary>Takes over from a log of which this one is a copy. Called while the original is still.</summary>
     internal ErrorCode Succeed(PartitionLog original) => Relocation.Succeed(original._state);

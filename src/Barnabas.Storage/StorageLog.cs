@@ -74,6 +74,12 @@ internal static partial class StorageLog
     [LoggerMessage(29, LogLevel.Error, "{Task} failed. The storage goes on with its other work")]
     public static partial void TaskFailed(ILogger logger, Exception exception, string task);
 
+    [LoggerMessage(31, LogLevel.Information, "{Directory} cannot be renamed yet, probably because a file in it is open. It is no longer used, and the rename is retried")]
+    public static partial void RenameDeferred(ILogger logger, string directory);
+
+    [LoggerMessage(32, LogLevel.Warning, "Work in {Directory} is put off: {Message}")]
+    public static partial void InUse(ILogger logger, string directory, string message);
+
     [LoggerMessage(15, LogLevel.Information, "Deleted directory {Directory}")]
     public static partial void DeletedDirectory(ILogger logger, string directory);
 

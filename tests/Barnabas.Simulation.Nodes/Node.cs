@@ -127,7 +127,7 @@ internal sealed class Node
         var witness = _witness = new Witness(process, _ledger, _settings);
         var time = new SimulatedTime(process);
         var dialer = new Dialer(_network, process, time);
-        var disk = new FillableDisk(_disk, () => process == _process ? FullDirectory : null);
+        var disk = new FillableDisk(_settings.WithRules(_disk, time, _random), () => process == _process ? FullDirectory : null);
         _isMigrated |= _hasServed && _ledger.HasMigrated && _random.Next(2) == 0;
         var options = new BrokerOptions
         {

@@ -5,7 +5,7 @@ using Barnabas.Simulation.Nodes.Transactions;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 // Runs seeds and prints the hash of each run with its outcome. --trace also prints what the nodes log; --sabotage builds a mistake into them.
-// With "transactions" the clients run transactions.
+// With "transactions" the clients run transactions. Otherwise --windows gives the disks the rules of Windows.
 string Value(string option, string otherwise) => Array.IndexOf(args, option) is >= 0 and var at && at + 1 < args.Length ? args[at + 1] : otherwise;
 
 int first = int.Parse(Value("--first", "1"), CultureInfo.InvariantCulture);
@@ -19,7 +19,7 @@ for (int seed = first; seed < first + seeds; seed++)
 {
     Outcome outcome = args.Contains("transactions")
         ? TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake, ignoreCase: true), log)
-        : SimulatedCluster.Run(seed, Enum.Parse<NodeMistake>(mistake, ignoreCase: true), log, home);
+        : SimulatedCluster.Run(seed, Enum.Parse<NodeMistake>(mistake, ignoreCase: true), log, home, args.Contains("--windows"));
     failed += outcome.Failure is null ? 0 : 1;
     Console.WriteLine(outcome);
 }

@@ -1,5 +1,7 @@
 using Barnabas.Broker.Requests;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Simulation.Nodes;
 
@@ -53,6 +55,9 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
     /// <summary>Whether the cluster has transaction.version 0, like one that was upgraded from Kafka 3.</summary>
     public bool HasOldTransactions { get; init; }
 
+    /// <summary>Whether the disks have the rules of Windows, and a virus scanner.</summary>
+    internal bool IsOnWindows { get; init; }
+
     internal string[] LogDirectories => [.. Enumerable.Range(1, Disks).Select(static disk => $"/disk{disk}")];
 
     /// <summary>Further keys of each node's configuration.</summary>
@@ -60,6 +65,9 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
 
     /// <summary>Replaces the handlers of a node's process.</summary>
     internal Func<Process, IApiHandler, IApiHandler> Decorate { get; init; } = static (_, handler) => handler;
+
+    internal IDisk WithRules(IDisk disk, TimeProvider time, Random random) =>
+        IsOnWindows ? new WindowsDisk(disk) { Scanner = new(random.Next()), Time = time } : disk;
 
     internal bool Forgets(string path) => Mistake == NodeMistake.ForgetfulDisks && path.EndsWith(".log", StringComparison.Ordinal);
 }

@@ -22,10 +22,16 @@ internal sealed class SimulatedCluster
     private readonly RecordWriter _writer;
     private readonly Operator _operator;
 
-    private SimulatedCluster(int seed, NodeMistake mistake, TextWriter? log, MetadataHome home)
+    private SimulatedCluster(int seed, NodeMistake mistake, TextWriter? log, MetadataHome home, bool onWindows)
     {
         var random = new Random(seed);
         var settings = Settings.Of(random, home) with { Mistake = mistake, Properties = new() { ["replica.lag.time.max.ms"] = $"{random.Next(3000, 30_000)}" } };
+        if (onWindows)
+        {
+            // Moves and compaction rename the most.
+            settings = settings with { IsOnWindows = true, Disks = 2, Compacts = true };
+        }
+
         if (mistake != NodeMistake.None)
         {
             // A broker with one directory has nothing to report to the controller, and one forgetful disk alone loses nothing.
@@ -55,8 +61,10 @@ internal sealed class SimulatedCluster
     /// <param name="mistake">Is built into the nodes.</param>
     /// <param name="log">Gets what the nodes log.</param>
     /// <param name="home">Where the metadata is.</param>
-    public static Outcome Run(int seed, NodeMistake mistake = NodeMistake.None, TextWriter? log = null, MetadataHome home = MetadataHome.KRaft) =>
-        World.OnOwnThread(() => new SimulatedCluster(seed, mistake, log, home).Run(seed, mistake));
+    /// <param name="onWindows">Gives the disks the rules of Windows.</param>
+    public static Outcome Run(
+        int seed, NodeMistake mistake = NodeMistake.None, TextWriter? log = null, MetadataHome home = MetadataHome.KRaft, bool onWindows = false) =>
+        World.OnOwnThread(() => new SimulatedCluster(seed, mistake, log, home, onWindows).Run(seed, mistake));
 
     private Outcome Run(int seed, NodeMistake mistake)
     {

@@ -154,7 +154,11 @@ public sealed class PowerCutTests
             var manager = LogManager.Open(new LogManagerOptions
             {
                 LogDirectories = ["/data/logs"],
-                Context = new StorageContext(_clock, new Random(seed)) { Disk = disk, Background = _background.Enqueue },
+                Context = new StorageContext(_clock, new Random(seed))
+                {
+                    Disk = seed % 5 == 3 ? new WindowsDisk(disk) { Scanner = new(seed), Time = _clock } : disk,
+                    Background = _background.Enqueue,
+                },
 
                 // A broker learns only after the load that the topic is not compacted.
                 ConfigOf = _ => seed % 2 == 0 && !RareSeeds.Contains(seed) ? Config with { CleanupPolicy = CleanupPolicy.Compact | CleanupPolicy.Delete } : Config,

@@ -57,7 +57,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             : new QuorumMember(options, links, identity, directoryId, log, action => Loop!.Post(action), new Random(random.Next()));
         int[] voters = isAlone ? [identity.NodeId] : [.. configuration.QuorumVoters.Select(static voter => voter.Id)];
         var controller = new Controller(
-            ControllerConfiguration.Of(configuration, identity) with { QuorumNodeIds = voters, LocalIncarnation = incarnation },
+            ControllerConfiguration.Of(configuration, identity, logs) with { QuorumNodeIds = voters, LocalIncarnation = incarnation },
             new ControllerConfigValidator(configuration) { Logger = options.Logging.CreateLogger<Controller>() },
             random);
         _registration = Registration.OfController(configuration, identity, random);

@@ -2,13 +2,15 @@ using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Credentials;
 using Barnabas.Metadata.Control;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
 
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>The keys of server.properties that the controller goes by. Stateless.</summary>
 internal static class ControllerConfiguration
 {
-    public static ControllerOptions Of(BrokerConfiguration configuration, BrokerIdentity identity) => new()
+    public static ControllerOptions Of(BrokerConfiguration configuration, BrokerIdentity identity, LogManager logs) => new()
     {
         NodeId = identity.NodeId,
         ClusterId = identity.ClusterId,
@@ -24,5 +26,7 @@ internal static class ControllerConfiguration
         LeaderImbalanceCheckIntervalMs = configuration.LeaderImbalanceCheckIntervalMs,
         BrokerSessionTimeoutMs = configuration.BrokerSessionTimeoutMs,
         TokenExpiryCheckIntervalMs = configuration.TokenExpiryCheckIntervalMs,
+        IgnoresCase = logs.IgnoresCase,
+        IsNameReserved = DirectoryNames.IsReserved,
     };
 }

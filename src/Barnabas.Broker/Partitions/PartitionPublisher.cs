@@ -78,7 +78,7 @@ internal sealed partial class PartitionPublisher(
             {
                 var id = new TopicPartition(replica.Topic, replica.Partition);
                 _waiting = _waiting.Remove((replica.TopicId, replica.Partition));
-                withdrawn.Tiered = withdrawn.Tiered.Remove(id);
+                withdrawn.RemoveTiered(id);
 
                 // If a change is applied a second time, the log may belong to a new topic of the same name by now.
                 if (retained?.TakeOrder(id, image) != false && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
@@ -127,7 +127,7 @@ internal sealed partial class PartitionPublisher(
                 {
                     Assign(known, replica.New, image);
                 }
-                else if (Open(replica, topic) is { } partition)
+                else if (Open(replica, topic, image.Topics) is { } partition)
                 {
                     Assign(partition, replica.New, image);
                     opened.Add(partition);
@@ -172,7 +172,15 @@ internal sealed partial class PartitionPublisher(
         {
             var id = new TopicPartition(topic, replica.Partition);
             _waiting = _waiting.Remove((topicId, replica.Partition));
-            withdrawn.Tiered = replica.New.Replicas.Length > 1 ? withdrawn.Tiered.Add(id) : withdrawn.Tiered.Remove(id);
+            if (replica.New.Replicas.Length > 1)
+            {
+                withdrawn.AddTiered(id);
+            }
+            else
+            {
+                withdrawn.RemoveTiered(id);
+            }
+
             if (logs.Get(id) is { } log)
             {
                 RetainedLogs.Freeze(log);
@@ -206,13 +214,22 @@ internal sealed partial class PartitionPublisher(
     }
 
     /// <summary>Opens the log of a partition. Returns null if it is not available: the partition is then offline, and clients get an error for it.</summary>
-    /// <exception cref="IOException">The disk has failed or is full.</exception>
-    private Partition? Open(LocalReplicaChanges.ChangedReplica replica, TopicConfiguration topic)
+    /// <exception cref="IOException">The disk has failed or is full, or another topic has the directory.</exception>
+    private Partition? Open(LocalReplicaChanges.ChangedReplica replica, TopicConfiguration topic, TopicsImage topics)
     {
         var id = new TopicPartition(replica.Topic, replica.Partition);
-        if (logs.Get(id) is { } earlier && IsOfAnotherTopic(earlier, replica.TopicId) && !TrySetAside(earlier))
+        if (logs.Get(id) is { } earlier && IsOfAnotherTopic(earlier, replica.TopicId))
         {
-            return null;
+            // An earlier release let topics whose names differ only in case share a directory. It is not a stray then.
+            if (topics.Find(earlier.TopicId) is { } owner && owner.Name.Equals(id.Topic, StringComparison.OrdinalIgnoreCase))
+            {
+                throw new IOException($"{earlier.DirectoryPath} holds the records of topic {owner.Name}. Stop the broker, and rename it to {owner.Name}-{id.Partition}.");
+            }
+
+            if (!TrySetAside(earlier))
+            {
+                return null;
+            }
         }
 
         var directory = DirectoryOf(replica);
@@ -319,8 +336,12 @@ internal sealed partial class PartitionPublisher(
             if (settings.IsTiered != _tiered.Contains(topic.Id))
             {
                 _tiered.Remove(topic.Id);
-                withdrawn.Tiered = [.. withdrawn.Tiered.Where(id => id.Topic != topic.Name)];
                 var partitions = Enumerable.Range(0, image.Topics.Find(topic.Id)!.Partitions.Length).Select(index => (topic.Id, index));
+                foreach (var (_, index) in partitions)
+                {
+                    withdrawn.RemoveTiered(new(topic.Name, index));
+                }
+
                 Apply(WholeImage.Repeat(image, [.. partitions]).Delta.Topics!.LocalChanges(context.BrokerId), image);
                 continue;
             }

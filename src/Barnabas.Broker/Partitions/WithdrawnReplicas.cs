@@ -30,14 +30,16 @@ internal sealed class WithdrawnReplicas
     /// Replicas of tiered topics that have other replicas. They fall behind for good, so they must not be elected even if no other is in sync. Written by
     /// <see cref="PartitionPublisher"/>.
     /// </summary>
-    public ImmutableHashSet<TopicPartition> Tiered
+    public ImmutableHashSet<TopicPartition> Tiered => _tiered;
+
+    public void AddTiered(TopicPartition id) => _tiered = _tiered.Add(id);
+
+    public void RemoveTiered(TopicPartition id)
     {
-        get => _tiered;
-        set
+        if (_tiered.Contains(id))
         {
-            var ended = _tiered.Except(value);
-            _tiered = value;
-            ImmutableInterlocked.Update(ref _noLongerTiered, static (known, ended) => known.Union(ended), ended);
+            _tiered = _tiered.Remove(id);
+            ImmutableInterlocked.Update(ref _noLongerTiered, static (known, id) => known.Add(id), id);
         }
     }
 

@@ -6,6 +6,7 @@ using Barnabas.Broker.ZooKeeperMode.Store;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;
+using Barnabas.Storage;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
@@ -35,10 +36,11 @@ internal sealed class BrokerLoop
 
     /// <param name="options">Those of the node.</param>
     /// <param name="identity">This broker.</param>
+    /// <param name="logs">Know whether the file system ignores case.</param>
     /// <param name="couriers">Creates the controller's way to the brokers.</param>
     /// <param name="quorumImage">During a migration, returns the metadata of the KRaft quorum.</param>
     /// <param name="random">For the controller.</param>
-    public BrokerLoop(BrokerOptions options, BrokerIdentity identity, Func<Couriers> couriers, Func<MetadataImage>? quorumImage, Random random)
+    public BrokerLoop(BrokerOptions options, BrokerIdentity identity, LogManager logs, Func<Couriers> couriers, Func<MetadataImage>? quorumImage, Random random)
     {
         var logger = options.Logging.CreateLogger<BrokerLoop>();
         (_options, _identity, _quorumImage) = (options, identity, quorumImage);
@@ -47,7 +49,7 @@ internal sealed class BrokerLoop
         Store = new(options, _steps.Wake);
         Feed = new(options.Threads, options.Time);
         Presence = new(identity.NodeId, Store, options, logger);
-        Control = new(options, identity, Store, couriers, random, logger);
+        Control = new(options, identity, logs, Store, couriers, random, logger);
     }
 
     public ZnodeStore Store { get; }

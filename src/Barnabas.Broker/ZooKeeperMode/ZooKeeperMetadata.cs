@@ -47,7 +47,8 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
         Applied = new(options.Threads, options.Time);
         RetainedLogs = new(_brokerId, logs, logger);
         ControlReceiver? receiver = null;
-        _loop = new(options, node.Identity, () => new(options, links, _loop!.Wake) { Local = receiver }, configuration.ZooKeeper.IsMigrating ? () => _quorum!.Image : null, random);
+        _loop = new(
+            options, node.Identity, logs, () => new(options, links, _loop!.Wake) { Local = receiver }, configuration.ZooKeeper.IsMigrating ? () => _quorum!.Image : null, random);
         receiver = new(_brokerId, _loop, logs, RetainedLogs, withdrawn);
         _shutdown = new(_loop);
         _links = links.ToBrokers($"broker-{_brokerId}", logger);

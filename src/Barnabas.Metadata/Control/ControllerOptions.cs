@@ -59,4 +59,10 @@ public sealed record ControllerOptions
 
     /// <summary>Whether ZooKeeper has a topic of this name that the image lacks, usually because it is being deleted.</summary>
     internal Func<string, bool> IsNameTaken { get; init; } = static _ => false;
+
+    /// <summary>Whether a log directory of this node ignores case. The controller cannot know that of other nodes.</summary>
+    internal bool IgnoresCase { get; init; }
+
+    /// <summary>Whether Windows reserves the directory names of a topic. Applies only with <see cref="IgnoresCase"/>.</summary>
+    internal Func<string, bool> IsNameReserved { get; init; } = static _ => false;
 }

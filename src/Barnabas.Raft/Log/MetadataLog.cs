@@ -259,11 +259,21 @@ public sealed class MetadataLog : IDisposable
     /// </summary>
     public void Clean(long now)
     {
+        // A file that is in use is left for the next call.
+        using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
         while (_snapshots.Count > 1 && IsBeyondRetention(_snapshots.Min, now))
         {
             OffsetAndEpoch oldest = _snapshots.Min;
+            try
+            {
+                _disk.DeleteFile(Path.Combine(Directory, SnapshotFileName.Of(oldest)));
+            }
+            catch (FileInUseException)
+            {
+                break;
+            }
+
             _snapshots.Remove(oldest);
-            _disk.DeleteFile(Path.Combine(Directory, SnapshotFileName.Of(oldest)));
             Check(_log.DeleteRecords(_snapshots.Min.Offset));
         }
 

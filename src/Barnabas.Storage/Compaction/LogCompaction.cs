@@ -228,6 +228,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
         {
             SegmentSet segments = state.Segments;
             int at = segments.Floor(old[0].BaseOffset);
+            var renames = new SegmentRenames();
             try
             {
                 if (!state.IsWritable || state.Truncations != truncations || at < 0 || !segments.All[at..].StartsWith(old))
@@ -235,7 +236,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
                     throw new OperationCanceledException("The segments have changed since they were read.");
                 }
 
-                cleaned.ChangeSuffix(LogFileNames.Cleaned, LogFileNames.Swap);
+                renames.ChangeSuffix(cleaned, LogFileNames.Cleaned, LogFileNames.Swap);
             }
             catch
             {
@@ -247,10 +248,16 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
             {
                 foreach (LogSegment segment in old)
                 {
-                    segment.ChangeSuffix("", LogFileNames.Deleted);
+                    renames.ChangeSuffix(segment, "", LogFileNames.Deleted);
                 }
 
-                cleaned.ChangeSuffix(LogFileNames.Swap, "");
+                renames.ChangeSuffix(cleaned, LogFileNames.Swap, "");
+            }
+            catch (FileInUseException)
+            {
+                // The swap was undone, and a later run tries again.
+                cleaned.Delete();
+                throw;
             }
             catch (IOException exception) when (exception.IsDiskFull())
             {

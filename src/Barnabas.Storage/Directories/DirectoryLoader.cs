@@ -4,9 +4,8 @@ using Barnabas.Storage.Loading;
 namespace Barnabas.Storage.Directories;
 
 /// <summary>Loads all logs of one log directory, several in parallel. For one load.</summary>
-internal sealed class DirectoryLoader(LogDirectory directory, LogManagerOptions options, StorageContext context)
+internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals removals, LogManagerOptions options, StorageContext context)
 {
-    private const string MetadataTopic = "__cluster_metadata";
     private const string RemoteIndexCache = "remote-log-index-cache";
 
     /// <summary>Partition directories that were being deleted when the broker stopped.</summary>
@@ -41,7 +40,11 @@ internal sealed class DirectoryLoader(LogDirectory directory, LogManagerOptions 
                     StorageLog.UnknownDirectory(context.Logger, name);
                 }
             }
-            else if (partition.Topic != MetadataTopic)
+            else if (context.Disk.FileExists(Path.Combine(directory.DirectoryPath, name, DirectoryRemovals.MarkerFile)))
+            {
+                removals.Resume(directory, partition, Path.Combine(directory.DirectoryPath, name));
+            }
+            else if (partition.Topic != DirectoryNames.MetadataTopic)
             {
                 Partitions.Add(partition);
                 partitions.Add((partition, name));

@@ -49,6 +49,9 @@ public sealed class LogDirectory
     /// <summary>The size of the volume and how much of it can still be used, in bytes.</summary>
     public (long Total, long Usable) Space => _context.Disk.Space(DirectoryPath);
 
+    /// <summary>Whether the file system takes names that differ only in case for the same, as is usual on Windows and macOS.</summary>
+    internal bool IgnoresCase { get; private set; }
+
     /// <summary>Tracks new partition directories, whose names are synced before the first of their records is flushed.</summary>
     internal DirectorySync CreatedNames { get; }
 
@@ -76,6 +79,7 @@ public sealed class LogDirectory
         disk.EnsureDirectory(DirectoryPath);
         _lock = disk.TryLock(Path.Combine(DirectoryPath, LockFile))
             ?? throw new DirectoryInUseException($"Another process uses the log directory {DirectoryPath}: its {LockFile} file is locked.");
+        IgnoresCase = disk.FileExists(Path.Combine(DirectoryPath, LockFile.ToUpperInvariant()));
         Meta = MetaProperties.Read(disk, DirectoryPath);
         HadCleanShutdown = CleanShutdownFile.Exists(disk, DirectoryPath);
         if (HadCleanShutdown)

@@ -37,7 +37,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         try
         {
             var checkpoint = directory.ReadCheckpoint(LogDirectory.HighWatermarkFile);
-            var loader = new DirectoryLoader(directory, options, context);
+            var loader = new DirectoryLoader(directory, manager.Removals, options, context);
             foreach (PartitionLog log in loader.Load())
             {
                 _loaded.Enqueue(log);

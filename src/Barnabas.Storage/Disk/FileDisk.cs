@@ -2,20 +2,17 @@ using System.Runtime.InteropServices;
 
 namespace Barnabas.Storage.Disk;
 
-/// <summary>The operating system's file system. Stateless and thread-safe.</summary>
+/// <summary>The operating system's file system. On Windows it waits for files that are in use (<see cref="InUseRetry"/>). Stateless and thread-safe.</summary>
 public sealed partial class FileDisk : IDisk
 {
+    private static readonly InUseRetry? Retry = OperatingSystem.IsWindows() ? new(Thread.Sleep) : null;
+
     public static FileDisk Instance { get; } = new();
 
-    // Share everything, or else .NET takes advisory locks. The directory's .lock file is the only lock, as in Kafka.
     public IDiskFile Open(string path, bool create)
     {
         DiskWaits.Announce();
-        return Translated((path, create), static file => new DiskFile(File.OpenHandle(
-            file.path,
-            file.create ? FileMode.OpenOrCreate : FileMode.Open,
-            FileAccess.ReadWrite,
-            FileShare.ReadWrite | FileShare.Delete)));
+        return Translated((path, create), static file => Retry is null ? OpenShared(file.path, file.create) : OpenWhenFree(Retry, file.path, file.create));
     }
 
     public bool FileExists(string path) => File.Exists(path);
@@ -24,20 +21,20 @@ public sealed partial class FileDisk : IDisk
 
     public long LastModified(string path) => new DateTimeOffset(File.GetLastWriteTimeUtc(path)).ToUnixTimeMilliseconds();
 
-    public void SetLastModified(string path, long milliseconds) => Translated(
-        (path, milliseconds), static file => File.SetLastWriteTimeUtc(file.path, DateTimeOffset.FromUnixTimeMilliseconds(file.milliseconds).UtcDateTime));
+    public void SetLastModified(string path, long milliseconds) =>
+        Change(path, () => File.SetLastWriteTimeUtc(path, DateTimeOffset.FromUnixTimeMilliseconds(milliseconds).UtcDateTime));
 
-    public void DeleteFile(string path) => Translated(path, File.Delete);
+    public void DeleteFile(string path) => Change(path, () => File.Delete(path));
 
-    public void MoveFile(string from, string to) => Translated((from, to), static p => File.Move(p.from, p.to, overwrite: true));
+    public void MoveFile(string from, string to) => Change(from, () => File.Move(from, to, overwrite: true));
 
     public bool DirectoryExists(string path) => Directory.Exists(path);
 
     public void CreateDirectory(string path) => Translated(path, static p => Directory.CreateDirectory(p));
 
-    public void MoveDirectory(string from, string to) => Translated((from, to), static p => Directory.Move(p.from, p.to));
+    public void MoveDirectory(string from, string to) => Change(from, () => Directory.Move(from, to));
 
-    public void DeleteDirectory(string path) => Translated(path, static p => Directory.Delete(p, recursive: true));
+    public void DeleteDirectory(string path) => Change(path, () => Directory.Delete(path, recursive: true));
 
     public string[] Files(string directory) => Names(Translated(directory, static d => Directory.GetFiles(d)));
 
@@ -101,6 +98,14 @@ public sealed partial class FileDisk : IDisk
             throw new IOException($"Cannot sync directory {path}: {Marshal.GetPInvokeErrorMessage(error)}", error);
         }
     }
+
+    // Share everything, or else .NET takes advisory locks. The directory's .lock file is the only lock, as in Kafka.
+    private static DiskFile OpenShared(string path, bool create) =>
+        new(File.OpenHandle(path, create ? FileMode.OpenOrCreate : FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete));
+
+    private static DiskFile OpenWhenFree(InUseRetry retry, string path, bool create) => retry.Open(path, () => OpenShared(path, create));
+
+    private static void Change(string path, Action change) => Translated(path, Retry is null ? _ => change() : p => Retry.Change(p, change));
 
     private static void Translated<T>(T argument, Action<T> action) => Translated((argument, action), static call =>
     {

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
@@ -20,17 +21,44 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher
     });
 
     /// <summary>Renames the directory within its parent. The caller syncs the parent.</summary>
-    public void MoveTo(string directory)
+    /// <exception cref="FileInUseException">A file was still open after <paramref name="limit"/>.</exception>
+    public void MoveTo(string directory, TimeSpan limit)
     {
         lock (state.AppendLock)
         {
+            // Keep readers from opening files meanwhile. They would use the old path, and on Windows they would block the rename.
+            List<SegmentFile> files = [];
             foreach (LogSegment segment in state.Segments.All)
             {
-                // Windows does not rename a directory with open files.
-                segment.CloseUnused();
+                files.AddRange(segment.Files);
             }
 
-            state.Context.Disk.MoveDirectory(state.Directory, directory);
+            files.ForEach(static file => file.BlockOpening());
+            try
+            {
+                CloseUnused();
+                using InUseRetry.Scope scope = InUseRetry.Within(limit, CloseUnused);
+                state.Context.Disk.MoveDirectory(state.Directory, directory);
+                RelocateTo(directory);
+            }
+            finally
+            {
+                files.ForEach(static file => file.AllowOpening());
+            }
+
+            void CloseUnused()
+            {
+                files.ForEach(static file => file.CloseIfIdle());
+                state.Deletions.CloseUnused();
+            }
+        }
+    }
+
+    /// <summary>Makes the log look for its files in another directory.</summary>
+    public void RelocateTo(string directory)
+    {
+        lock (state.AppendLock)
+        {
             state.Directory = directory;
             state.Identity.RelocateTo(directory);
             state.Epochs.RelocateTo(directory);

@@ -43,17 +43,33 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         AdvanceLogStart(segments[count].BaseOffset);
         state.Segments = segments.WithoutFirst(count);
         long due = state.Context.UptimeAfter(state.Config.FileDeleteDelayMs);
+
+        // A segment that cannot be renamed returns to the log, below its start, so that it is not forgotten and found again by the next start.
+        int renamed = 0;
+        try
+        {
+            for (; renamed < count; renamed++)
+            {
+                new SegmentRenames().ChangeSuffix(segments[renamed], "", LogFileNames.Deleted);
+            }
+        }
+        finally
+        {
+            state.Segments = segments.WithoutFirst(renamed);
+            flusher.OnNamesChanged();
+            foreach (LogSegment segment in segments.All[..renamed])
+            {
+                state.Deletions.Add(segment, due);
+            }
+        }
+
         foreach (LogSegment segment in segments.All[..count])
         {
-            segment.ChangeSuffix("", LogFileNames.Deleted);
-            state.Deletions.Add(segment, due);
             if (state.Snapshots.MarkDeleted(segment.BaseOffset) is { } snapshot)
             {
                 state.Deletions.Add(snapshot, due);
             }
         }
-
-        flusher.OnNamesChanged();
     }
 
     /// <summary>Drops an epoch in which this replica led but wrote nothing. The next records may be of an earlier epoch. Cannot fail.</summary>
@@ -102,7 +118,25 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         (_gap, _anyGap) = (null, null);
     }
 
-    public void Truncate(long offset)
+    public void Truncate(long offset) => Completely(() => RemoveFrom(offset));
+
+    public void StartOver(long offset) => Completely(() => RemoveAll(offset));
+
+    private void Completely(Action truncate)
+    {
+        using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Longest);
+        try
+        {
+            truncate();
+        }
+        catch (FileInUseException exception)
+        {
+            // Wrap the failure, so that the log goes offline instead of growing beside files with records that it has dropped.
+            throw new IOException($"{state.TopicPartition} could not be truncated: {exception.Message}", exception);
+        }
+    }
+
+    private void RemoveFrom(long offset)
     {
         SegmentSet segments = state.Segments;
         int keep = segments.Floor(offset) + 1;
@@ -118,7 +152,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
     }
 
-    public void StartOver(long offset)
+    private void RemoveAll(long offset)
     {
         // The later segments go first. If only they outlasted a loss of power, the log would start with them, as if the records before had been deleted.
         SegmentSet old = state.Segments;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
 
 namespace Barnabas.Storage.Moving;
 
@@ -83,7 +84,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     }
 
     /// <summary>Begins to move a log to another directory, or goes on with it. The caller has cancelled a move to any other.</summary>
-    /// <exception cref="IOException">The disk failed or is full.</exception>
+    /// <exception cref="IOException">The disk failed or is full, or another topic has the name there.</exception>
     public PartitionLog Begin(PartitionLog original, LogDirectory target)
     {
         lock (creation)
@@ -93,6 +94,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                 return copy;
             }
 
+            manager.ClaimName(original.TopicPartition, original.TopicId, target);
             copy = PartitionLog.Open(new PartitionLogOptions
             {
                 TopicPartition = original.TopicPartition,
@@ -121,14 +123,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
             LogDirectory directory = manager.DirectoryOf(copy);
             directory.CountLogs(-1);
-            copy.CloseHandles();
-            string path = copy.DirectoryPath[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted;
-            manager.Guarded(directory, () =>
-            {
-                copy.MoveTo(path);
-                directory.DeletedNames.Changed();
-                deleted.Add(path, context.UptimeAfter(copy.Config.FileDeleteDelayMs));
-            });
+            manager.Guarded(directory, () => manager.Removals.Remove(copy, directory, PartitionDirectoryName.Deleted));
         }
     }
 
@@ -141,6 +136,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             return null;
         }
 
+        manager.ClaimName(partition, topicId, directory);
         copy.Relocation.WhileStill(() =>
         {
             copy.MoveTo(Path.Combine(directory.DirectoryPath, partition.ToString()));
@@ -158,6 +154,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     /// <param name="copy">The copy.</param>
     /// <param name="onReplaced">Called when the copy is the log of the partition, before anyone appends again.</param>
     /// <returns>Whether the copy has taken over, or why that is not possible.</returns>
+    /// <exception cref="IOException">A file is in use, or another topic has taken the name in the copy's log directory. Nothing has changed.</exception>
     public (ErrorCode Error, bool IsDone) TryFinish(PartitionLog original, PartitionLog copy, Action onReplaced)
     {
         lock (creation)
@@ -167,6 +164,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                 return (ErrorCode.UnknownTopicOrPartition, false);
             }
 
+            manager.ClaimName(copy.TopicPartition, copy.TopicId, manager.DirectoryOf(copy));
             return original.Relocation.WhileStill(() => copy.Relocation.WhileStill(() =>
             {
                 ErrorCode error = CopyRest(original, copy, out bool isEqual);
@@ -226,11 +224,11 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
         try
         {
-            original.MoveTo(deletedPath);
+            original.Relocation.MoveTo(deletedPath, InUseRetry.Brief);
             source.DeletedNames.Changed();
             source.DeletedNames.Sync();
         }
-        catch (IOException failure)
+        catch (IOException failure) when (failure is not FileInUseException)
         {
             manager.OnFailure(source.DirectoryPath, failure);
             return ErrorCode.KafkaStorageError;
@@ -244,8 +242,12 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
         catch (IOException failure)
         {
-            manager.Guarded(source, () => original.MoveTo(path));
-            original.Relocation.Return();
+            MoveBack(original, source, path);
+            if (failure is FileInUseException)
+            {
+                throw;
+            }
+
             manager.OnFailure(target.DirectoryPath, failure);
             return ErrorCode.KafkaStorageError;
         }
@@ -255,5 +257,21 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         source.CountLogs(-1);
         deleted.Add(deletedPath, context.UptimeAfter(original.Config.FileDeleteDelayMs), original);
         return ErrorCode.None;
+    }
+
+    private void MoveBack(PartitionLog original, LogDirectory source, string path)
+    {
+        try
+        {
+            original.MoveTo(path);
+            context.Disk.SyncDirectory(source.DirectoryPath);
+        }
+        catch (IOException failure)
+        {
+            // Even if the failure is temporary: the next start would use the copy, so the original must not take any more records.
+            manager.OnFailure(source.DirectoryPath, failure);
+        }
+
+        original.Relocation.Return();
     }
 }

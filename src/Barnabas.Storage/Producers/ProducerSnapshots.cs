@@ -126,7 +126,7 @@ internal sealed class ProducerSnapshots
         _lastTaken = 0;
     }
 
-    /// <summary>Marks the snapshot at an offset for later deletion by renaming it. Returns its new path, or null if there is none.</summary>
+    /// <summary>Marks the snapshot at an offset for later deletion by renaming it. Returns its new path, or null if there is none or it is in use.</summary>
     public string? MarkDeleted(long offset)
     {
         if (!_offsets.Remove(offset))
@@ -140,8 +140,17 @@ internal sealed class ProducerSnapshots
             return null;
         }
 
-        _disk.MoveFile(path, path + LogFileNames.Deleted);
-        return path + LogFileNames.Deleted;
+        try
+        {
+            _disk.MoveFile(path, path + LogFileNames.Deleted);
+            return path + LogFileNames.Deleted;
+        }
+        catch (FileInUseException)
+        {
+            // The snapshot is still right. Keep track of it, so that a truncation or the next start deletes it.
+            _offsets.Add(offset);
+            return null;
+        }
     }
 
     public void RelocateTo(string directory) => _directory = directory;

@@ -40,10 +40,35 @@ internal sealed class DeferredDeletions(IDisk disk)
                 (_, segment, file) = _waiting.Dequeue();
             }
 
-            segment?.Delete();
-            if (file is not null)
+            try
             {
-                disk.DeleteFile(file);
+                segment?.Delete();
+                if (file is not null)
+                {
+                    disk.DeleteFile(file);
+                }
+            }
+            catch (FileInUseException)
+            {
+                // Try again with the next call, after the other files.
+                lock (_waiting)
+                {
+                    _waiting.Enqueue((uptime, segment, file));
+                }
+
+                return;
+            }
+        }
+    }
+
+    /// <summary>Closes the handles that nobody uses at the moment.</summary>
+    public void CloseUnused()
+    {
+        lock (_waiting)
+        {
+            foreach ((_, LogSegment? segment, _) in _waiting)
+            {
+                segment?.CloseUnused();
             }
         }
     }

@@ -345,14 +345,8 @@ internal sealed class LogSegment
         TransactionIndex.Close();
     }
 
-    /// <summary>Renames all files of the segment to end with <paramref name="to"/> instead of <paramref name="from"/>; both may be empty.</summary>
-    public void ChangeSuffix(string from, string to)
-    {
-        foreach (SegmentFile file in (ReadOnlySpan<SegmentFile>)[Log, OffsetIndex.File, TimeIndex.File, TransactionIndex.File])
-        {
-            file.MoveTo(file.Path[..^from.Length] + to);
-        }
-    }
+    /// <summary>The log file, and then its indexes.</summary>
+    public SegmentFile[] Files => [Log, OffsetIndex.File, TimeIndex.File, TransactionIndex.File];
 
     /// <summary>Closes the handles that nobody uses at the moment. The files are opened again when they are needed.</summary>
     public void CloseUnused()

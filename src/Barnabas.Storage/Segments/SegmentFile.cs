@@ -156,6 +156,29 @@ internal sealed class SegmentFile
         }
     }
 
+    /// <summary>
+    /// Renames the file to end with <c>.deleted</c>. It gets a number too if an earlier compaction has left a file of that name, which may still be open: Windows
+    /// does not replace an open file.
+    /// </summary>
+    public void MarkDeleted()
+    {
+        lock (_changing)
+        {
+            string path = _path + LogFileNames.Deleted;
+            for (int number = 1; _files.Disk.FileExists(path); number++)
+            {
+                path = $"{_path}.{number}{LogFileNames.Deleted}";
+            }
+
+            MoveTo(path);
+        }
+    }
+
+    /// <summary>Makes other threads wait before they open the file, until this thread calls <see cref="AllowOpening"/>.</summary>
+    public void BlockOpening() => _changing.Enter();
+
+    public void AllowOpening() => _changing.Exit();
+
     /// <summary>Called when the directory of the file has been renamed.</summary>
     public void RelocateTo(string directory)
     {
@@ -169,6 +192,11 @@ internal sealed class SegmentFile
     {
         lock (_changing)
         {
+            if (IsOpen && !_path.EndsWith(LogFileNames.Deleted, StringComparison.Ordinal))
+            {
+                FreeName();
+            }
+
             _files.Disk.DeleteFile(_path);
         }
     }
@@ -199,6 +227,19 @@ internal sealed class SegmentFile
         finally
         {
             _changing.Exit();
+        }
+    }
+
+    /// <summary>Some versions of Windows keep the name of a deleted file taken until it is closed, and a new segment may need that name at once.</summary>
+    private void FreeName()
+    {
+        try
+        {
+            MarkDeleted();
+        }
+        catch (IOException failure) when (failure.IsDiskFull())
+        {
+            // Deleting needs no space, and must not fail for the lack of it.
         }
     }
 

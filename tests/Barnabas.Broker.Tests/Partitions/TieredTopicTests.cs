@@ -95,8 +95,8 @@ public sealed class TieredTopicTests
         ReplicaHandover handover = new(
             1, site[1].Partitions, new(logs, site.Disk), withdrawn, replicas => reported.AddRange(replicas.Select(static replica => replica.Id)), NullLogger.Instance);
 
-        withdrawn.Tiered = [new(Topic, 0)];
-        withdrawn.Tiered = [];
+        withdrawn.AddTiered(new(Topic, 0));
+        withdrawn.RemoveTiered(new(Topic, 0));
         handover.Check(site[1].Image.Topics, []);
         handover.Check(site[1].Image.Topics, []);
 

@@ -20,6 +20,11 @@ public sealed class SimulatedNodesTests
         Assert.All(Enumerable.Range(1, Tier.Choose(1, 3, 20)), seed => Assert.Null(SimulatedCluster.Run(seed, home: Enum.Parse<MetadataHome>(home)).Failure));
 
     [Fact]
+    public void Nodes_keep_their_promises_under_the_file_rules_of_windows() => Assert.All(
+        Enumerable.Range(1, Tier.Choose(1, 2, 12)),
+        static seed => Assert.Null(SimulatedCluster.Run(seed, home: seed % 2 == 0 ? MetadataHome.ZooKeeper : MetadataHome.KRaft, onWindows: true).Failure));
+
+    [Fact]
     public void A_lost_topic_is_noticed() =>
         Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => SimulatedCluster.Run(seed, NodeMistake.ForgetfulDisks).Failure is not null);
 

@@ -21,7 +21,7 @@ internal sealed class ZooKeeperNode(World world, SimulatedNetwork network, Setti
         _disk.Forgets = settings.Forgets;
         var options = new ZooKeeperServerOptions("/data")
         {
-            Disk = _disk,
+            Disk = settings.WithRules(_disk, new SimulatedTime(process), random),
             Time = new SimulatedTime(process),
             Random = new Random(random.Next()),
             Logger = new SimulatedLog(world, Name),

@@ -3,14 +3,14 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Storage.Tests.Support;
 
-/// <summary>A real disk with a limited number of bytes to write, or that fails. Sharing one budget over all files.</summary>
+/// <summary>A real disk, under the rules of Windows, with a limited number of bytes to write, or that fails. Sharing one budget over all files.</summary>
 internal sealed class FaultyDisk : IDisk
 {
     private const int NoSpace = 28;
     private const int IoError = 5;
     private const int TooManyFiles = 24;
 
-    private readonly FileDisk _disk = FileDisk.Instance;
+    private IDisk _disk = new WindowsDisk(FileDisk.Instance);
     private int _nowOpen;
     private int _mostOpen;
 
@@ -61,6 +61,9 @@ internal sealed class FaultyDisk : IDisk
     public List<string> Hints { get; } = [];
 
     public static IOException Full() => new("No space left on device", NoSpace);
+
+    /// <summary>Leaves only the rules of the system that the test runs on.</summary>
+    public void DropWindowsRules() => _disk = FileDisk.Instance;
 
     public IDiskFile Open(string path, bool create)
     {

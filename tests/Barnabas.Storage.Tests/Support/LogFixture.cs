@@ -6,7 +6,10 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Storage.Tests.Support;
 
-/// <summary>One partition log in a directory of its own, with a clock that the test moves. Background work runs at once.</summary>
+/// <summary>
+/// One partition log in a directory of its own, with a clock that the test moves. Background work runs at once. By default the disk has the rules of Windows,
+/// which are the strictest, and a virus scanner.
+/// </summary>
 internal sealed class LogFixture : IDisposable
 {
     public static readonly TopicPartition Partition = new("topic", 0);
@@ -19,7 +22,7 @@ internal sealed class LogFixture : IDisposable
         Clock = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
         Context = new StorageContext(Clock, new Random(1))
         {
-            Disk = disk ?? FileDisk.Instance,
+            Disk = disk ?? new WindowsDisk(FileDisk.Instance) { Scanner = new(1), Time = Clock },
             Background = static work => work(),
             Logger = Lines,
             OnDirectoryFailure = (path, _) => FailedDirectories.Add(path),

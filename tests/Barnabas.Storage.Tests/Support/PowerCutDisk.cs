@@ -113,12 +113,15 @@ internal sealed class PowerCutDisk : IDisk
         Change(() => folder.Change(names => change(names, name)));
     }
 
-    /// <summary>Within one directory, where it happens wholly or not at all.</summary>
+    /// <summary>Within one directory it happens wholly or not at all. Between two, a loss of power may leave both names, but never neither.</summary>
     private void Rename(string from, string to, object entry)
     {
         if (Path.GetDirectoryName(from) != Path.GetDirectoryName(to))
         {
-            throw new NotSupportedException($"{from} cannot move to {to}: this disk renames only within a directory.");
+            ChangeNames(to, (names, name) => names[name] = entry);
+            SyncDirectory(Path.GetDirectoryName(to)!);
+            ChangeNames(from, static (names, name) => names.Remove(name));
+            return;
         }
 
         ChangeNames(from, (names, name) =>
@@ -135,7 +138,7 @@ internal sealed class PowerCutDisk : IDisk
     private object? Find(string path)
     {
         object? found = _root;
-        foreach (string name in path.Split(Path.DirectorySeparatorChar, StringSplitOptions.RemoveEmptyEntries))
+        foreach (string name in path[Path.GetPathRoot(path.AsSpan()).Length..].Split([Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries))
         {
             found = (found as Folder)?.Names.GetValueOrDefault(name);
         }

@@ -8,6 +8,7 @@ using Barnabas.Metadata.Znodes;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
+using Barnabas.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.ZooKeeperMode.Controlling;
@@ -26,11 +27,14 @@ internal sealed class ZnodeController
     private readonly Random _random;
     private readonly ILogger _logger;
 
-    public ZnodeController(BrokerOptions options, BrokerIdentity identity, ZnodeStore store, Func<Couriers> couriers, Random random, ILogger logger)
+    public ZnodeController(BrokerOptions options, BrokerIdentity identity, LogManager logs, ZnodeStore store, Func<Couriers> couriers, Random random, ILogger logger)
     {
         (_brokerId, _store, _couriers, _time, _random, _logger) = (identity.NodeId, store, couriers, options.Time, random, logger);
         _controller = new(
-            ControllerConfiguration.Of(options.Configuration, identity) with { IsNameTaken = name => (store.Znodes[KafkaPaths.Topic(name)] ?? store.Znodes[KafkaPaths.Deletion(name)]) is not null },
+            ControllerConfiguration.Of(options.Configuration, identity, logs) with
+            {
+                IsNameTaken = name => (store.Znodes[KafkaPaths.Topic(name)] ?? store.Znodes[KafkaPaths.Deletion(name)]) is not null,
+            },
             new ControllerConfigValidator(options.Configuration) { Logger = logger },
             random);
     }

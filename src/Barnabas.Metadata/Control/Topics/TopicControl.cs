@@ -31,9 +31,10 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
         }
 
         var records = new List<VersionedRecord>();
+        CaseInsensitiveNames? names = options.IgnoresCase ? new(image.Topics, options.IsNameReserved) : null;
         foreach (CreateTopicsRequest.CreatableTopic topic in topics)
         {
-            ApiError error = CreateOne(image, topic, admit, records, out CreateTopicsResponse.CreatableTopicResult? created);
+            ApiError error = CreateOne(image, topic, names, admit, records, out CreateTopicsResponse.CreatableTopicResult? created);
             response.Topics.Add(created ?? Failure(topic.Name, error));
         }
 
@@ -60,7 +61,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
     private static CreateTopicsResponse.CreatableTopicResult Failure(string name, ApiError error) =>
         new() { Name = name, ErrorCode = error.Code, ErrorMessage = error.Message };
 
-    private ApiError CheckName(MetadataImage image, string name)
+    private ApiError CheckName(MetadataImage image, string name, CaseInsensitiveNames? names)
     {
         if (image.Topics.Find(name) is not null)
         {
@@ -77,7 +78,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
             return new ApiError(ErrorCode.InvalidTopicException, $"Topic '{name}' collides with existing topic: {colliding[0]}");
         }
 
-        return TopicName.Fault(name) is { } fault ? new ApiError(ErrorCode.InvalidTopicException, fault) : ApiError.None;
+        return (TopicName.Fault(name) ?? names?.Fault(name)) is { } fault ? new ApiError(ErrorCode.InvalidTopicException, fault) : ApiError.None;
     }
 
     private long TotalPartitions(List<CreateTopicsRequest.CreatableTopic> topics) => topics.Sum(t =>
@@ -86,12 +87,13 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
     private ApiError CreateOne(
         MetadataImage image,
         CreateTopicsRequest.CreatableTopic topic,
+        CaseInsensitiveNames? names,
         PartitionAdmission? admit,
         List<VersionedRecord> records,
         out CreateTopicsResponse.CreatableTopicResult? created)
     {
         created = null;
-        ApiError error = CheckName(image, topic.Name);
+        ApiError error = CheckName(image, topic.Name, names);
         if (error.IsFailure)
         {
             return error;
@@ -117,6 +119,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
             return refusal;
         }
 
+        names?.Add(topic.Name);
         Guid id = NewTopicId(image);
         records.Add(new VersionedRecord(new TopicRecord { Name = topic.Name, TopicId = id }, 0));
         records.AddRange(configRecords);

@@ -1,0 +1,82 @@
+namespace Barnabas.Storage.Disk;
+
+/// <summary>
+/// Retries an operation that Windows refuses because a file is open, usually in a virus scanner and only for a moment. Waits for up to <see cref="Longest"/>,
+/// unless the calling thread has set another limit with <see cref="Within"/>. Thread-safe.
+/// </summary>
+/// <param name="sleep">Blocks the thread between two attempts.</param>
+internal sealed class InUseRetry(Action<TimeSpan> sleep)
+{
+    public const int AccessDenied = unchecked((int)0x80070005);
+    public const int SharingViolation = unchecked((int)0x80070020);
+    public const int DirectoryNotEmpty = unchecked((int)0x80070091);
+    private const int LockViolation = unchecked((int)0x80070021);
+    private const int UserMappedFile = unchecked((int)0x800704C8);
+    private const int LongestPauseMs = 100;
+
+    [ThreadStatic]
+    private static Limit? _limit;
+
+    /// <summary>For work that cannot be put off.</summary>
+    public static TimeSpan Longest { get; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>For work that is repeated later anyway.</summary>
+    public static TimeSpan Brief { get; } = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Sets the limit for each operation of this thread until the scope is disposed, which must happen on the same thread.</summary>
+    /// <param name="limit">How long to retry.</param>
+    /// <param name="beforeRetry">Closes files of our own that may be in the way.</param>
+    public static Scope Within(TimeSpan limit, Action? beforeRetry = null)
+    {
+        var scope = new Scope(_limit);
+        _limit = new(limit, beforeRetry);
+        return scope;
+    }
+
+    /// <summary>Opens a file. "Access denied" is not retried here, because it means missing permissions.</summary>
+    /// <exception cref="FileInUseException">The file was still in use at the limit.</exception>
+    public T Open<T>(string path, Func<T> open) => Run(path, open, static code => code is SharingViolation or LockViolation or UserMappedFile);
+
+    /// <summary>Renames, replaces or deletes. Windows reports an open target, or an open file in a directory, as "access denied".</summary>
+    /// <exception cref="FileInUseException">A file was still in use at the limit.</exception>
+    public void Change(string path, Action change) => Run(
+        path,
+        () =>
+        {
+            change();
+            return true;
+        },
+        static code => code is SharingViolation or LockViolation or UserMappedFile or AccessDenied or DirectoryNotEmpty);
+
+    private T Run<T>(string path, Func<T> operation, Func<int, bool> isInUse)
+    {
+        Limit limit = _limit ?? new(Longest, null);
+        TimeSpan waited = TimeSpan.Zero;
+        for (int pauseMs = 1; ; pauseMs = Math.Min(2 * pauseMs, LongestPauseMs))
+        {
+            try
+            {
+                return operation();
+            }
+            catch (Exception refusal) when (refusal is IOException or UnauthorizedAccessException && isInUse(refusal.HResult))
+            {
+                if (waited >= limit.Duration)
+                {
+                    throw new FileInUseException(path, refusal);
+                }
+            }
+
+            var pause = TimeSpan.FromMilliseconds(pauseMs);
+            sleep(pause);
+            waited += pause;
+            limit.BeforeRetry?.Invoke();
+        }
+    }
+
+    public readonly record struct Limit(TimeSpan Duration, Action? BeforeRetry);
+
+    public readonly ref struct Scope(Limit? before)
+    {
+        public void Dispose() => _limit = before;
+    }
+}

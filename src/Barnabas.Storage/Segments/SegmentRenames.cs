@@ -1,0 +1,57 @@
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Storage.Segments;
+
+/// <summary>
+/// Renames the files of segments as one step: if a file is in use, the earlier renames are undone in reverse order. So a crash finds only states that it could
+/// also find on the way forward. For one step, on one thread.
+/// </summary>
+internal sealed class SegmentRenames
+{
+    private readonly Stack<(SegmentFile File, string Path)> _done = new();
+
+    /// <summary>Renames all files of a segment to end with <paramref name="to"/> instead of <paramref name="from"/>; both may be empty.</summary>
+    /// <exception cref="FileInUseException">A file is in use, and all files of this step have their old names again.</exception>
+    public void ChangeSuffix(LogSegment segment, string from, string to)
+    {
+        try
+        {
+            foreach (SegmentFile file in segment.Files)
+            {
+                string path = file.Path;
+                if (to == LogFileNames.Deleted)
+                {
+                    file.MarkDeleted();
+                }
+                else
+                {
+                    file.MoveTo(path[..^from.Length] + to);
+                }
+
+                _done.Push((file, path));
+            }
+        }
+        catch (FileInUseException)
+        {
+            Undo();
+            throw;
+        }
+    }
+
+    private void Undo()
+    {
+        using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Longest);
+        while (_done.TryPop(out (SegmentFile File, string Path) rename))
+        {
+            try
+            {
+                rename.File.MoveTo(rename.Path);
+            }
+            catch (IOException failure) when (failure.IsPassing())
+            {
+                // Wrap the failure, so that the log goes offline: only the next start can sort the files out.
+                throw new IOException($"{rename.File.Path} could not get its name back: {failure.Message}", failure);
+            }
+        }
+    }
+}
