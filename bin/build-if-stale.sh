@@ -3,8 +3,20 @@
 # This runs before every tool, so it avoids starting programs: each takes milliseconds.
 . "${BASH_SOURCE[0]%/*}/current-build.sh"
 
+find_runtime() {
+    [ -z "${DOTNET_ROOT:-}" ] || return 0
+    DOTNET_ROOT=$built_with
+    if [ ! -x "$DOTNET_ROOT/dotnet" ]; then DOTNET_ROOT=$(dotnet_root); fi
+    if [ -n "$DOTNET_ROOT" ]; then export DOTNET_ROOT; fi
+}
+
+# A server can be stopped at once and even if the sources do not compile, unless the last build is older than the stop command.
+last_build_will_do() {
+    [ "${2:-}" = stop ] && [ -x "$built/barnabas" ] && [[ $(find_runtime && "$built/barnabas" "$1" --help 2>/dev/null) == *"  stop "* ]]
+}
+
 if [ -d "$root/src" ]; then
-    if is_stale; then
+    if is_stale && ! last_build_will_do "${1:-}" "${2:-}"; then
         "$root/bin/build.sh" --plain || exit
         read_stamp
     fi
@@ -16,12 +28,8 @@ if [ -d "$root/src" ]; then
         )
     fi
 else
-    # An installed copy has no sources (packaging/install.sh).
+    # An archive or an installed copy has no sources.
     built=$root/libs built_with=
 fi
 
-if [ -z "${DOTNET_ROOT:-}" ]; then
-    DOTNET_ROOT=$built_with
-    if [ ! -x "$DOTNET_ROOT/dotnet" ]; then DOTNET_ROOT=$(dotnet_root); fi
-    if [ -n "$DOTNET_ROOT" ]; then export DOTNET_ROOT; fi
-fi
+find_runtime

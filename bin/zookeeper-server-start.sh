@@ -1,13 +1,10 @@
 #!/usr/bin/env bash
-# Starts a ZooKeeper server in the foreground; builds it first when its sources are newer than what was built.
-set -euo pipefail
-
-if [ $# -lt 1 ] || [[ $1 == --help ]]; then
+# Starts a ZooKeeper server; with -daemon, in the background.
+if [ $# -lt 1 ] || [ "$1" = --help ]; then
     echo "usage: $0 [-daemon] zookeeper.properties" >&2
     exit 1
 fi
 
-self=$(readlink -f "${BASH_SOURCE[0]}")
-. "${self%/*}/build-if-stale.sh"
-. "${self%/*}/start-server.sh"
-start_server zookeeper zookeeper.out 'ZooKeeper listens on' "$@"
+self=${BASH_SOURCE[0]}
+if [[ -L $self || $self != */* ]]; then self=$(readlink -f "$self"); fi
+. "${self%/*}/barnabas" zookeeper start "$@"

@@ -1,10 +1,17 @@
 @echo off
-rem The executable. It is built first if there is none, or if the sources are of another commit than it; after changes of your own, delete artifacts\server.
+rem The executable. In a clone it is built first if there is none for this commit; after changes of your own, delete artifacts\server.
 setlocal
 for %%I in ("%~dp0..\..") do set "root=%%~fI"
+set "BARNABAS_HOME=%root%"
+set "built=%root%\libs"
+if not exist "%root%\src" goto run
 set "built=%root%\artifacts\server"
+rem A running server locks its files, so a stop must not wait for a new build.
+if "%~2"=="stop" if exist "%built%\barnabas.exe" goto run
 call :build
 if errorlevel 1 exit /b 1
+
+:run
 "%built%\barnabas.exe" %*
 exit /b %errorlevel%
 

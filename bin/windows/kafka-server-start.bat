@@ -1,2 +1,2 @@
-@rem Starts a broker in the foreground; Ctrl-C stops it.
+@rem Starts a broker; with -daemon, in the background.
 @"%~dp0barnabas.bat" server start %*

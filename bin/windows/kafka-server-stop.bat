@@ -1,2 +1,2 @@
-@rem Ends the brokers of this machine at once, as Apache Kafka's script does: the next start checks their logs. Ctrl-C in a broker's window stops it in order.
-@powershell -NoProfile -Command "$brokers = @(Get-CimInstance Win32_Process -Filter \"Name='barnabas.exe'\" | Where-Object CommandLine -Match 'server +start'); if (!$brokers) { Write-Error 'No kafka server to stop'; exit 1 }; $brokers | ForEach-Object { Stop-Process -Force -Id $_.ProcessId }"
+@rem Stops this user's brokers cleanly: all of them, or those of a properties file, --node-id or --process-role.
+@"%~dp0barnabas.bat" server stop %*

@@ -1,2 +1,2 @@
-@rem Starts a ZooKeeper server in the foreground; Ctrl-C stops it.
+@rem Starts a ZooKeeper server; with -daemon, in the background.
 @"%~dp0barnabas.bat" zookeeper start %*

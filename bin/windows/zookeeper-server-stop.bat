@@ -1,2 +1,2 @@
-@rem Ends the ZooKeeper servers of this machine at once, which loses nothing that they have answered.
-@powershell -NoProfile -Command "$servers = @(Get-CimInstance Win32_Process -Filter \"Name='barnabas.exe'\" | Where-Object CommandLine -Match 'zookeeper +start'); if (!$servers) { Write-Error 'No zookeeper server to stop'; exit 1 }; $servers | ForEach-Object { Stop-Process -Force -Id $_.ProcessId }"
+@rem Stops this user's ZooKeeper servers: all of them, or the one of a properties file.
+@"%~dp0barnabas.bat" zookeeper stop %*

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Barnabas.Broker.Configuration;
 using Barnabas.Cli.Completion;
 using Barnabas.Cli.LocalClusters;
+using Barnabas.Cli.Processes;
 using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
 using Barnabas.Cli.ZooKeeper;
@@ -33,7 +34,10 @@ internal static class CommandCatalog
     /// <summary>The executable's command line without the tools.</summary>
     public static RootCommand Root() => new("Barnabas: Apache Kafka for .NET, in one process.")
     {
-        new Command("server", "Runs a broker, or asks it for an answer.") { ServerStartCommand.Create(), ServerHealthCommand.Create() },
+        new Command("server", "Starts, stops or checks a broker.")
+        {
+            ServerStartCommand.Create(), new StopCommand(ServerKind.Broker).Create(), ServerHealthCommand.Create(),
+        },
         ZooKeeperCommand.Create(),
     };
 

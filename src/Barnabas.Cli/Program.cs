@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Cli;
+using Barnabas.Cli.Processes;
 using Barnabas.Cli.ZooKeeper;
 using Barnabas.Tools.Running;
 
@@ -11,12 +12,23 @@ if (Environment.GetEnvironmentVariable(InlineCompletions) is null)
     Environment.SetEnvironmentVariable(InlineCompletions, "1");
 }
 
+if (Environment.GetEnvironmentVariable(Daemon.LogVariable) is { Length: > 0 } log)
+{
+    Daemon.Detach(log);
+}
+
 if (args is ["run-class", .. var named])
 {
-    if (KafkaClasses.CommandLine(named, out string problem) is not { } command)
+    var run = RunClassArguments.Parse(named);
+    if (KafkaClasses.CommandLine(run.Rest, out string problem) is not { } command)
     {
         Console.Error.WriteLine(problem);
         return 1;
+    }
+
+    if (run.IsDaemon)
+    {
+        return run.StartDaemon(command);
     }
 
     args = command;
@@ -35,5 +47,5 @@ if (args is [var name, ..] && CommandCatalog.Find(name) is { } tool)
 
 return args is ["server" or "zookeeper", ..] ? await RunServerAsync(args) : await ToolProcess.RunAsync(CommandCatalog.Root(), CommandCatalog.All(), args);
 
-// The server handles signals itself, because the parser's own time-out would interrupt a broker in the middle of its flush.
+// The server handles signals itself, because the parser's own timeout would interrupt a broker in the middle of its flush.
 static Task<int> RunServerAsync(string[] args) => CommandCatalog.Root().Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });

@@ -26,6 +26,21 @@ public sealed class BuildScriptTests
         await clone.UntilCompilerServersHaveExitedAsync();
     }
 
+    [Fact]
+    public async Task A_stop_needs_no_new_build_unless_the_last_one_lacks_the_command()
+    {
+        await using ScriptedClone clone = new();
+        await clone.RunAsync("bin/build.sh");
+
+        // The scripted executable prints its source, also as its help.
+        clone.Edit("  stop <config>");
+        Assert.EndsWith("stop <config>", (await clone.RunAsync("bin/kafka-server-stop.sh")).Output);
+        await clone.UntilBuiltAsAsync("compiled");
+        clone.Edit("three");
+        clone.Fail("plain");
+        Assert.EndsWith("stop <config>", (await clone.RunAsync("bin/kafka-server-stop.sh")).Output);
+    }
+
     [Theory]
     [InlineData("flock")]
     [InlineData("perl")]

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net;
+using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
 using Barnabas.Metadata.Records;
 using Barnabas.Raft;
@@ -16,13 +18,15 @@ internal static class ClusterFiles
     /// <summary>The configuration of a node.</summary>
     /// <param name="id">From 1 on.</param>
     /// <param name="nodes">The number of nodes.</param>
-    /// <param name="firstPort">The first of twice as many ports: one for the clients of each node, then one for the controller of each.</param>
+    /// <param name="firstPort">The first of three rows of ports, each with one for every node: for clients, controllers and consoles.</param>
     /// <param name="dataDirectory">The full path.</param>
     public static string Configuration(int id, int nodes, int firstPort, string dataDirectory)
     {
         string voters = string.Join(',', Enumerable.Range(1, nodes).Select(voter => string.Create(CultureInfo.InvariantCulture, $"{voter}@localhost:{firstPort + nodes + voter - 1}")));
         int replicas = Math.Min(nodes, WantedReplicas);
         int inSync = nodes < WantedReplicas ? 1 : WantedReplicas - 1;
+        int consolePort = firstPort + (2 * nodes) + id - 1;
+        string console = consolePort > IPEndPoint.MaxPort ? "" : string.Create(CultureInfo.InvariantCulture, $"{HttpService.Automatic}:{consolePort}");
         return string.Create(CultureInfo.InvariantCulture, $"""
             # Node {id} of {nodes} on this machine, made by 'barnabas cluster start'. Changes count from the next start of the node.
             node.id={id}
@@ -34,6 +38,9 @@ internal static class ClusterFiles
             # Clients use the first address, the other nodes also the second.
             listeners=PLAINTEXT://localhost:{firstPort + id - 1},CONTROLLER://localhost:{firstPort + nodes + id - 1}
             controller.listener.names=CONTROLLER
+
+            # The web console, metrics and health checks, on loopback. If the port is taken, the node runs without them.
+            barnabas.http.listener={console}
 
             log.dirs={dataDirectory.Replace("\\", "\\\\", StringComparison.Ordinal)}
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Barnabas.Cli.Processes;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
@@ -24,7 +25,7 @@ internal sealed class KillNodeTool(ClusterTool cluster) : LocalClusterTool(clust
         }
 
         var node = NodesOf(run, Find(run))[0];
-        var killed = await NodeEnd.AwaitAsync([node], "KILL", run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        var killed = await NodeEnd.AwaitAsync([node], StopSignal.Kill, run.Context.Time, run.Cancellation).ConfigureAwait(false);
         run.Results.Show(
             NodeEnd.Listing("Killed", killed),
             writer => writer.WriteLine(killed.Count == 0

@@ -23,11 +23,6 @@ internal abstract class LocalClusterTool(ClusterTool cluster) : Tool
 
     internal sealed override Task<int> RunAsync(Invocation run)
     {
-        if (OperatingSystem.IsWindows())
-        {
-            throw new ToolException("A cluster in the background needs Linux or macOS. On Windows, start each node with bin\\windows\\kafka-server-start.bat, as docs/operations.md says.");
-        }
-
         run.Refuse($"cluster {Name}, which finds the nodes by --directory", [.. cluster.Options]);
         return RunHereAsync(run);
     }
@@ -48,7 +43,11 @@ internal abstract class LocalClusterTool(ClusterTool cluster) : Tool
     /// <summary>A command for the same cluster, as the user can type it here.</summary>
     protected string Command(string command, Invocation run) => $"{Executable()} cluster {command}{(run.Has(DirectoryOption) ? $" --directory {DirectoryOf(run)}" : "")}";
 
-    protected static string Executable() => File.Exists(Path.Combine("bin", "barnabas")) ? "bin/barnabas" : "barnabas";
+    protected static string Executable()
+    {
+        string script = OperatingSystem.IsWindows() ? @"bin\windows\barnabas.bat" : "bin/barnabas";
+        return File.Exists(script) ? script : "barnabas";
+    }
 
     protected static string Names(IEnumerable<LocalNode> nodes) => nodes.ToArray() is [var only] ? $"Node {only.Id}" : $"Nodes {string.Join(", ", nodes.Select(static node => node.Id))}";
 }

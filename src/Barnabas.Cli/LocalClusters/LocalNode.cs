@@ -1,8 +1,9 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Barnabas.Broker.Configuration;
+using Barnabas.Cli.Processes;
+using Barnabas.Cli.Server;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Tools.Running;
@@ -12,8 +13,6 @@ namespace Barnabas.Cli.LocalClusters;
 /// <summary>A node of a cluster on this machine, with its configuration, data and log in a directory of its own. Immutable; what it tells is read anew each time.</summary>
 internal sealed class LocalNode
 {
-    private const string Listening = "Barnabas listens on ";
-
     private readonly BrokerConfiguration _configuration;
 
     /// <exception cref="ToolException">The configuration cannot be used.</exception>
@@ -90,48 +89,17 @@ internal sealed class LocalNode
 
     /// <summary>Starts the node, and waits until it serves clients.</summary>
     /// <param name="time">For pauses.</param>
-    /// <param name="patience">How long to wait. A check of the logs after a crash can take longer.</param>
-    /// <param name="cancellation">Ends the wait, and not the node.</param>
-    /// <returns>Whether it serves; false if it is still starting.</returns>
-    /// <exception cref="ToolException">It has ended. The message has the reason from its log.</exception>
-    public async Task<bool> StartAsync(TimeProvider time, TimeSpan patience, CancellationToken cancellation)
+    /// <param name="timeout">How long to wait. A check of the logs after a crash can take longer.</param>
+    /// <param name="cancellation">Ends the wait, but not the node.</param>
+    /// <exception cref="ToolException">It has exited. The message has the reason from its log.</exception>
+    public async Task<NodeStart> StartAsync(TimeProvider time, TimeSpan timeout, CancellationToken cancellation)
     {
-        long before = File.Exists(Log) ? new FileInfo(Log).Length : 0;
-        using Process process = Process.Start(Log);
-        long began = time.GetTimestamp();
-        while (true)
-        {
-            bool hasEnded = process.HasExited;
-            string[] lines = LogFrom(before);
-            if (hasEnded)
-            {
-                throw new ToolException($"Node {Id} did not start: {lines.LastOrDefault() ?? "it wrote nothing."}\nIts log is {Log}");
-            }
+        using var daemon = Process.Start(Log);
+        var state = await daemon.WaitAsync(ServerKind.Broker, timeout, time, cancellation).ConfigureAwait(false);
+        return state == DaemonState.Exited
+            ? throw new ToolException($"Node {Id} did not start: {daemon.Failure}\nIts log is {Log}")
+            : new(this, state == DaemonState.Ready, After(HttpService.IsAt), After(HttpService.IsOff));
 
-            if (lines.Any(static line => line.StartsWith(Listening, StringComparison.Ordinal)))
-            {
-                return true;
-            }
-
-            if (time.GetElapsedTime(began) >= patience)
-            {
-                return false;
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(50), time, cancellation).ConfigureAwait(false);
-        }
-    }
-
-    private string[] LogFrom(long position)
-    {
-        if (!File.Exists(Log))
-        {
-            return [];
-        }
-
-        using var log = new FileStream(Log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        log.Position = position;
-        using var reader = new StreamReader(log);
-        return reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        string? After(string words) => daemon.Lines.FirstOrDefault(line => line.StartsWith(words, StringComparison.Ordinal))?[words.Length..];
     }
 }

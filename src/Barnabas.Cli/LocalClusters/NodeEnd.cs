@@ -1,42 +1,29 @@
+using Barnabas.Cli.Processes;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;
 
-/// <summary>Ends nodes and waits until they are gone. Stateless.</summary>
+/// <summary>Stops nodes and waits until they have exited. Stateless.</summary>
 internal static class NodeEnd
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
-    /// <param name="nodes">The nodes, of which some may not run.</param>
-    /// <param name="signal">TERM or KILL.</param>
-    /// <param name="time">For pauses.</param>
-    /// <param name="cancellation">Ends the wait.</param>
-    /// <returns>Those that ran.</returns>
-    /// <exception cref="ToolException">A node goes on.</exception>
+    /// <summary>Sends the signal to those of the nodes that are running, and returns them.</summary>
+    /// <exception cref="ToolException">A node keeps running.</exception>
     public static async Task<IReadOnlyList<LocalNode>> AwaitAsync(IEnumerable<LocalNode> nodes, string signal, TimeProvider time, CancellationToken cancellation)
     {
-        List<LocalNode> ended = [];
+        OrderedDictionary<ServerProcess, LocalNode> signalled = [];
         foreach (var node in nodes)
         {
-            if (await node.Process.SignalAsync(signal, cancellation).ConfigureAwait(false))
+            if (node.Process.Running is { } server)
             {
-                ended.Add(node);
+                StopSignal.Send(server, signal);
+                signalled.Add(server, node);
             }
         }
 
-        long began = time.GetTimestamp();
-        while (ended.FirstOrDefault(static node => node.Process.Id is not null) is { } left)
-        {
-            if (time.GetElapsedTime(began) > Patience)
-            {
-                throw new ToolException($"Node {left.Id} has not ended within {Patience.TotalSeconds} s. Its log is {left.Log}");
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(50), time, cancellation).ConfigureAwait(false);
-        }
-
-        return ended;
+        return await StopSignal.WaitForExitAsync([.. signalled.Keys], time, cancellation).ConfigureAwait(false) is { } left
+            ? throw new ToolException($"Node {signalled[left].Id} has not exited within {StopSignal.ExitTimeout.TotalSeconds} s. Its log is {signalled[left].Log}")
+            : [.. signalled.Values];
     }
 
     public static Listing Listing(string title, IEnumerable<LocalNode> nodes)

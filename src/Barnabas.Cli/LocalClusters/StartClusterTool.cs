@@ -13,7 +13,7 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
 {
     private const int DefaultNodes = 3, DefaultPort = 9092, MostNodes = 99;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
     internal override string Name => "start";
 
@@ -27,7 +27,8 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
 
     private Option<int?> Nodes { get; } = Flags.Number("--nodes", "n", "The number of nodes of a new cluster; 3 where not given.");
 
-    private Option<int?> FirstPort { get; } = Flags.Number("--first-port", "port", "The first port of a new cluster, which takes two for each node; 9092 where not given.");
+    private Option<int?> FirstPort { get; } =
+        Flags.Number("--first-port", "port", "The first port of a new cluster, 9092 by default. Each node needs two, and uses a third for its console if it is free.");
 
     protected override async Task<int> RunHereAsync(Invocation run)
     {
@@ -60,10 +61,9 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
         cluster.FormatNew(run.Context);
         bool hasMajority = cluster.Running.Count + stopped.Length >= cluster.Majority;
         // Without a majority they wait for further nodes. They have failed by then if they cannot start at all.
-        var patience = hasMajority ? Patience : TimeSpan.FromSeconds(2);
-        Task<bool>[] starts = [.. stopped.Select(node => node.StartAsync(run.Context.Time, patience, run.Cancellation))];
-        await Task.WhenAll(starts).ConfigureAwait(false);
-        Show(run, cluster, stopped, [.. stopped.Where((_, i) => !starts[i].Result)], hasMajority);
+        var timeout = hasMajority ? StartTimeout : TimeSpan.FromSeconds(2);
+        var starts = await Task.WhenAll(stopped.Select(node => node.StartAsync(run.Context.Time, timeout, run.Cancellation))).ConfigureAwait(false);
+        Show(run, cluster, starts, hasMajority);
         return 0;
     }
 
@@ -88,12 +88,14 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
         .Select(static node => node.TakenPort() is { } port ? string.Create(CultureInfo.InvariantCulture, $"Another process listens on port {port}, which node {node.Id} needs: stop it") : null)
         .FirstOrDefault(static problem => problem is not null);
 
-    private void Show(Invocation run, LocalCluster cluster, LocalNode[] started, LocalNode[] waiting, bool hasMajority)
+    private void Show(Invocation run, LocalCluster cluster, NodeStart[] starts, bool hasMajority)
     {
-        var listing = new Listing("Started", "Node", "Address", "Log");
-        foreach (var node in started)
+        LocalNode[] started = [.. starts.Select(static start => start.Node)];
+        LocalNode[] waiting = [.. starts.Where(static start => !start.IsReady).Select(static start => start.Node)];
+        var listing = new Listing("Started", "Node", "Address", "Log", "Console");
+        foreach (var start in starts)
         {
-            listing.Add(node.Id, node.Address, node.Log);
+            listing.Add(start.Node.Id, start.Node.Address, start.Node.Log, start.Console);
         }
 
         if (run.Results.Form == OutputForm.Json)
@@ -115,6 +117,16 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
         else
         {
             run.Results.Tell($"{Names(started)} started.");
+        }
+
+        foreach (var start in starts.Where(static start => start.ConsoleProblem is not null))
+        {
+            run.Results.Tell($"Node {start.Node.Id} runs without its console: {start.ConsoleProblem}");
+        }
+
+        if (starts.Select(static start => start.Console).OfType<string>().ToArray() is [var first, .. var others])
+        {
+            run.Results.Tell($"The console is at {first}{(others.Length == 0 ? "" : $" (also {string.Join(", ", others)})")}");
         }
 
         if (run.Parsed.GetValue(NodeArgument) is not null)

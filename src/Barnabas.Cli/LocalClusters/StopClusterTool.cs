@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Barnabas.Cli.Processes;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.Running;
 
@@ -18,7 +19,7 @@ internal sealed class StopClusterTool(ClusterTool cluster) : LocalClusterTool(cl
     protected override async Task<int> RunHereAsync(Invocation run)
     {
         var nodes = NodesOf(run, Find(run));
-        var stopped = await NodeEnd.AwaitAsync(nodes, "TERM", run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        var stopped = await NodeEnd.AwaitAsync(nodes, StopSignal.Terminate, run.Context.Time, run.Cancellation).ConfigureAwait(false);
         run.Results.Show(
             NodeEnd.Listing("Stopped", stopped),
             writer => writer.WriteLine(stopped.Count == 0 ? $"{Names(nodes)} did not run." : $"{Names(stopped)} stopped."));

@@ -1,6 +1,8 @@
+using System.Net.NetworkInformation;
 using System.Runtime.CompilerServices;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
 using Barnabas.WebConsole;
 using Barnabas.WebConsole.Serving;
 using Microsoft.Extensions.Logging;
@@ -10,20 +12,62 @@ namespace Barnabas.Cli.Server;
 /// <summary>Runs the HTTP port beside a broker. Its assemblies are loaded only if the port is configured.</summary>
 internal sealed class HttpService : IAsyncDisposable
 {
-    private Task<IAsyncDisposable> _opening = null!;
+    /// <summary>
+    /// The value of the key, alone or followed by a colon and a port, for a console on loopback that the broker can do without. The shipped configurations
+    /// have it, because a port that the operator did not choose must not stop a start.
+    /// </summary>
+    public const string Automatic = "auto";
+
+    /// <summary>How the line about the console begins, if it is open and if it is not.</summary>
+    public const string IsAt = "The console is at ", IsOff = "The console is off: ";
+
+    /// <summary>Not 8080, which the application that uses the broker is likely to want.</summary>
+    private const int DefaultPort = 9080;
+
+    private readonly bool _isOptional;
+    private readonly Task<IAsyncDisposable> _opening;
     private volatile KafkaBroker? _broker;
-    private string? _address;
+
+    private HttpService(string setting, BrokerConfiguration configuration, ILoggerFactory logging)
+    {
+        _isOptional = setting.Split(':')[0] == Automatic;
+        var address = HttpAddress.Parse(setting == Automatic ? $"{Automatic}:{DefaultPort}" : setting);
+        if (!_isOptional)
+        {
+            // Fails before the broker touches its data.
+            WebFramework.Require();
+        }
+
+        _opening = Task.Run(() =>
+        {
+            if (_isOptional)
+            {
+                address = address with { Host = "127.0.0.1" };
+                WebFramework.Require();
+                RefuseSharedPort(address.Port);
+            }
+
+            return OpenAsync(address, configuration, logging);
+        });
+    }
 
     /// <summary>Begins to open the port on another thread, while the broker starts. Returns null if no port is configured.</summary>
     public static HttpService? Begin(BrokerConfiguration configuration, ILoggerFactory logging) =>
-        configuration.Value(HttpAddress.Key) is string { Length: > 0 } address ? Open(address, configuration, logging) : null;
+        configuration.Value(HttpAddress.Key) is string { Length: > 0 } setting ? new(setting.Trim(), configuration, logging) : null;
 
-    /// <summary>Waits until the port is open, and returns its URL.</summary>
+    /// <summary>Waits until the port is open, and returns a line with its URL, or with the reason why an optional console is off.</summary>
+    /// <exception cref="BrokerStartException">A port that the operator chose cannot be opened.</exception>
     public async Task<string> AttachAsync(KafkaBroker broker)
     {
         _broker = broker;
-        ((ConsoleServer)await _opening).Monitoring.Attach(broker);
-        return _address!;
+        try
+        {
+            return IsAt + Attach(await _opening, broker);
+        }
+        catch (BrokerStartException failure) when (_isOptional)
+        {
+            return IsOff + failure.Message;
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -36,18 +80,25 @@ internal sealed class HttpService : IAsyncDisposable
         }
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private static HttpService Open(string text, BrokerConfiguration configuration, ILoggerFactory logging)
+    /// <summary>Windows and macOS would let the console bind loopback, and take over the local clients of a program that listens on all interfaces.</summary>
+    private static void RefuseSharedPort(int port)
     {
-        var address = HttpAddress.Parse(text);
-        WebFramework.Require();
-        var service = new HttpService();
-        service._opening = Task.Run<IAsyncDisposable>(async () =>
+        if (!OperatingSystem.IsLinux() && IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == port))
         {
-            var server = await ConsoleServer.StartAsync(address, configuration, () => service._broker, TimeProvider.System, logging);
-            service._address = server.Address.ToString();
-            return server;
-        });
-        return service;
+            throw new BrokerStartException($"Another process listens on port {port}. Choose another address in {HttpAddress.Key}.");
+        }
     }
+
+    // These two mention types that need ASP.NET Core, so they must not be compiled before it is found.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static string Attach(IAsyncDisposable opened, KafkaBroker broker)
+    {
+        var server = (ConsoleServer)opened;
+        server.Monitoring.Attach(broker);
+        return server.Address.ToString();
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private async Task<IAsyncDisposable> OpenAsync(HttpAddress address, BrokerConfiguration configuration, ILoggerFactory logging) =>
+        await ConsoleServer.StartAsync(address, configuration, () => _broker, TimeProvider.System, logging);
 }

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.Cli.Server;
 
@@ -37,6 +38,7 @@ internal static class ServerProperties
         {
             SingleNodeDefaults.AddTo(properties);
             SingleNodeDefaults.AddLocalListener(properties);
+            properties.TryAdd(HttpAddress.Key, HttpService.Automatic);
             SingleNodeDefaults.AddDataDirectory(properties, SingleNodeDefaults.UserDataDirectory);
         }
 

@@ -1,15 +1,15 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Cli.Processes;
 using Barnabas.Monitoring;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Cli.Server;
 
-/// <summary><c>barnabas server start CONFIG</c>: runs a broker in the foreground until SIGTERM or Ctrl-C, then stops it cleanly.</summary>
+/// <summary><c>barnabas server start CONFIG</c>: runs a broker until it is asked to stop, then stops it cleanly.</summary>
 internal static class ServerStartCommand
 {
     private const int ExitFailure = 1;
@@ -19,9 +19,12 @@ internal static class ServerStartCommand
         var arguments = new ServerArguments();
         var command = new Command(
             "start",
-            "Starts a broker in the foreground; an empty data directory is formatted first.\n\nExample:\n  barnabas server start\n  barnabas server start config/server.properties --override log.dirs=/var/lib/barnabas");
+            "Starts a broker; an empty data directory is formatted first.\n\nExample:\n  barnabas server start\n"
+            + "  barnabas server start --daemon config/server.properties --override log.dirs=/var/lib/barnabas");
+        var daemon = new DaemonOption(ServerKind.Broker);
         arguments.AddTo(command);
-        command.SetAction((parsed, cancellation) => RunAsync(arguments, parsed, cancellation));
+        command.Add(daemon.Option);
+        command.SetAction((parsed, cancellation) => daemon.IsSet(parsed) ? daemon.StartAsync(parsed, cancellation) : RunAsync(arguments, parsed, cancellation));
         return command;
     }
 
@@ -30,15 +33,10 @@ internal static class ServerStartCommand
         var container = arguments.Container(parsed);
         using var logging = ConsoleLogging.Create(container?.GetValueOrDefault(ContainerEnvironment.RootLogLevel));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
+        using var signals = new StopListener(() =>
         {
-            signal.Cancel = true;
             stop.Cancel();
-        });
-        using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal =>
-        {
-            signal.Cancel = true;
-            stop.Cancel();
+            return true;
         });
         try
         {
@@ -50,14 +48,11 @@ internal static class ServerStartCommand
             await using var otlp = configuration.Monitoring.OtlpEndpoint is "" ? null : PushMetrics(broker, logging);
             if (http is not null)
             {
-                Console.WriteLine($"The console is at {await http.AttachAsync(broker)}");
+                Console.WriteLine(await http.AttachAsync(broker));
             }
 
-            foreach (var listener in broker.Listeners)
-            {
-                Console.WriteLine($"Barnabas listens on {listener}");
-            }
-
+            // In one write, so that whoever waits for the first line finds all of them.
+            Console.Write(string.Concat(broker.Listeners.Select(static listener => $"{ServerKind.Broker.Ready}{listener}{Environment.NewLine}")));
             if (container is not null)
             {
                 // Words of Apache Kafka's log, for which Testcontainers and many scripts wait.

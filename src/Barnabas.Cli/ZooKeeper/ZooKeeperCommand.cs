@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using System.Text;
+using Barnabas.Cli.Processes;
 using Barnabas.Cli.Server;
 using Barnabas.Raft;
 using Barnabas.ZooKeeper.Configuration;
@@ -10,17 +10,18 @@ using Barnabas.ZooKeeper.Shell;
 
 namespace Barnabas.Cli.ZooKeeper;
 
-/// <summary><c>barnabas zookeeper start</c> and <c>barnabas zookeeper shell</c>.</summary>
+/// <summary><c>barnabas zookeeper start</c>, <c>stop</c> and <c>shell</c>.</summary>
 internal static class ZooKeeperCommand
 {
     public static Command Create()
     {
         var file = new Argument<string>("file") { Description = "zookeeper.properties or zoo.cfg." };
-        var start = new Command("start", "Starts a ZooKeeper server in the foreground.\n\nExample:\n  barnabas zookeeper start config/zookeeper.properties") { file };
-        start.SetAction((parsed, _) => StartAsync(parsed.GetRequiredValue(file)));
+        var daemon = new DaemonOption(ServerKind.ZooKeeper);
+        var start = new Command("start", "Starts a ZooKeeper server.\n\nExample:\n  barnabas zookeeper start config/zookeeper.properties") { file, daemon.Option };
+        start.SetAction((parsed, cancellation) => daemon.IsSet(parsed) ? daemon.StartAsync(parsed, cancellation) : StartAsync(parsed.GetRequiredValue(file)));
         // Listed for the help. The shell reads its own arguments, which may look like any flag.
         var shell = new Command("shell", "Reads and writes znodes.\n\nExample:\n  barnabas zookeeper shell localhost:2181 ls /brokers/ids");
-        return new("zookeeper", "Runs a ZooKeeper server, or a shell for one.") { start, shell };
+        return new("zookeeper", "Starts or stops a ZooKeeper server, or runs a shell for one.") { start, new StopCommand(ServerKind.ZooKeeper).Create(), shell };
     }
 
     public static async Task<int> ShellAsync(string[] arguments)
@@ -41,7 +42,8 @@ internal static class ZooKeeperCommand
     {
         using var logging = ConsoleLogging.Create();
         var signalled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using PosixSignalRegistration terminated = StopOn(PosixSignal.SIGTERM), interrupted = StopOn(PosixSignal.SIGINT);
+        // A second signal kills the process, which loses nothing.
+        using var signals = new StopListener(signalled.TrySetResult);
         try
         {
             var configuration = ZooKeeperConfiguration.Read(file, Environment.GetEnvironmentVariable);
@@ -53,7 +55,7 @@ internal static class ZooKeeperCommand
             await using var server = await ZooKeeperServer.StartAsync(configuration.Options with { Logger = logging.CreateLogger("ZooKeeper") });
             foreach (var endpoint in server.Endpoints)
             {
-                Console.WriteLine($"ZooKeeper listens on {(endpoint.Host is "" ? "*" : endpoint.Host)}:{endpoint.Port} ({endpoint.Name})");
+                Console.WriteLine($"{ServerKind.ZooKeeper.Ready}{(endpoint.Host is "" ? "*" : endpoint.Host)}:{endpoint.Port} ({endpoint.Name})");
             }
 
             ServiceManager.TellReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"));
@@ -65,8 +67,5 @@ internal static class ZooKeeperCommand
             Console.Error.WriteLine($"barnabas: {failure.Message}");
             return 1;
         }
-
-        // A second signal ends the process at once, which loses nothing.
-        PosixSignalRegistration StopOn(PosixSignal signal) => PosixSignalRegistration.Create(signal, context => context.Cancel = signalled.TrySetResult());
     }
 }

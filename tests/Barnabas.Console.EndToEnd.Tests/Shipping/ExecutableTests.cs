@@ -78,6 +78,10 @@ public sealed class ExecutableTests(ShopInBrowser shop)
             Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
             Assert.DoesNotMatch(@"Barnabas\.Console\.dll|DependencyInjection\.dll|libcrypto", await File.ReadAllTextAsync($"/proc/{off.Process.Id}/maps"));
 
+            using var optional = await NodeProcess.StartAsync([$"{plain}/dotnet", Program], "barnabas.http.listener=auto:0");
+            Assert.NotNull(optional.BootstrapServers);
+            Assert.Null(optional.ConsoleUrl);
+
             using var on = await NodeProcess.StartAsync([$"{plain}/dotnet", Program], ConsoleOn);
             Assert.Null(on.BootstrapServers);
             Assert.Contains("Install aspnetcore-runtime-", await on.Errors);

@@ -14,12 +14,13 @@ public sealed class LocalNodeTests : LocalClusterTestBase
     [Fact]
     public async Task Three_nodes_start_die_and_come_back()
     {
-        int port = Ports.NextRow(6);
+        int port = Ports.NextRow(9);
         try
         {
             string started = (await RunAsync($"start --first-port {port}")).Succeeded().Out;
             Assert.Contains("Nodes 1, 2, 3 started.", started);
             Assert.Contains($"localhost:{port},localhost:{port + 1},localhost:{port + 2}", started);
+            Assert.Contains($"The console is at http://127.0.0.1:{port + 6} (also http://127.0.0.1:{port + 7}, ", started);
             await using (var admin = new AdminClient(new AdminOptions { BootstrapServers = $"localhost:{port}" }))
             {
                 (await admin.CreateTopicsAsync([new NewTopic("orders", 1, null)])).EnsureSuccess();
@@ -80,7 +81,7 @@ public sealed class LocalNodeTests : LocalClusterTestBase
     [Fact]
     public async Task Node_that_cannot_start_says_why()
     {
-        int port = Ports.NextRow(2);
+        int port = Ports.NextRow(3);
         var node = LocalCluster.Create(Cluster, nodes: 1, port).Nodes[0];
         await File.AppendAllTextAsync(LocalNode.ConfigurationFileOf(node.DirectoryPath), "authorizer.class.name=org.example.Guard\n");
         string error = (await RunAsync("start")).Failed().Error;

@@ -20,6 +20,16 @@ public sealed class ServerPropertiesTests : IDisposable
     }
 
     [Fact]
+    public void Console_is_on_by_default_only_without_a_file_and_outside_a_container()
+    {
+        const string Key = "barnabas.http.listener";
+        Assert.Equal("auto", ServerProperties.Read(null, [], environment: null)[Key]);
+        Assert.Equal("", ServerProperties.Read(null, [$"{Key}="], environment: null)[Key]);
+        Assert.DoesNotContain(Key, ServerProperties.Read(_file, [], environment: null));
+        Assert.DoesNotContain(Key, ServerProperties.Read(null, [], new Dictionary<string, string>()));
+    }
+
+    [Fact]
     public void Directory_that_is_named_takes_the_place_of_the_users() =>
         Assert.Equal(["/srv/kafka"], BrokerConfiguration.Parse(ServerProperties.Read(null, ["log.dir=/srv/kafka"], environment: null)).LogDirs);
 

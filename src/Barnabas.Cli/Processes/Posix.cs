@@ -1,0 +1,29 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace Barnabas.Cli.Processes;
+
+/// <summary>What .NET lacks for daemons on Linux and macOS. Stateless.</summary>
+internal static partial class Posix
+{
+    private const int SigTerm = 15;
+
+    /// <summary>.NET cannot redirect a child's output to a file. The shell becomes the command, which keeps its process id.</summary>
+    private const string Redirect = """trap '' HUP; log=$1; shift; exec "$@" </dev/null >>"$log" 2>&1""";
+
+    /// <summary>Starts a command that appends its output to a file.</summary>
+    public static Process Start(IEnumerable<string> command, string log) =>
+        Process.Start(new ProcessStartInfo("/bin/sh", ["-c", Redirect, "sh", log, .. command]) { Environment = { [Daemon.LogVariable] = log } })!;
+
+    /// <summary>Leaves the terminal's session, so that Ctrl-C there does not reach this process. It fails only if the process leads a group of its own.</summary>
+    public static void LeaveTerminal() => _ = SetSid();
+
+    /// <summary>Sends SIGTERM. Returns the reason if that fails.</summary>
+    public static string? Terminate(int id) => Kill(id, SigTerm) == 0 ? null : Marshal.GetLastPInvokeErrorMessage();
+
+    [LibraryImport("libc", EntryPoint = "setsid")]
+    private static partial int SetSid();
+
+    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
+    private static partial int Kill(int id, int signal);
+}

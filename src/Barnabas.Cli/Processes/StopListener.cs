@@ -1,0 +1,55 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+
+namespace Barnabas.Cli.Processes;
+
+/// <summary>
+/// Lets the server in this process be found and stopped cleanly: by SIGTERM, by Ctrl-C, and by a named event on Windows, where one process cannot send a
+/// signal to another. Lives as long as the server.
+/// </summary>
+internal sealed class StopListener : IDisposable
+{
+    private readonly PosixSignalRegistration _terminated, _interrupted;
+    private readonly EventWaitHandle? _event;
+    private readonly RegisteredWaitHandle? _wait;
+
+    /// <param name="stop">Begins the stop. If it returns false, a signal kills the process.</param>
+    public StopListener(Func<bool> stop)
+    {
+        _terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => signal.Cancel = stop());
+        _interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = stop());
+        string? name = null;
+        if (OperatingSystem.IsWindows())
+        {
+            // Global, so that another login of this user reaches it. Random, so that no other user can create it first.
+            name = $@"Global\barnabas-stop-{RandomNumberGenerator.GetHexString(32)}";
+            _event = new(initialState: false, EventResetMode.ManualReset, name);
+            _wait = ThreadPool.RegisterWaitForSingleObject(_event, (_, _) => stop(), null, Timeout.Infinite, executeOnlyOnce: true);
+        }
+
+        if (!OperatingSystem.IsLinux())
+        {
+            Register(name);
+        }
+    }
+
+    public void Dispose()
+    {
+        _terminated.Dispose();
+        _interrupted.Dispose();
+        _wait?.Unregister(null);
+        _event?.Dispose();
+    }
+
+    private static void Register(string? stopEvent)
+    {
+        try
+        {
+            ServerRegistry.OfThisUser.Register(Environment.GetCommandLineArgs().Skip(1), stopEvent);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine($"The stop command will not find this server, process {Environment.ProcessId}: {e.Message}");
+        }
+    }
+}
