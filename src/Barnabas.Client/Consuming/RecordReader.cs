@@ -42,7 +42,7 @@ internal sealed class RecordReader<TKey, TValue>(
                     return Deserialize(_open);
                 }
             }
-            catch (RecordDeserializationException)
+            catch
             {
                 Rewind(_open, _beforeLast);
                 _open = null;
@@ -105,9 +105,10 @@ internal sealed class RecordReader<TKey, TValue>(
                 Consume(records, records.Position, isUsedUp);
                 (positions ??= []).Add((records.Asked.Partition, records.Position));
             }
-            catch (RecordDeserializationException)
+            catch
             {
-                // The position stays at the record, so it is fetched again unless the application seeks past it.
+                // Whatever went wrong, the position stays at the record, so it is fetched again unless the application seeks past it. The records that
+                // were read so far count as consumed and must be returned; a failure that lasts is thrown by a later call.
                 Rewind(records, before);
                 if (read is null)
                 {

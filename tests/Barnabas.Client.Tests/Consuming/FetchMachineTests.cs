@@ -6,6 +6,7 @@ using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Serialization;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Client.Tests.Consuming;
@@ -34,6 +35,24 @@ public sealed class FetchMachineTests
 
         world.Settle();
         world.CheckAllRead();
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    [InlineData(4, true)]
+    public void No_record_of_any_partition_is_lost_if_opening_a_batch_fails_with_any_exception(int seed, bool readsOneByOne)
+    {
+        var world = new World(seed) { FailsToOpen = true, ReadsOneByOne = readsOneByOne };
+        for (int step = 0; step < 1000; step++)
+        {
+            world.Step();
+        }
+
+        world.Settle();
+        world.CheckAllRead();
+        Assert.NotEqual(0, world.FailedPolls);
     }
 
     /// <summary>A request for partitions that have nothing new waits at the broker, for as long as fetch.max.wait.ms; no other goes there meanwhile.</summary>
@@ -70,7 +89,7 @@ public sealed class FetchMachineTests
         {
             _random = new(seed);
             _options = new() { MaxPollRecords = 7, MaxPartitionFetchBytes = 300, AutoOffsetReset = AutoOffsetReset.Earliest };
-            _machine = new(_assignment, _options);
+            _machine = new(_assignment, _options) { OpenBatch = OpenBatch };
             _reader = new(_assignment, _machine, _options, new Text(), new Text(), static () => { });
             foreach (string topic in Topics)
             {
@@ -88,6 +107,12 @@ public sealed class FetchMachineTests
                 state.Seek(new(0));
             }
         }
+
+        public bool FailsToOpen { get; init; }
+
+        public bool ReadsOneByOne { get; init; }
+
+        public int FailedPolls { get; private set; }
 
         private ClusterView View
         {
@@ -282,10 +307,38 @@ public sealed class FetchMachineTests
             }
         }
 
+        private BatchRecords OpenBatch(ReadOnlyMemory<byte> bytes, int maxBytes) =>
+            FailsToOpen && _random.Next(5) == 0 ? throw new InsufficientMemoryException() : BatchRecords.Open(bytes, maxBytes);
+
+        /// <summary>Reads as an application does that logs an error and polls again.</summary>
+        private List<ConsumerRecord<string?, string?>> Read()
+        {
+            List<ConsumerRecord<string?, string?>> read = [];
+            try
+            {
+                if (!ReadsOneByOne)
+                {
+                    read.AddRange(_reader.Read() ?? ConsumerRecords<string?, string?>.Empty);
+                }
+
+                while (ReadsOneByOne && read.Count < _options.MaxPollRecords && _reader.Next() is { } record)
+                {
+                    read.Add(record);
+                }
+            }
+            catch (InsufficientMemoryException)
+            {
+                FailedPolls++;
+            }
+
+            _reader.Settle(isDone: true);
+            return read;
+        }
+
         private void Poll()
         {
             Assert.Null(_machine.TakeFailure());
-            var read = _reader.Read() ?? ConsumerRecords<string?, string?>.Empty;
+            var read = Read();
             Assert.InRange(read.Count, 0, _options.MaxPollRecords);
             foreach (var record in read)
             {

@@ -3,6 +3,7 @@ using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 
 namespace Barnabas.Client.Consuming.Fetching;
 
@@ -25,6 +26,9 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     private readonly HashSet<int> _withFullBuffers = [];
     private readonly LinkedList<FetchedRecords> _buffer = new();
     private readonly PollFailures _failures = new(assignment);
+
+    /// <summary>Decompresses batches. Tests replace it to fail in ways that no data can cause.</summary>
+    public FetchedRecords.BatchOpener OpenBatch { get; init; } = BatchRecords.Open;
 
     /// <summary>The requests to send now. Each must be reported back by <see cref="OnResponse"/> or <see cref="OnFailure"/>.</summary>
     public List<PlannedFetch> Plan(ClusterView view, long nowMs)
@@ -249,7 +253,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
 
         try
         {
-            var fetched = FetchedRecords.Of(answer, asked, data, options);
+            var fetched = FetchedRecords.Of(answer, asked, data, options, OpenBatch);
             state.Fetched(fetched?.End ?? state.FetchPosition, data.HighWatermark, data.LastStableOffset, data.LogStartOffset);
             state.EndsWithBuffer = false;
             if (fetched is not { } some)
@@ -262,9 +266,15 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
             assignment.MoveToEnd(asked.Partition);
             return FetchOutcome.WakePoll;
         }
-        catch (KafkaException e)
+        catch (InvalidRecordsException e)
         {
-            return Report(state, e, nowMs);
+            return Report(state, new RecordDeserializationException(asked.Partition, asked.Offset, "record batch", e), nowMs);
+        }
+        catch (Exception e)
+        {
+            // Such as a lack of memory. The data may be sound, so the error does not advise skipping it.
+            string message = $"The records of {asked.Partition} at offset {asked.Offset} could not be opened, and will be fetched again: {e.Message}";
+            return Report(state, new KafkaException(ErrorCode.UnknownServerError, message, e), nowMs);
         }
     }
 

@@ -18,22 +18,28 @@ internal sealed class FetchedRecords
     private readonly SharedAnswer _answer;
     private readonly AbortedTransactions? _aborted;
     private readonly bool _checkCrcs;
+    private readonly BatchOpener _open;
     private ReadOnlyMemory<byte> _left;
     private BatchRecords _batch;
     private RecordIterator _records;
     private bool _isOpen;
     private bool _released;
 
-    private FetchedRecords(SharedAnswer answer, AskedPartition asked, ReadOnlyMemory<byte> records, AbortedTransactions? aborted, bool checkCrcs)
+    private FetchedRecords(
+        SharedAnswer answer, AskedPartition asked, ReadOnlyMemory<byte> records, AbortedTransactions? aborted, bool checkCrcs, BatchOpener open)
     {
         _answer = answer;
         Asked = asked;
         _left = records;
         _aborted = aborted;
         _checkCrcs = checkCrcs;
+        _open = open;
         Position = new(asked.Offset, asked.LastFetchedEpoch < 0 ? null : asked.LastFetchedEpoch);
         answer.Share();
     }
+
+    /// <inheritdoc cref="BatchRecords.Open"/>
+    public delegate BatchRecords BatchOpener(ReadOnlyMemory<byte> bytes, int maxBytes);
 
     public AskedPartition Asked { get; }
 
@@ -45,12 +51,14 @@ internal sealed class FetchedRecords
     public ref readonly Record Current => ref _records.Current;
 
     /// <summary>The partition's records and the position after the last of them; null if the answer has no complete batch.</summary>
-    public static (FetchedRecords Records, Position End)? Of(SharedAnswer answer, AskedPartition asked, FetchResponse.PartitionData data, ConsumerOptions options)
+    /// <exception cref="InvalidRecordsException">The data does not begin with a batch or a readable message.</exception>
+    public static (FetchedRecords Records, Position End)? Of(
+        SharedAnswer answer, AskedPartition asked, FetchResponse.PartitionData data, ConsumerOptions options, BatchOpener open)
     {
         ReadOnlyMemory<byte> bytes = data.Records.IsNull ? default : data.Records.Memory;
         if (LegacyConverter.IsLegacy(bytes.Span))
         {
-            bytes = LegacyConverter.UpConvert(WholeMessages(bytes), MaxBatchBytes);
+            bytes = LegacyRecords.Convert(bytes, MaxBatchBytes);
         }
 
         var batches = new RecordBatchEnumerator(bytes.Span);
@@ -64,15 +72,15 @@ internal sealed class FetchedRecords
         {
             return batches.Fault is RecordBatchFault.None or RecordBatchFault.Incomplete
                 ? null
-                : throw new RecordDeserializationException(asked.Partition, asked.Offset, "record batch", new InvalidRecordsException($"The data is not a record batch: {batches.Fault}."));
+                : throw new InvalidRecordsException($"The data is not a record batch: {batches.Fault}.");
         }
 
         bool filters = options.IsolationLevel == IsolationLevel.ReadCommitted;
-        var records = new FetchedRecords(answer, asked, bytes[..batches.Position], filters ? new(data.AbortedTransactions ?? []) : null, options.CheckCrcs);
+        var records = new FetchedRecords(answer, asked, bytes[..batches.Position], filters ? new(data.AbortedTransactions ?? []) : null, options.CheckCrcs, open);
         return (records, after.Offset > asked.Offset ? after : records.Position);
     }
 
-    /// <summary>Moves to the next record for the application; false at the end.</summary>
+    /// <summary>Moves to the next record for the application; false at the end. After any exception the rest must be dropped and fetched again.</summary>
     /// <exception cref="RecordDeserializationException">The batch at <see cref="Position"/> is damaged.</exception>
     public bool MoveNext()
     {
@@ -112,23 +120,6 @@ internal sealed class FetchedRecords
         }
     }
 
-    private static ReadOnlyMemory<byte> WholeMessages(ReadOnlyMemory<byte> bytes)
-    {
-        int end = 0;
-        while (bytes.Length - end >= RecordBatchHeader.LogOverhead)
-        {
-            int size = System.Buffers.Binary.BinaryPrimitives.ReadInt32BigEndian(bytes.Span[(end + sizeof(long))..]);
-            if (size < 0 || size > bytes.Length - end - RecordBatchHeader.LogOverhead)
-            {
-                break;
-            }
-
-            end += RecordBatchHeader.LogOverhead + size;
-        }
-
-        return bytes[..end];
-    }
-
     private bool TryOpen()
     {
         while (!_left.IsEmpty)
@@ -148,7 +139,7 @@ internal sealed class FetchedRecords
             }
             else if (_aborted?.Contains(header) != true)
             {
-                _batch = BatchRecords.Open(bytes, MaxBatchBytes);
+                _batch = _open(bytes, MaxBatchBytes);
                 _records = _batch.GetEnumerator();
                 return _isOpen = true;
             }
@@ -168,7 +159,7 @@ internal sealed class FetchedRecords
 
         // Opens the transactions that began before this marker, some of them perhaps within this answer, so that the marker can close its own.
         _aborted.Contains(new RecordBatchHeader(bytes.Span));
-        using BatchRecords batch = BatchRecords.Open(bytes, MaxBatchBytes);
+        using BatchRecords batch = _open(bytes, MaxBatchBytes);
         foreach (Record record in batch)
         {
             if (ControlRecords.TypeOf(record) == ControlRecordType.Abort)

@@ -5,6 +5,7 @@ using Barnabas.Client.Serialization;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Records.Legacy;
 using Barnabas.Testing.Fakes;
 
 namespace Barnabas.Client.Tests.Consuming.Scripted;
@@ -84,6 +85,47 @@ public sealed class PoisonTests : ScriptedConsumers
         consumer.Seek(T0, 3);
         Assert.Equal(4, (await Time.RunAsync(consumer.PollAsync(LongPoll, TestContext.Current.CancellationToken).AsTask()))[0].Value);
     }
+
+    [Fact]
+    public async Task Damaged_message_of_an_old_format_is_named_after_the_records_before_it()
+    {
+        Write(Partition, "a", "b", "c", "d", "e");
+        SendOldFormat(below: 5, damaged: 3);
+        await using var consumer = Reader();
+
+        Assert.Equal(["a", "b", "c"], await ReadAsync(consumer, 3));
+        Assert.Equal(3, (await FailAsync<RecordDeserializationException>(consumer)).Offset);
+        consumer.Seek(T0, 4);
+        Assert.Equal(["e"], await ReadAsync(consumer, 1));
+    }
+
+    [Fact]
+    public async Task Batches_behind_messages_of_an_old_format_are_read()
+    {
+        Write(Partition, "a", "b", "c", "d");
+        SendOldFormat(below: 2, damaged: -1);
+        await using var consumer = Reader();
+
+        Assert.Equal(["a", "b", "c", "d"], await ReadAsync(consumer, 4));
+    }
+
+    /// <summary>Turns the batches below an offset into messages of format 1 in every response, and changes the last byte of one.</summary>
+    private void SendOldFormat(long below, long damaged) => Cluster.On(ApiKey.Fetch, FakeReply.Change<FetchResponse>(response =>
+    {
+        foreach (var partition in response.Responses.SelectMany(static topic => topic.Partitions).Where(static partition => partition.Records.Length > 0))
+        {
+            List<byte> bytes = [];
+            for (ReadOnlyMemory<byte> rest = partition.Records.Memory; !rest.IsEmpty; rest = rest[RecordFrames.SizeOfFirst(rest.Span)..])
+            {
+                byte[] batch = rest[..RecordFrames.SizeOfFirst(rest.Span)].ToArray();
+                long offset = new RecordBatchHeader(batch).BaseOffset;
+                bytes.AddRange(offset < below ? LegacyConverter.DownConvert(batch, magic: 1, offset, maxBytes: 1000) : batch);
+                bytes[^1] ^= (byte)(offset == damaged ? 1 : 0);
+            }
+
+            partition.Records = new(bytes.ToArray());
+        }
+    }));
 
     /// <summary>Changes the checksum of the batch at the offset in every answer.</summary>
     private void Damage(long offset) => Cluster.On(ApiKey.Fetch, FakeReply.Change<FetchResponse>(response =>
