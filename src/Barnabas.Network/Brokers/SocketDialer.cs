@@ -7,8 +7,8 @@ using Barnabas.Network.Connecting;
 namespace Barnabas.Network.Brokers;
 
 /// <summary>
-/// Opens TCP connections. Tries every address of a host name (<c>client.dns.lookup=use_all_dns_ips</c>), each with the full connection timeout, so that a dead
-/// address does not hide the others. The address that worked last comes first. Thread-safe.
+/// Opens TCP connections. Tries every address of a host name (<c>client.dns.lookup=use_all_dns_ips</c>) in an <see cref="AddressRace"/>, each with the full
+/// connection timeout. The address that worked last comes first. Thread-safe.
 /// </summary>
 /// <param name="time">For timeouts.</param>
 /// <param name="resolve">Looks up the addresses of a host name.</param>
@@ -23,39 +23,32 @@ internal sealed class SocketDialer(TimeProvider time, Func<string, CancellationT
 
     public async Task<KafkaConnection> ConnectAsync(string host, int port, KafkaConnectionOptions options, CancellationToken cancellation)
     {
-        Exception? failure = null;
-        foreach (IPAddress address in await AddressesAsync(host, port, options, cancellation).ConfigureAwait(false))
+        try
         {
-            try
-            {
-                KafkaConnection connection = await KafkaConnection.ConnectAsync(host, new IPEndPoint(address, port), options, time, cancellation).ConfigureAwait(false);
-                _answered[host] = address;
-                return connection;
-            }
-            catch (Exception e) when (e is SocketException or TimeoutException)
-            {
-                failure = e;
-            }
+            var (address, connection) = await AddressRace.RunAsync(
+                await AddressesAsync(host, options, cancellation).ConfigureAwait(false),
+                (candidate, lost) => KafkaConnection.ConnectAsync(host, new IPEndPoint(candidate, port), options, time, lost),
+                static unwanted => unwanted.DisposeAsync(),
+                options.Threads,
+                time,
+                cancellation).ConfigureAwait(false);
+            _answered[host] = address;
+            return connection;
         }
-
-        throw new IOException($"Cannot connect to {host}:{port}: {failure?.Message ?? "the name has no address."}", failure);
+        catch (Exception e) when (e is SocketException or TimeoutException)
+        {
+            throw new IOException($"Cannot connect to {host}:{port}: {e.Message}", e);
+        }
     }
 
-    private async Task<IEnumerable<IPAddress>> AddressesAsync(string host, int port, KafkaConnectionOptions options, CancellationToken cancellation)
+    private async Task<IPAddress[]> AddressesAsync(string host, KafkaConnectionOptions options, CancellationToken cancellation)
     {
         if (IPAddress.TryParse(host, out IPAddress? literal))
         {
             return [literal];
         }
 
-        try
-        {
-            IPAddress[] found = await resolve(host, cancellation).WaitAsync(options.ConnectTimeout, time, cancellation).ConfigureAwait(false);
-            return found.OrderByDescending(address => address.Equals(_answered.GetValueOrDefault(host)));
-        }
-        catch (Exception e) when (e is SocketException or TimeoutException)
-        {
-            throw new IOException($"Cannot connect to {host}:{port}: {e.Message}", e);
-        }
+        IPAddress[] found = await resolve(host, cancellation).WaitAsync(options.ConnectTimeout, time, cancellation).ConfigureAwait(false);
+        return [.. found.OrderByDescending(address => address.Equals(_answered.GetValueOrDefault(host)))];
     }
 }

@@ -5,20 +5,21 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Network.Serving;
 
-/// <summary>One listening socket: bound on creation, and accepting from <see cref="RunAsync"/> until it is disposed. Owned by its accept loop.</summary>
+/// <summary>
+/// One listener: bound on creation, and accepting from <see cref="RunAsync"/> until it is disposed. <c>localhost</c> stands for both 127.0.0.1 and ::1,
+/// because clients on Windows and macOS try ::1 first. Owned by its accept loop.
+/// </summary>
 internal sealed class Acceptor : IAcceptor
 {
     private static readonly TimeSpan DelayAfterFailure = TimeSpan.FromMilliseconds(100);
 
-    private readonly Socket _socket;
-    private readonly Pacing? _pacing;
+    private readonly ListeningSockets _sockets;
     private readonly SocketServerOptions _options;
     private readonly CancellationTokenSource _stopped = new();
 
-    private Acceptor(Socket socket, ListenerEndpoint endpoint, SocketServerOptions options)
+    private Acceptor(ListeningSockets sockets, ListenerEndpoint endpoint, SocketServerOptions options)
     {
-        _socket = socket;
-        _pacing = Pacing.TakeFrom(socket);
+        _sockets = sockets;
         _options = options;
         Endpoint = endpoint;
     }
@@ -28,28 +29,15 @@ internal sealed class Acceptor : IAcceptor
     /// <exception cref="SocketException">The address is in use or does not belong to this machine, or the host name is unknown.</exception>
     public static Acceptor Bind(ListenerEndpoint endpoint, SocketServerOptions options)
     {
-        Socket? socket = null;
         try
         {
             IPAddress address = AddressOf(endpoint.Host);
-            socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            if (address.Equals(IPAddress.IPv6Any))
-            {
-                socket.DualMode = true;
-            }
-
-            // Set before listening, because accepted sockets inherit the buffer size, and TCP negotiates the window scale with the first packet.
-            if (options.SocketReceiveBufferBytes >= 0)
-            {
-                socket.ReceiveBufferSize = options.SocketReceiveBufferBytes;
-            }
-
-            socket.Bind(new IPEndPoint(address, endpoint.Port));
-            return new Acceptor(socket, endpoint with { Port = ((IPEndPoint)socket.LocalEndPoint!).Port }, options);
+            bool isLocalhost = "localhost".Equals(endpoint.Host, StringComparison.OrdinalIgnoreCase) && address.Equals(IPAddress.Loopback);
+            var sockets = ListeningSockets.Bind(address, isLocalhost ? IPAddress.IPv6Loopback : null, endpoint.Port, options.SocketReceiveBufferBytes);
+            return new Acceptor(sockets, endpoint with { Port = sockets.Port }, options);
         }
         catch (SocketException failure)
         {
-            socket?.Dispose();
             throw ListenFailure.Of(endpoint, failure);
         }
     }
@@ -58,7 +46,7 @@ internal sealed class Acceptor : IAcceptor
     {
         try
         {
-            _socket.Listen(_options.SocketListenBacklogSize);
+            _sockets.Listen(_options.SocketListenBacklogSize);
         }
         catch (SocketException failure)
         {
@@ -68,6 +56,11 @@ internal sealed class Acceptor : IAcceptor
 
     public async Task RunAsync(ConnectionQuotas quotas, Action<ListenerEndpoint, Transport> accepted, TimeProvider time, ILogger logger)
     {
+        if (_sockets.IsSecondTaken)
+        {
+            logger.IPv6LoopbackTaken(Endpoint.Name, Endpoint.Port);
+        }
+
         while (!_stopped.IsCancellationRequested)
         {
             try
@@ -79,7 +72,7 @@ internal sealed class Acceptor : IAcceptor
                     continue;
                 }
 
-                Socket socket = await _socket.AcceptAsync(_stopped.Token).ConfigureAwait(false);
+                Socket socket = await _sockets.AcceptAsync(_stopped.Token).ConfigureAwait(false);
                 if (Configure(socket) is { } transport)
                 {
                     accepted(Endpoint, transport);
@@ -92,7 +85,7 @@ internal sealed class Acceptor : IAcceptor
             }
             catch (Exception) when (_stopped.IsCancellationRequested)
             {
-                return;
+                break;
             }
             catch (Exception e)
             {
@@ -101,12 +94,14 @@ internal sealed class Acceptor : IAcceptor
                 await Task.Delay(DelayAfterFailure, time).ConfigureAwait(false);
             }
         }
+
+        await _sockets.CloseUnclaimedAsync().ConfigureAwait(false);
     }
 
     public void Dispose()
     {
         _stopped.Cancel();
-        _socket.Dispose();
+        _sockets.Dispose();
     }
 
     private SocketTransport? Configure(Socket socket)
@@ -120,8 +115,10 @@ internal sealed class Acceptor : IAcceptor
                 socket.SendBufferSize = _options.SocketSendBufferBytes;
             }
 
-            _pacing?.GiveBack(socket);
-            return new SocketTransport(socket);
+            _sockets.Pacing?.GiveBack(socket);
+
+            // ACLs and quotas for 127.0.0.1 must cover every client of localhost, whichever address its system prefers.
+            return new SocketTransport(socket, reportsIPv4Loopback: _sockets.HasSecond);
         }
         catch (SocketException)
         {

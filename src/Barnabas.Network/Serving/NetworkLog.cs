@@ -40,4 +40,9 @@ internal static partial class NetworkLog
 
     [LoggerMessage(12, LogLevel.Error, "The periodic check for idle connections failed, and will run again")]
     public static partial void SweepFailed(this ILogger logger, Exception exception);
+
+    [LoggerMessage(13, LogLevel.Warning,
+        "Listener {Listener} listens only on 127.0.0.1, because another process has port {Port} on ::1. Clients of localhost may reach that process: stop it, "
+        + "or choose another port")]
+    public static partial void IPv6LoopbackTaken(this ILogger logger, string listener, int port);
 }

@@ -16,6 +16,12 @@ internal static unsafe partial class NativeSocket
 
     public static bool IsAvailable { get; } = OperatingSystem.IsLinux();
 
+    /// <summary>Whether sendfile exists and takes a 64-bit position. The name sendfile64 is no alternative, because musl does not export it.</summary>
+    public static bool HasSendFile { get; } = IsAvailable
+        && Environment.Is64BitProcess
+        && NativeLibrary.TryLoad("libc", typeof(NativeSocket).Assembly, null, out nint library)
+        && NativeLibrary.TryGetExport(library, "sendfile", out _);
+
     /// <summary>Sends as much as fits into the socket's buffer, without blocking, even if the socket is in blocking mode.</summary>
     public static int Send(SafeSocketHandle socket, ReadOnlySpan<byte> bytes, bool more)
     {
@@ -32,6 +38,6 @@ internal static unsafe partial class NativeSocket
     [LibraryImport("libc", EntryPoint = "send")]
     private static partial nint Send(SafeSocketHandle socket, byte* bytes, nuint count, int flags);
 
-    [LibraryImport("libc", EntryPoint = "sendfile64")]
+    [LibraryImport("libc", EntryPoint = "sendfile")]
     private static partial nint SendFile(SafeSocketHandle socket, SafeFileHandle file, ref long position, nuint count);
 }

@@ -16,15 +16,25 @@ public sealed class SocketTransport : Transport
     private readonly Socket _socket;
 
     public SocketTransport(Socket socket)
+        : this(socket, reportsIPv4Loopback: false)
+    {
+    }
+
+    /// <param name="socket">A connected socket.</param>
+    /// <param name="reportsIPv4Loopback">Whether ::1 is reported as 127.0.0.1.</param>
+    internal SocketTransport(Socket socket, bool reportsIPv4Loopback)
     {
         _socket = socket;
-        LocalEndPoint = Canonical(socket.LocalEndPoint);
-        RemoteEndPoint = Canonical(socket.RemoteEndPoint);
+        LocalEndPoint = Canonical(socket.LocalEndPoint, reportsIPv4Loopback);
+        RemoteEndPoint = Canonical(socket.RemoteEndPoint, reportsIPv4Loopback);
     }
 
     public override EndPoint? LocalEndPoint { get; }
 
     public override EndPoint? RemoteEndPoint { get; }
+
+    /// <summary>If false, file ranges are copied.</summary>
+    internal bool UsesSendFile { get; init; } = NativeSocket.HasSendFile;
 
     public override ValueTask<int> ReceiveAsync(Memory<byte> destination) => _socket.ReceiveAsync(destination, SocketFlags.None);
 
@@ -59,7 +69,7 @@ public sealed class SocketTransport : Transport
 
     public override ValueTask SendAsync(FileRegionSource region)
     {
-        if (!NativeSocket.IsAvailable || region.Handle is null)
+        if (!UsesSendFile || region.Handle is null)
         {
             return base.SendAsync(region);
         }
@@ -92,8 +102,12 @@ public sealed class SocketTransport : Transport
     }
 
     /// <summary>Turns the IPv4-mapped address that a dual-stack listener reports into plain IPv4, the form that quotas and access rules use.</summary>
-    private static EndPoint? Canonical(EndPoint? end) =>
-        end is IPEndPoint { Address.IsIPv4MappedToIPv6: true } mapped ? new IPEndPoint(mapped.Address.MapToIPv4(), mapped.Port) : end;
+    private static EndPoint? Canonical(EndPoint? end, bool reportsIPv4Loopback) => end switch
+    {
+        IPEndPoint { Address.IsIPv4MappedToIPv6: true } mapped => new IPEndPoint(mapped.Address.MapToIPv4(), mapped.Port),
+        IPEndPoint local when reportsIPv4Loopback && local.Address.Equals(IPAddress.IPv6Loopback) => new IPEndPoint(IPAddress.Loopback, local.Port),
+        _ => end,
+    };
 
     private async ValueTask FinishAsync(ValueTask<int> send) => CountSent(await send.ConfigureAwait(false));
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net.Sockets;
 using Barnabas.Client;
 using Barnabas.Client.Clusters;
+using Barnabas.Network.Connecting;
 using Barnabas.Network.Serving;
 
 namespace Barnabas.Tools.Running;
@@ -90,8 +91,7 @@ internal static class BrokerProbe
             {
                 try
                 {
-                    using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-                    await socket.ConnectAsync(address.Host, address.Port, either.Token).ConfigureAwait(false);
+                    using Socket socket = await AddressRace.ConnectAsync(address.Host, address.Port, time, either.Token).ConfigureAwait(false);
                     if (hasTls)
                     {
                         return null;

@@ -1,4 +1,4 @@
-using System.Net.Sockets;
+using Barnabas.Network.Connecting;
 using Barnabas.Network.Transports;
 
 namespace Barnabas.ZooKeeper.Wire;
@@ -8,21 +8,13 @@ internal static class Tcp
 {
     public static async Task<Transport> DialAsync(string host, int port, CancellationToken cancellation)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(host, port, cancellation).ConfigureAwait(false);
-            return new SocketTransport(socket);
+            return new SocketTransport(await AddressRace.ConnectAsync(host, port, TimeProvider.System, cancellation).ConfigureAwait(false));
         }
-        catch (Exception e)
+        catch (ArgumentException e)
         {
-            socket.Dispose();
-            if (e is ArgumentException)
-            {
-                throw new IOException($"{host} is not an address to connect to.", e);
-            }
-
-            throw;
+            throw new IOException($"{host} is not an address to connect to.", e);
         }
     }
 }
