@@ -14,7 +14,7 @@ internal sealed class IndexFile
     public IndexFile(string path, int entrySize)
     {
         Path = path;
-        _bytes = File.ReadAllBytes(path);
+        _bytes = LiveFile.ReadAllBytes(path);
         _entrySize = entrySize;
         BaseOffset = SegmentFile.BaseOffsetOf(path);
     }

@@ -11,7 +11,7 @@ internal static class ProducerSnapshotDump
 
     public static void Run(Dump dump, string path)
     {
-        byte[] bytes = File.ReadAllBytes(path);
+        byte[] bytes = LiveFile.ReadAllBytes(path);
         if (FaultOf(bytes) is { } fault)
         {
             dump.Complain($"Corrupt snapshot {Path.GetFullPath(path)}", fault);

@@ -9,7 +9,7 @@ internal static class TransactionIndexDump
 
     public static void Run(Dump dump, string path)
     {
-        byte[] bytes = File.ReadAllBytes(path);
+        byte[] bytes = LiveFile.ReadAllBytes(path);
         for (int at = 0; at + EntrySize <= bytes.Length; at += EntrySize)
         {
             ReadOnlySpan<byte> entry = bytes.AsSpan(at, EntrySize);

@@ -44,6 +44,7 @@ public static class ToolProcess
 
         using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+        using var console = Utf8Console.Enter();
         var context = new ToolContext(StandardInput(), StandardOutput.Open(), Console.Error)
         {
             IsTerminal = !Console.IsOutputRedirected,
