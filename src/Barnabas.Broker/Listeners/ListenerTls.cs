@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tls;
@@ -10,6 +11,7 @@ namespace Barnabas.Broker.Listeners;
 internal sealed class ListenerTls
 {
     private const string ClientAuthKey = "ssl.client.auth", RulesKey = "ssl.principal.mapping.rules", EngineKey = "ssl.engine.factory.class";
+    private const string ProvidersKey = "security.providers";
 
     private readonly BrokerConfiguration _configuration;
     private readonly ListenerSettings _listener;
@@ -20,14 +22,19 @@ internal sealed class ListenerTls
 
     /// <exception cref="SettingException">A store cannot be used.</exception>
     /// <exception cref="ConfigurationException">A value is invalid.</exception>
-    public ListenerTls(BrokerConfiguration configuration, string name, ListenerTls? previous = null)
+    public ListenerTls(BrokerConfiguration configuration, string name, SystemProperties? properties = null)
     {
         _configuration = configuration;
         _listener = configuration.OfListener(name);
-        _settings = new(key => ConfigTable.Broker.TryFind(key, out _) ? _listener.Text(key) : null, key => _listener.NameOf(key));
+        _settings = new(key => ConfigTable.Broker.TryFind(key, out _) ? _listener.Text(key) : null, key => _listener.NameOf(key), properties);
         if (_settings[EngineKey] is { } engine && !engine.EndsWith(".DefaultSslEngineFactory", StringComparison.Ordinal))
         {
             throw new SettingException($"{_listener.NameOf(EngineKey)} is {engine}, and Java classes cannot be loaded: remove the key, and name the stores instead.");
+        }
+
+        if (configuration.TextOf(ProvidersKey) is { Length: > 0 })
+        {
+            throw new SettingException($"{ProvidersKey} is set, and Java classes cannot be loaded: remove the key, and name the stores instead.");
         }
 
         _fileVersions = _settings.FileVersions();
@@ -42,10 +49,11 @@ internal sealed class ListenerTls
                 Identity ?? throw new SettingException($"Listener {name} has TLS, but no certificate: set {TlsSettings.KeyStore}, or {TlsSettings.KeyPem} and {TlsSettings.ChainPem}."),
                 _trust,
                 _clientAuth,
-                _listener.Protocol.HasSasl ? null : new(_listener.NameOf(RulesKey), _settings[RulesKey] ?? "DEFAULT"),
-                previous?.Server);
+                _listener.Protocol.HasSasl ? null : new(_listener.NameOf(RulesKey), _settings[RulesKey] ?? "DEFAULT"));
         }
     }
+
+    public SystemProperties Properties => _settings.Properties;
 
     public TlsIdentity? Identity { get; }
 
@@ -105,7 +113,7 @@ internal sealed class ListenerTls
     /// <summary>What is probably a mistake, but may work for some clients.</summary>
     public IEnumerable<string> Warnings()
     {
-        if ((Identity?.Certificate.FaultOfDates() is { } dates ? $"The certificate {Identity} {dates}." : FaultBefore(this)) is { } fault)
+        if ((Identity?.FaultAs(TlsRole.Server) is { } own ? $"The certificate {Identity} {own}." : FaultBefore(this)) is { } fault)
         {
             yield return fault;
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Broker.Configuration;
+using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
 using Microsoft.Extensions.Logging;
 
@@ -15,9 +16,11 @@ internal sealed partial class NodeTls
     private readonly Lock _loading = new();
     private readonly CurrentConfiguration _current;
     private readonly ILogger _logger;
+    private readonly SystemProperties? _properties;
 
-    public NodeTls(CurrentConfiguration current, ILogger logger)
+    public NodeTls(CurrentConfiguration current, ILogger logger, SystemProperties? properties = null)
     {
+        _properties = properties;
         _current = current;
         _logger = logger;
         current.Changed += Reload;
@@ -43,7 +46,7 @@ internal sealed partial class NodeTls
     {
         try
         {
-            ListenerTls? next = present.IsOutdatedBy(changed) ? new(changed, name, present) : null;
+            ListenerTls? next = present.IsOutdatedBy(changed) ? new(changed, name, present.Properties) : null;
             return next?.FaultAfter(present) is { } fault ? (null, fault) : (next, null);
         }
         catch (Exception e) when (e is SettingException or ConfigurationException)
@@ -56,7 +59,7 @@ internal sealed partial class NodeTls
     {
         try
         {
-            var tls = new ListenerTls(_current.Value, name);
+            var tls = new ListenerTls(_current.Value, name, _properties);
             return tls.IsBetweenBrokers && tls.FaultBefore(tls) is { } fault ? throw new ConfigurationException(fault) : Announce(name, tls);
         }
         catch (SettingException e)

@@ -84,13 +84,18 @@ internal sealed partial class HttpsLayer
         return _options;
     }
 
-    private SslServerAuthenticationOptions Load() => new()
+    private SslServerAuthenticationOptions Load()
     {
-        ServerCertificateContext = TlsIdentity.Load(_settings)?.CreateContext(null)
-            ?? throw new SettingException($"{HttpAddress.Key} begins with https://, but the node has no certificate: set {TlsSettings.KeyStore}."),
-        EnabledSslProtocols = _settings.Protocols(),
-        CipherSuitesPolicy = _settings.CipherSuites(),
-    };
+        var offer = TlsOffer.Of(_settings, TlsRole.Server);
+        return new()
+        {
+            ServerCertificateContext = TlsIdentity.Load(_settings)?.CreateContext(null)
+                ?? throw new SettingException($"{HttpAddress.Key} begins with https://, but the node has no certificate: set {TlsSettings.KeyStore}."),
+            EnabledSslProtocols = offer.Protocols,
+            CipherSuitesPolicy = offer.CipherSuites,
+            AllowRenegotiation = false,
+        };
+    }
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "The TLS handshake with {Peer} failed: {Reason}")]
     private partial void LogHandshake(EndPoint? peer, string reason);

@@ -3,6 +3,9 @@ namespace Barnabas.Network.Sasl;
 /// <summary>Java's system properties: those given in <c>KAFKA_OPTS</c>, and the built-in ones that JAAS files refer to. Immutable.</summary>
 internal sealed class SystemProperties(IReadOnlyDictionary<string, string> given)
 {
+    /// <summary>The names of the properties that were given.</summary>
+    public IEnumerable<string> Names => given.Keys;
+
     /// <summary>The value of a property; null if it is not set.</summary>
     public string? this[string name] => given.GetValueOrDefault(name) ?? name switch
     {

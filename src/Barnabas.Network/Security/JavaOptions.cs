@@ -10,7 +10,7 @@ internal static class JavaOptions
     public static IReadOnlyDictionary<string, string> Parse(string options)
     {
         Dictionary<string, string> properties = new(StringComparer.Ordinal);
-        foreach (string word in options.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
+        foreach (string word in options.Split([' ', '\t', '\n', '\r'], StringSplitOptions.RemoveEmptyEntries))
         {
             // Files of environment variables often leave their quotes in the value.
             if (word.TrimStart('"', '\'') is ['-', 'D', .. var property])

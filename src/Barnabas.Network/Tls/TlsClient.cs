@@ -11,12 +11,22 @@ namespace Barnabas.Network.Tls;
 internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, TlsTrust trust)
 {
     private readonly SslStreamCertificateContext? _context = identity?.CreateContext(trust.ForContext(announces: false));
-    private readonly CipherSuitesPolicy? _cipherSuites = settings.CipherSuites();
-    private readonly SslProtocols _protocols =
-        settings[TlsSettings.HighestProtocol] == "TLSv1.2" && settings.Protocols().HasFlag(SslProtocols.Tls12) ? SslProtocols.Tls12 : settings.Protocols();
+    private readonly TlsOffer _offer = TlsOffer.Of(settings, TlsRole.Client);
 
     /// <summary>Has the last word on a broker's certificate.</summary>
     public RemoteCertificateValidationCallback? Validation { get; init; }
+
+    /// <summary>Returns the options of one connection. The caller adds the host, and a callback that asks <see cref="TlsTrust"/>.</summary>
+    public SslClientAuthenticationOptions CreateOptions() => new()
+    {
+        ClientCertificateContext = _context,
+        EnabledSslProtocols = _offer.Protocols,
+        CipherSuitesPolicy = _offer.CipherSuites,
+        AllowRenegotiation = false,
+        // .NET keeps sessions for the whole process, where clients with different rights may live side by side.
+        AllowTlsResume = false,
+        CertificateChainPolicy = trust.PolicyFor(TlsRole.Server),
+    };
 
     /// <summary>Shakes hands. Disposing the transport ends the wait.</summary>
     /// <exception cref="AuthenticationException">One end has refused the other, and would do so again.</exception>
@@ -24,18 +34,10 @@ internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, Tls
     public async Task ConnectAsync(TlsTransport transport, string host, int port)
     {
         string? fault = null;
-        var options = new SslClientAuthenticationOptions
-        {
-            TargetHost = host,
-            ClientCertificateContext = _context,
-            EnabledSslProtocols = _protocols,
-            CipherSuitesPolicy = _cipherSuites,
-            AllowRenegotiation = false,
-            // .NET keeps sessions for the whole process, where clients with different rights may live side by side.
-            AllowTlsResume = false,
-            CertificateChainPolicy = trust.PolicyFor(TlsRole.Server, []),
-            RemoteCertificateValidationCallback = (sender, certificate, chain, errors) => (fault = Judge(sender, (X509Certificate2?)certificate, chain, errors, host)) is null,
-        };
+        SslClientAuthenticationOptions options = CreateOptions();
+        options.TargetHost = host;
+        options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+            (fault = Judge(sender, (X509Certificate2?)certificate, chain, errors, host)) is null;
         try
         {
             await transport.ConnectAsync(options, cause => Refused($"{host}:{port}", cause)).ConfigureAwait(false);

@@ -56,6 +56,9 @@ internal sealed record TlsIdentity(X509Certificate2 Certificate, IReadOnlyList<X
         }
     }
 
+    /// <summary>Says what every peer would hold against the certificate itself, unless it is in their trust store; null if nothing.</summary>
+    public string? FaultAs(TlsRole role) => CertificatePolicy.FaultOf(Certificate, role);
+
     public override string ToString() => $"{Certificate.Label} in {Source}";
 
     /// <summary>Returns the certificate with the key; null if the key is that of another one.</summary>

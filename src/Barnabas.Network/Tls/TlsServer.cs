@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -9,36 +8,24 @@ namespace Barnabas.Network.Tls;
 /// <summary>The accepting end of TLS for one listener. A reload replaces it by a new one. Thread-safe.</summary>
 internal sealed class TlsServer
 {
-    private const int MostIssuers = 100;
-
     private readonly TlsSettings _settings;
     private readonly TlsTrust _trust;
     private readonly ClientAuth _clientAuth;
     private readonly PrincipalRules? _rules;
     private readonly SslStreamCertificateContext _context;
-    private readonly SslProtocols _protocols;
-    private readonly CipherSuitesPolicy? _cipherSuites;
-
-    /// <summary>
-    /// The intermediate authorities of accepted clients, by thumbprint. A client that resumes a session is judged again, but does not send them again. They
-    /// only help to build chains, and are not trusted.
-    /// </summary>
-    private readonly ConcurrentDictionary<string, X509Certificate2> _issuers;
+    private readonly TlsOffer _offer;
 
     /// <param name="settings">Versions and cipher suites.</param>
     /// <param name="identity">Shown to clients.</param>
     /// <param name="trust">Judges the certificates of clients.</param>
     /// <param name="clientAuth">Whether they need one.</param>
     /// <param name="rules">Name the user of a certificate; null if SASL names the user.</param>
-    /// <param name="previous">The server that this one replaces, whose sessions may be resumed.</param>
     /// <exception cref="SettingException">A setting cannot be used.</exception>
-    public TlsServer(TlsSettings settings, TlsIdentity identity, TlsTrust trust, ClientAuth clientAuth, PrincipalRules? rules, TlsServer? previous = null)
+    public TlsServer(TlsSettings settings, TlsIdentity identity, TlsTrust trust, ClientAuth clientAuth, PrincipalRules? rules)
     {
         (_settings, _trust, _clientAuth, _rules) = (settings, trust, clientAuth, rules);
         _context = identity.CreateContext(trust.ForContext(announces: clientAuth != ClientAuth.None));
-        _protocols = settings.Protocols();
-        _cipherSuites = settings.CipherSuites();
-        _issuers = previous?._issuers ?? [];
+        _offer = TlsOffer.Of(settings, TlsRole.Server);
     }
 
     /// <summary>Shakes hands, and returns who the client is. Disposing the transport ends the wait.</summary>
@@ -47,11 +34,19 @@ internal sealed class TlsServer
     public async Task<KafkaPrincipal> AcceptAsync(TlsTransport transport, Action<Action> threads)
     {
         (KafkaPrincipal? Principal, string? Fault) verdict = _clientAuth == ClientAuth.None ? (KafkaPrincipal.Anonymous, null) : default;
-        var options = new SslServerAuthenticationOptions { ServerCertificateContext = _context, EnabledSslProtocols = _protocols, CipherSuitesPolicy = _cipherSuites, AllowRenegotiation = false };
-        options.CertificateChainPolicy = _trust.PolicyFor(TlsRole.Client, _issuers.Values);
-        options.ClientCertificateRequired = _clientAuth != ClientAuth.None;
-        options.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-            _clientAuth == ClientAuth.None || (verdict = Judge((X509Certificate2?)certificate, chain)).Principal is not null;
+        var options = new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = _context,
+            EnabledSslProtocols = _offer.Protocols,
+            CipherSuitesPolicy = _offer.CipherSuites,
+            AllowRenegotiation = false,
+            // A client that resumes a session does not send its intermediates again, and .NET shares sessions among all listeners with the same certificate.
+            AllowTlsResume = _clientAuth == ClientAuth.None,
+            CertificateChainPolicy = _trust.PolicyFor(TlsRole.Client),
+            ClientCertificateRequired = _clientAuth != ClientAuth.None,
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
+                _clientAuth == ClientAuth.None || (verdict = Judge((X509Certificate2?)certificate, chain)).Principal is not null,
+        };
         try
         {
             await transport.AcceptAsync(options, threads).ConfigureAwait(false);
@@ -87,11 +82,6 @@ internal sealed class TlsServer
         if (_trust.FaultOf(chain, TlsRole.Client) is { } fault)
         {
             return (null, $"The client's certificate {certificate.Label} {fault}.");
-        }
-
-        foreach (X509ChainElement issuer in chain.ChainElements.Skip(1).SkipLast(1).TakeWhile(_ => _issuers.Count < MostIssuers))
-        {
-            _issuers.GetOrAdd(issuer.Certificate.Thumbprint, _ => X509CertificateLoader.LoadCertificate(issuer.Certificate.RawData));
         }
 
         return _rules is null ? (KafkaPrincipal.Anonymous, null)

@@ -1,13 +1,15 @@
-using System.Net.Security;
 using System.Security.Authentication;
+using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.Network.Tls;
 
 /// <summary>The <c>ssl.*</c> keys of a listener or a client. Immutable.</summary>
 /// <param name="textOf">Returns the value of a key; null if it has none.</param>
 /// <param name="nameOf">Returns the name under which a key was set, for messages.</param>
-internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, string> nameOf)
+/// <param name="properties">Java's <c>-D</c> options; by default those of this process.</param>
+internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, string> nameOf, SystemProperties? properties = null)
 {
     public const string KeyStore = "ssl.keystore.location";
     public const string KeyStorePassword = "ssl.keystore.password";
@@ -32,12 +34,20 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
 
     private static readonly string[] Files = [KeyStore, TrustStore, KeyFile, ChainFile, TrustedFile];
 
-    public bool ChecksHostName => this[HostCheck] is { } algorithm && !algorithm.Equals("none", StringComparison.OrdinalIgnoreCase);
+    public SystemProperties Properties { get; } = properties ?? new(JavaOptions.OfProcess());
+
+    public bool ChecksHostName => !JavaText.IsBlank(this[HostCheck]) && !Is(HostCheck, "none");
 
     /// <summary>The value of a key; null if it is missing or empty.</summary>
     public string? this[string key] => textOf(key) is { Length: > 0 } text ? text : null;
 
     public string NameOf(string key) => nameOf(key);
+
+    /// <summary>Whether a key holds the name of an algorithm, which Java trims and compares without case.</summary>
+    public bool Is(string key, string name) => JavaText.Trim(this[key] ?? "").Equals(name, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The items of a list, which librdkafka separates by colons.</summary>
+    public string[] ListOf(string key) => [.. (this[key] ?? "").Split(',', ':').Select(JavaText.Trim).Where(static item => item.Length > 0)];
 
     /// <summary>The key for a message, with its value if that is a path.</summary>
     public string Describe(string key) => Files.Contains(key) ? $"{nameOf(key)}={this[key]}" : nameOf(key);
@@ -51,7 +61,7 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
         var set => throw new SettingException($"Both {nameOf(set[0])} and {nameOf(set[1])} are set: remove one of them."),
     };
 
-    /// <summary>The versions to offer. Old files still list those before 1.2, which are skipped as Java skips them.</summary>
+    /// <summary>The enabled versions; both if none is listed. Old files still list those before 1.2, which are skipped as Java skips them.</summary>
     /// <exception cref="SettingException">No version is left.</exception>
     public SslProtocols Protocols()
     {
@@ -60,26 +70,6 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
         return protocols != SslProtocols.None ? protocols : throw new SettingException($"{nameOf(EnabledProtocols)} is {this[EnabledProtocols]}: list TLSv1.2, TLSv1.3 or both.");
 
         SslProtocols IfListed(string name, SslProtocols protocol) => names.Length == 0 || names.Contains(name, StringComparer.OrdinalIgnoreCase) ? protocol : SslProtocols.None;
-    }
-
-    /// <summary>The cipher suites to offer; null leaves them to the system.</summary>
-    /// <exception cref="SettingException">A name is unknown, or the system lets no program choose.</exception>
-    public CipherSuitesPolicy? CipherSuites()
-    {
-        string[] names = ListOf(Ciphers);
-        if (names.Length == 0)
-        {
-            return null;
-        }
-
-        if (OperatingSystem.IsWindows())
-        {
-            throw new SettingException($"{nameOf(Ciphers)} is set, but Windows chooses cipher suites for the whole machine: remove the key.");
-        }
-
-        return new(Array.ConvertAll(names, name => Enum.TryParse(name, ignoreCase: true, out TlsCipherSuite suite)
-            ? suite
-            : throw new SettingException($"{nameOf(Ciphers)} has the unknown suite {name}: use standard names, such as TLS_AES_256_GCM_SHA384.")));
     }
 
     /// <summary>
@@ -100,6 +90,4 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
     }
 
     private static string VersionOf(FileInfo file) => $"{file.LastWriteTimeUtc.Ticks},{file.Length}";
-
-    private string[] ListOf(string key) => (this[key] ?? "").Split([',', ':'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

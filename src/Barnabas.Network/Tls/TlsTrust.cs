@@ -6,8 +6,9 @@ using Barnabas.Network.Tls.Stores;
 namespace Barnabas.Network.Tls;
 
 /// <summary>
-/// Decides whether to believe a peer's certificate. As in Java, any certificate of a trust store ends a chain, whether it is a root or not. Nothing is ever
-/// downloaded, neither issuers nor revocation lists. Immutable.
+/// Decides whether to believe a peer's certificate. As in Java, any certificate of a trust store ends a chain, whether it is a root or not. The system builds
+/// the chain and checks its signatures, and <see cref="CertificatePolicy"/> does the rest. Nothing is ever downloaded, neither issuers nor revocation lists.
+/// Immutable.
 /// </summary>
 /// <param name="anchors">The trusted certificates; null for those of the system.</param>
 /// <param name="source">The key and the file, for messages.</param>
@@ -15,8 +16,13 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
 {
     private const X509ChainStatusFlags NotAnchored = X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain;
 
+    /// <summary>For a private authority <see cref="CertificatePolicy"/> decides on these, because the systems disagree with Java and with each other.</summary>
+    private const X509ChainStatusFlags LeftToPolicy = X509ChainStatusFlags.NotValidForUsage | X509ChainStatusFlags.HasWeakSignature;
+
     /// <summary>A longer list of names would not fit into the handshake messages that clients accept.</summary>
     private const int MostAnnounced = 64;
+
+    private readonly X509Certificate2[] _intermediates = [.. anchors?.Where(static anchor => anchor.Subject != anchor.Issuer) ?? []];
 
     public bool IsOfSystem => anchors is null;
 
@@ -24,6 +30,15 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
     public static TlsTrust Load(TlsSettings settings)
     {
         string? key = settings.OneOf(TlsSettings.TrustStore, TlsSettings.TrustedPem, TlsSettings.TrustedFile);
+        if (key is null)
+        {
+            JavaTlsOptions.RequireTrustInFile(settings.Properties);
+            if (JavaTlsOptions.DefaultsOf(settings.Properties) is { } defaults && defaults[TlsSettings.TrustStore] is not null)
+            {
+                return Load(defaults);
+            }
+        }
+
         if (key is null || settings[TlsSettings.TrustedFile] == TlsSettings.SystemTrust)
         {
             return new(null, settings.NameOf(TlsSettings.TrustStore));
@@ -42,24 +57,26 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
         anchors is null ? null : SslCertificateTrust.CreateForX509Collection([.. anchors], announces && anchors.Count <= MostAnnounced && !OperatingSystem.IsWindows());
 
     /// <summary>Returns a new policy for the chain of one peer.</summary>
-    public X509ChainPolicy PolicyFor(TlsRole peer, IEnumerable<X509Certificate2> issuers)
+    public X509ChainPolicy PolicyFor(TlsRole peer)
     {
         var policy = new X509ChainPolicy
         {
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true,
             TrustMode = anchors is null ? X509ChainTrustMode.System : X509ChainTrustMode.CustomRootTrust,
-            ApplicationPolicy = { new(peer == TlsRole.Server ? "1.3.6.1.5.5.7.3.1" : "1.3.6.1.5.5.7.3.2", null) },
+            ApplicationPolicy = { CertificatePolicy.UsageOf(peer) },
         };
         policy.CustomTrustStore.AddRange(anchors?.ToArray() ?? []);
-        policy.ExtraStore.AddRange(issuers.ToArray());
+        // These come before the peer's certificates, so that a trusted intermediate is preferred to another edition of it with the same key.
+        policy.ExtraStore.AddRange(_intermediates);
         return policy;
     }
 
     /// <summary>Says what a peer with this trust would hold against an identity; null if nothing.</summary>
     public string? FaultOf(TlsIdentity identity, TlsRole role)
     {
-        using var chain = new X509Chain { ChainPolicy = PolicyFor(role, identity.Issuers) };
+        using var chain = new X509Chain { ChainPolicy = PolicyFor(role) };
+        chain.ChainPolicy.ExtraStore.AddRange(identity.Issuers.ToArray());
         chain.Build(identity.Certificate);
         return FaultOf(chain, role);
     }
@@ -68,34 +85,37 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
     public string? FaultOf(X509Chain chain, TlsRole role)
     {
         X509ChainElement[] elements = [.. chain.ChainElements];
-        int anchor = anchors is not null
-            ? Array.FindIndex(elements, element => anchors.Any(trusted => trusted.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span)))
-            : (FlagsOf(chain.ChainStatus) & NotAnchored) == 0 ? elements.Length - 1 : -1;
+        // The system also finds intermediates in stores and caches of its own, whose content depends on earlier connections.
+        X509Certificate2[] path =
+        [
+            .. elements.Select(static element => element.Certificate).TakeWhile((certificate, index) =>
+                index == 0 || anchors is null || Has(anchors, certificate) || Has(chain.ChainPolicy.ExtraStore, certificate)),
+        ];
+        int anchor = anchors is not null ? Array.FindIndex(path, certificate => Has(anchors, certificate))
+            : (FlagsOf(chain.ChainStatus) & NotAnchored) == 0 ? path.Length - 1
+            : -1;
         if (anchor < 0)
         {
-            string issuer = elements is [.., var last] ? DistinguishedName.Quote(last.Certificate.IssuerName) : "an authority";
+            string issuer = path is [.., var last] ? DistinguishedName.Quote(last.IssuerName) : "an authority";
             return anchors is null
                 ? $"comes from {issuer}, which this system does not trust: set {source} to a file with that authority's certificate"
-                : $"comes from {issuer}, which is not in {source}: add that authority's certificate there, or use a certificate from one that is";
+                : $"comes from {issuer}, which is not in {source}: add that authority's certificate there or, if it is an intermediate, to the key store";
+        }
+
+        if (CertificatePolicy.FaultOf(path[..(anchor + 1)], role, isPublic: anchors is null) is { } fault)
+        {
+            return fault;
         }
 
         // Some platforms report a fault only for the chain as a whole.
         X509ChainStatusFlags ofWhole = anchor == elements.Length - 1 ? FlagsOf(chain.ChainStatus) : X509ChainStatusFlags.NoError;
         X509ChainStatusFlags faults = (ofWhole | FlagsOf(elements[..(anchor + 1)].SelectMany(static element => element.ChainElementStatus))) & ~NotAnchored;
-        if (faults == X509ChainStatusFlags.NoError)
-        {
-            return null;
-        }
-
-        if (Array.Find(elements, static element => element.Certificate.FaultOfDates() is not null) is { Certificate: var outdated } found)
-        {
-            return found == elements[0] ? outdated.FaultOfDates() : $"depends on {outdated.Label}, which {outdated.FaultOfDates()}";
-        }
-
-        return faults == X509ChainStatusFlags.NotValidForUsage
-            ? $"is not meant for this use: have it issued with the extended key usage {(role == TlsRole.Server ? "serverAuth" : "clientAuth")}"
-            : $"fails the check against {source} ({faults}): have it issued again by an authority from there";
+        faults &= anchors is null ? faults : anchor == 0 ? X509ChainStatusFlags.NoError : ~LeftToPolicy;
+        return faults == X509ChainStatusFlags.NoError ? null : $"fails the check against {source} ({faults}): have it issued again by an authority from there";
     }
+
+    private static bool Has(IEnumerable<X509Certificate2> certificates, X509Certificate2 wanted) =>
+        certificates.Any(certificate => certificate.RawDataMemory.Span.SequenceEqual(wanted.RawDataMemory.Span));
 
     private static X509ChainStatusFlags FlagsOf(IEnumerable<X509ChainStatus> statuses) => statuses.Aggregate(X509ChainStatusFlags.NoError, static (all, one) => all | one.Status);
 }

@@ -54,7 +54,7 @@ internal static class SecurityKeys
     public static (TlsServer Server, TlsClient Client) Tls(ServerKeys keys, string prefix)
     {
         TlsKeys.RefuseRevocation(key => keys[TlsKeys.NameOf(key, prefix)], prefix);
-        var settings = new TlsSettings(key => TlsKeys.ValueOf(key, prefix, name => keys[name]), key => TlsKeys.NameOf(key, prefix));
+        TlsSettings settings = TlsKeys.SettingsOf(key => TlsKeys.ValueOf(key, prefix, name => keys[name]), key => TlsKeys.NameOf(key, prefix), keys.Properties);
         TlsIdentity identity = TlsIdentity.Load(settings) ?? throw new SettingException($"TLS needs a certificate: set {prefix}keyStore.location.");
         var trust = TlsTrust.Load(settings);
         ClientAuth clientAuth = keys[prefix + "clientAuth"]?.ToLowerInvariant() switch
@@ -66,7 +66,7 @@ internal static class SecurityKeys
         };
         return clientAuth != ClientAuth.None && trust.IsOfSystem
             ? throw new SettingException($"Any certificate from a public authority would be let in: set {prefix}trustStore.location.")
-            : (new(settings, identity, trust, clientAuth, new("the rule for names", "DEFAULT"), null), new(settings, identity, trust));
+            : (new(settings, identity, trust, clientAuth, new("the rule for names", "DEFAULT")), new(settings, identity, trust));
     }
 
     private static string[] RequiredSchemes(ServerKeys keys)

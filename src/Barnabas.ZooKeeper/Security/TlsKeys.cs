@@ -1,12 +1,14 @@
+using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.ZooKeeper.Security;
 
 /// <summary>ZooKeeper's names for the settings of TLS. Stateless.</summary>
 internal static class TlsKeys
 {
-    public static bool IsTrue(string? value) => "true".Equals(value?.Trim(), StringComparison.OrdinalIgnoreCase);
+    public static bool IsTrue(string? value) => "true".Equals(JavaText.Trim(value ?? ""), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Translates one of Kafka's keys. The prefix is <c>ssl.</c> or <c>ssl.quorum.</c>.</summary>
     public static string NameOf(string key, string prefix) => prefix + key switch
@@ -27,6 +29,15 @@ internal static class TlsKeys
     {
         string? value = settings(NameOf(key, prefix));
         return key != TlsSettings.HostCheck ? value : "false".Equals(value, StringComparison.OrdinalIgnoreCase) ? null : "https";
+    }
+
+    /// <summary>Settings in which, as in ZooKeeper, <c>ssl.protocol=TLSv1.3</c> enables only that version unless versions are listed.</summary>
+    public static TlsSettings SettingsOf(Func<string, string?> valueOf, Func<string, string> nameOf, SystemProperties properties)
+    {
+        var given = new TlsSettings(valueOf, nameOf, properties);
+        return given[TlsSettings.EnabledProtocols] is null && given.Is(TlsSettings.HighestProtocol, "TLSv1.3")
+            ? new(key => key == TlsSettings.EnabledProtocols ? "TLSv1.3" : valueOf(key), nameOf, properties)
+            : given;
     }
 
     /// <exception cref="SettingException"><c>ssl.crl</c> or <c>ssl.ocsp</c> is on.</exception>

@@ -76,7 +76,7 @@ public sealed class NodeTlsTests : IDisposable
         await File.WriteAllBytesAsync(_files.PathOf("next.p12"), next.Export(X509ContentType.Pkcs12, "hunter2"));
         string reference = $"${{file:{_files.Write("secrets", "store=hunter2")}:store}}";
         await using KafkaCluster kafka = await StartAsync();
-        await SetAsync(kafka, (KeyStore, _files.PathOf("next.p12")), ("ssl.keystore.password", reference), ("ssl.provider", reference));
+        await SetAsync(kafka, (KeyStore, _files.PathOf("next.p12")), ("ssl.keystore.password", reference), ("ssl.secure.random.implementation", reference));
         File.Delete(_properties[KeyStore]);
         await kafka.RestartAsync();
 
@@ -144,6 +144,25 @@ public sealed class NodeTlsTests : IDisposable
     {
         _properties.Remove(KeyStore);
         Assert.StartsWith("Listener SSL has TLS, but no certificate", (await Assert.ThrowsAsync<ConfigurationException>(StartAsync)).Message);
+    }
+
+    [Theory]
+    [InlineData("security.providers", "com.example.Creator")]
+    [InlineData("ssl.provider", "BCJSSE")]
+    [InlineData("ssl.trustmanager.algorithm", "Spiffe")]
+    public async Task Tls_of_a_java_provider_stops_a_broker_and_a_client(string key, string value)
+    {
+        _properties[key] = value;
+        Assert.StartsWith(key, (await Assert.ThrowsAsync<ConfigurationException>(StartAsync)).Message);
+        Assert.StartsWith(key, Assert.Throws<ClientConfigurationException>(() => AdminOptions.FromProperties([new("bootstrap.servers", $"{Host}:1"), new(key, value)])).Message);
+    }
+
+    [Fact]
+    public async Task Empty_list_of_versions_means_the_default()
+    {
+        _properties["ssl.enabled.protocols"] = "";
+        await using KafkaCluster kafka = await StartAsync();
+        Assert.NotNull(await ShownAsync(kafka));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class HandshakeTests
         { "stranger", "comes from 'CN=other', which is not in ssl.truststore.certificates" },
         { "namesake", "ssl.truststore.certificates" },
         { "damaged", "ssl.truststore.certificates" },
-        { "issued by a leaf", "ssl.truststore.certificates" },
+        { "issued by a leaf", "depends on 'CN=leaf', which is not a certificate authority" },
         { "for mail", "extended key usage" },
     };
 

@@ -43,6 +43,11 @@ public sealed class StoreTests : IDisposable
     [InlineData("keytool.p12", "", "", "set ssl.keystore.password")]
     [InlineData("encrypted.pem", "", "wrong-secret", "ssl.key.password is not the password")]
     [InlineData("encrypted.pem", "", "", "set ssl.key.password")]
+    [InlineData("ed25519.p12", "store-secret", "", "is of the kind Ed25519, which is not supported")]
+    [InlineData("ed25519.pem", "", "key-secret", "is of the kind Ed25519, which is not supported")]
+    [InlineData("ed25519.pem", "", "wrong-secret", "ssl.key.password is not the password")]
+    [InlineData("rsa-pss.p12", "store-secret", "", "is of the kind RSA-PSS, which is not supported")]
+    [InlineData("scrypt.pem", "", "key-secret", "is encrypted with scrypt, which is not supported")]
     [InlineData("trust.jks", "store-secret", "", "has no private key")]
     [InlineData("make.sh", "", "", "neither PEM, PKCS12 nor JKS")]
     [InlineData("missing", "", "", "there is no such file")]
@@ -91,6 +96,11 @@ public sealed class StoreTests : IDisposable
     [InlineData("chain.jks", false)]
     [InlineData("chain.p12", false)]
     [InlineData("chain-and-trust.p12", true)]
+    [InlineData("chain-and-trust-legacy.p12", true)]
+    [InlineData("chain-twice.p12", false)]
+    [InlineData("chain-twice-legacy.p12", false)]
+    [InlineData("ed25519.p12", false)]
+    [InlineData("no-key.p12", true)]
     public void Issuer_of_a_key_is_trusted_only_as_an_entry_of_its_own(string file, bool isTrusted)
     {
         TlsTrust trust = TlsTrust.Load(TlsBench.Settings(new() { [TlsSettings.TrustStore] = PathOf(file), [TlsSettings.TrustStorePassword] = "store-secret" }));

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
 
@@ -13,7 +14,7 @@ internal sealed class ProviderEndpoint
 
     private readonly string _key;
     private readonly Uri _url;
-    private readonly TlsTrust _trust;
+    private readonly (TlsClient Client, TlsTrust Trust)? _tls;
     private readonly TimeSpan _connectTimeout;
     private readonly TimeSpan _readTimeout;
 
@@ -30,8 +31,7 @@ internal sealed class ProviderEndpoint
             throw new SettingException($"{this} is not listed in -D{AllowedUrls}: add it there, in KAFKA_OPTS.");
         }
 
-        // As in Kafka, the trust store for the provider is named in the JAAS entry.
-        _trust = TlsTrust.Load(new(option => settings.Jaas[option], option => $"{option} in {settings.Jaas.Source}"));
+        _tls = _url.Scheme == Uri.UriSchemeHttps ? LoadTls(settings) : null;
         _connectTimeout = TimeSpan.FromMilliseconds(settings.Number("sasl.login.connect.timeout.ms") is > 0 and double connect ? connect : DefaultTimeoutMs);
         _readTimeout = TimeSpan.FromMilliseconds(settings.Number("sasl.login.read.timeout.ms") is > 0 and double read ? read : DefaultTimeoutMs);
     }
@@ -63,7 +63,15 @@ internal sealed class ProviderEndpoint
     {
         // Requests are minutes or hours apart, so there is no connection worth keeping. Redirects could lead past the list of allowed URLs.
         SocketsHttpHandler handler = new() { ConnectTimeout = _connectTimeout, AllowAutoRedirect = false };
-        handler.SslOptions.CertificateChainPolicy = _trust.IsOfSystem ? null : _trust.PolicyFor(TlsRole.Server, []);
+        string? fault = null;
+        if (_tls is var (tls, trust))
+        {
+            handler.SslOptions = tls.CreateOptions();
+            handler.SslOptions.RemoteCertificateValidationCallback = (_, _, chain, errors) => (fault = chain is null ? "is missing"
+                : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? $"is not for {_url.Host}: use one of its names in the URL"
+                : trust.FaultOf(chain, TlsRole.Server)) is null;
+        }
+
         using HttpClient client = new(handler)
         {
             Timeout = _connectTimeout + _readTimeout,
@@ -78,10 +86,26 @@ internal sealed class ProviderEndpoint
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
-            throw new IOException($"{this} cannot be reached: {(e is HttpRequestException ? e.GetBaseException().Message.TrimEnd('.') : "no response in time")}.");
+            throw new IOException(fault is not null
+                ? $"The certificate of {this} {fault}."
+                : $"{this} cannot be reached: {(e is HttpRequestException ? e.GetBaseException().Message.TrimEnd('.') : "no response in time")}.");
         }
     }
 
     /// <summary>The key and the URL, without the parts of a URL that may hold secrets.</summary>
     public override string ToString() => $"{_key} ({_url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)})";
+
+    /// <summary>As in Kafka, the stores for the provider are named in the JAAS entry, and Java's options for HTTPS choose versions and suites.</summary>
+    private static (TlsClient, TlsTrust) LoadTls(SaslSettings settings)
+    {
+        TlsSettings https = JavaTlsOptions.DefaultsOf(settings.Properties, "https.");
+        var tls = new TlsSettings(
+            option => IsOfJava(option) ? https[option] : settings.Jaas[option],
+            option => IsOfJava(option) ? https.NameOf(option) : $"{option} in {settings.Jaas.Source}",
+            settings.Properties);
+        var trust = TlsTrust.Load(tls);
+        return (new(tls, TlsIdentity.Load(tls), trust), trust);
+
+        bool IsOfJava(string option) => option is TlsSettings.EnabledProtocols or TlsSettings.Ciphers && https[option] is not null;
+    }
 }

@@ -28,6 +28,9 @@ internal sealed class Store
 
     private bool IsJks => _bytes.AsSpan().StartsWith(JavaKeyStore.Magic);
 
+    /// <summary>PKCS12 begins with its version, a certificate with a further sequence.</summary>
+    private bool IsPkcs12 => _pem is null && _bytes is [0x30, ..] && new AsnReader(_bytes, AsnEncodingRules.BER).ReadSequence().PeekTag() == Asn1Tag.Integer;
+
     /// <summary>Opens what a key holds or names.</summary>
     public static Store Of(TlsSettings settings, string key) =>
         key is TlsSettings.KeyPem or TlsSettings.ChainPem or TlsSettings.TrustedPem ? new(settings, key, [], settings[key]!) : OfFile(settings, key, settings[key]!);
@@ -71,8 +74,7 @@ internal sealed class Store
             throw new SettingException($"{Source} is neither PEM, PKCS12 nor JKS: name another file, or convert it with keytool -importkeystore -deststoretype PKCS12.");
         }
 
-        // PKCS12 begins with its version, a certificate with a further sequence.
-        return new AsnReader(_bytes, AsnEncodingRules.BER).ReadSequence().PeekTag() == Asn1Tag.Integer ? Pkcs12(passwordKey) : [X509CertificateLoader.LoadCertificate(_bytes)];
+        return IsPkcs12 ? Pkcs12WithKeys(passwordKey) : [X509CertificateLoader.LoadCertificate(_bytes)];
     });
 
     /// <summary>Returns the private keys of a JKS or PEM store. The caller disposes them.</summary>
@@ -104,17 +106,14 @@ internal sealed class Store
             return [.. JksEntries(TlsSettings.TrustStorePassword).SelectMany(static entry => entry.Chain.Take(1)).Select(X509CertificateLoader.LoadCertificate)];
         }
 
-        // .NET does not show the entries of PKCS12, but a certificate that is both in a chain and trusted occurs twice.
-        List<X509Certificate2> all = Certificates(TlsSettings.TrustStorePassword);
-        foreach (X509Certificate2 own in all.FindAll(static certificate => certificate.HasPrivateKey))
+        if (!IsPkcs12)
         {
-            for (X509Certificate2 last = own; last.Issuer != last.Subject && all.Find(other => !other.HasPrivateKey && other.Subject == last.Issuer) is { } issuer; last = issuer)
-            {
-                all.Remove(issuer);
-            }
+            return Certificates(TlsSettings.TrustStorePassword);
         }
 
-        return all;
+        // .NET checks the password and the integrity, but does not show the entries.
+        Pkcs12(TlsSettings.TrustStorePassword, ignoresKeys: true).ForEach(static certificate => certificate.Dispose());
+        return Pkcs12Entries.Trusted(_bytes, _settings[TlsSettings.TrustStorePassword]).ConvertAll(X509CertificateLoader.LoadCertificate);
     });
 
     private List<(byte[]? Key, List<byte[]> Chain)> JksEntries(string passwordKey)
@@ -124,12 +123,34 @@ internal sealed class Store
         return _settings[passwordKey] is not { } password || JavaKeyStore.IsSealedWith(_bytes, password) ? entries : throw WrongPassword(passwordKey);
     }
 
-    private List<X509Certificate2> Pkcs12(string passwordKey)
+    private List<X509Certificate2> Pkcs12WithKeys(string passwordKey)
     {
         try
         {
-            // The default limits are for files of strangers, and too low for a company's list of authorities.
-            return [.. X509CertificateLoader.LoadPkcs12Collection(_bytes, _settings[passwordKey], loaderLimits: Pkcs12LoaderLimits.DangerousNoLimits)];
+            return Pkcs12(passwordKey, ignoresKeys: false);
+        }
+        catch (Exception e) when (e is CryptographicException or SettingException)
+        {
+            // If the store or its password is at fault, this fails too.
+            string? kind = Pkcs12(passwordKey, ignoresKeys: true).Select(static certificate => certificate.GetKeyAlgorithm())
+                .FirstOrDefault(static kind => !KeyKinds.IsSupported(kind));
+            throw kind is not null ? Unsupported(kind) : new SettingException(
+                $"The certificates in {Source} can be read, but not the private key: export it with the store's password and AES, as keytool and openssl do by default.");
+        }
+    }
+
+    private List<X509Certificate2> Pkcs12(string passwordKey, bool ignoresKeys)
+    {
+        // The default limits are for files of strangers, and too low for a company's list of authorities.
+        Pkcs12LoaderLimits limits = new(Pkcs12LoaderLimits.DangerousNoLimits)
+        {
+            IgnorePrivateKeys = ignoresKeys,
+            MacIterationLimit = PasswordEncryption.MostIterations,
+            IndividualKdfIterationLimit = PasswordEncryption.MostIterations,
+        };
+        try
+        {
+            return [.. X509CertificateLoader.LoadPkcs12Collection(_bytes, _settings[passwordKey], loaderLimits: limits)];
         }
         catch (CryptographicException e) when (e.HResult == unchecked((int)0x80070056))
         {
@@ -142,8 +163,12 @@ internal sealed class Store
     {
         bool isEncrypted = label.StartsWith("ENCRYPTED", StringComparison.Ordinal);
         string pem = PemEncoding.WriteString(label, bytes);
-        return Into(RSA.Create()) ?? Into(ECDsa.Create())
-            ?? throw (isEncrypted ? WrongPassword(TlsSettings.KeyPassword) : new SettingException($"The private key in {Source} is neither RSA nor ECDSA: use a key of these kinds."));
+        if (isEncrypted)
+        {
+            RequireFewIterations(bytes);
+        }
+
+        return Into(RSA.Create()) ?? Into(ECDsa.Create()) ?? throw (isEncrypted ? WhyLocked(bytes, password) : WhyUnreadable(label, bytes));
 
         AsymmetricAlgorithm? Into(AsymmetricAlgorithm key)
         {
@@ -168,6 +193,55 @@ internal sealed class Store
         }
     }
 
+    /// <summary>.NET would derive the key for as long as the file says.</summary>
+    private static void RequireFewIterations(byte[] encryptedKey)
+    {
+        AsnReader algorithm = new AsnReader(encryptedKey, AsnEncodingRules.BER).ReadSequence().ReadSequence();
+        algorithm.ReadObjectIdentifier();
+        AsnReader parameters = algorithm.ReadSequence();
+        if (parameters.PeekTag() == Asn1Tag.Sequence)
+        {
+            // PBES2 has them one level deeper.
+            AsnReader derivation = parameters.ReadSequence();
+            derivation.ReadObjectIdentifier();
+            parameters = derivation.ReadSequence();
+        }
+
+        parameters.ReadOctetString();
+        PasswordEncryption.Iterations(parameters);
+    }
+
+    /// <summary>The kind of a key in PKCS#8; null if the bytes are something else.</summary>
+    private static string? KindOf(byte[]? key)
+    {
+        try
+        {
+            AsnReader fields = new AsnReader(key, AsnEncodingRules.BER).ReadSequence();
+            fields.ReadInteger();
+            return fields.ReadSequence().ReadObjectIdentifier();
+        }
+        catch (AsnContentException)
+        {
+            return null;
+        }
+    }
+
+    private Exception WhyLocked(byte[] encryptedKey, string? password)
+    {
+        AsnReader fields = new AsnReader(encryptedKey, AsnEncodingRules.BER).ReadSequence();
+        byte[]? key = PasswordEncryption.Decrypt(fields.ReadSequence(), fields.ReadOctetString(), password ?? "");
+        return KindOf(key) is null ? WrongPassword(TlsSettings.KeyPassword) : WhyUnreadable("PRIVATE KEY", key);
+    }
+
+    private Exception WhyUnreadable(string label, byte[]? key) => (label == "DSA PRIVATE KEY" ? KeyKinds.Dsa : KindOf(key)) switch
+    {
+        { } kind when !KeyKinds.IsSupported(kind) => Unsupported(kind),
+        _ => new InvalidDataException($"the {label} is not a valid RSA or ECDSA key"),
+    };
+
+    private SettingException Unsupported(string kind) =>
+        new($"The private key in {Source} is of the kind {KeyKinds.NameOf(kind)}, which is not supported: use a certificate with an RSA or ECDSA key.");
+
     private T Parse<T>(Func<T> parse)
     {
         try
@@ -177,6 +251,11 @@ internal sealed class Store
         catch (Exception e) when (e is InvalidDataException or AsnContentException or CryptographicException)
         {
             throw new SettingException($"{Source} is damaged or of a kind that .NET cannot read ({e.Message.TrimEnd('.')}): copy or export it again.");
+        }
+        catch (NotSupportedException e)
+        {
+            throw new SettingException(
+                $"{Source} is encrypted with {e.Message.TrimEnd('.')}, which is not supported: encrypt it with PBKDF2 and AES, as keytool and openssl do by default.");
         }
     }
 

@@ -21,3 +21,20 @@ rm issued.pem
 keytool -importkeystore -srckeystore chain.p12 -srcstorepass store-secret -destkeystore chain.jks -deststoretype JKS -deststorepass store-secret
 cp chain.p12 chain-and-trust.p12
 keytool -importcert -noprompt -file trust.der -keystore chain-and-trust.p12 -storepass store-secret
+keytool -J-Dkeystore.pkcs12.legacy -importkeystore -srckeystore chain-and-trust.p12 -srcstorepass store-secret -destkeystore chain-and-trust-legacy.p12 \
+    -deststorepass store-secret
+
+# The issuer twice, which does not make it an entry; and the issuer alone.
+openssl pkcs12 -in chain.p12 -passin pass:store-secret -nodes -out issued.pem
+openssl pkcs12 -export -in issued.pem -certfile pkcs1.pem -passout pass:store-secret -out chain-twice.p12
+openssl pkcs12 -export -legacy -in issued.pem -certfile pkcs1.pem -passout pass:store-secret -out chain-twice-legacy.p12
+openssl pkcs12 -export -nokeys -in pkcs1.pem -passout pass:store-secret -out no-key.p12
+
+# Sound keys that .NET cannot use.
+for kind in rsa-pss ed25519; do
+    openssl req -x509 -newkey $kind -nodes -subj /CN=issued -CA pkcs1.pem -days 36000 -keyout - >issued.pem
+    openssl pkcs12 -export -in issued.pem -certfile pkcs1.pem -passout pass:store-secret -out $kind.p12
+done
+{ openssl pkcs8 -topk8 -in issued.pem -passout pass:key-secret; openssl x509 -in issued.pem; } >ed25519.pem
+{ openssl pkcs8 -topk8 -scrypt -in pkcs1.pem -passout pass:key-secret; openssl x509 -in pkcs1.pem; } >scrypt.pem
+rm issued.pem
