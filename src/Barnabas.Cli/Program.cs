@@ -34,6 +34,12 @@ if (args is ["run-class", .. var named])
     args = command;
 }
 
+if (JavaEnvironment.Gather(isServer: args is ["server", ..] or ["zookeeper", "start", ..]) is { } unreadable)
+{
+    Console.Error.WriteLine($"barnabas: {unreadable}");
+    return 1;
+}
+
 if (args is ["zookeeper", "shell", .. var words])
 {
     return await ZooKeeperCommand.ShellAsync(words);

@@ -2,6 +2,7 @@ using Barnabas.Client.Configuration.Librdkafka;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Security;
+using Barnabas.Network.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Configuration;
@@ -155,6 +156,7 @@ internal sealed class OptionTable<TOptions>
         switch (key.Support)
         {
             case KeySupport.Refused:
+            case var _ when JavaTlsOptions.NamesOtherProvider(key.Name, value):
                 throw NotProtected(key.Name, key.IsSecret ? "" : $" to '{value}'");
             case KeySupport.SetInCode:
                 throw new ClientConfigurationException($"{key.Name} is '{value}', the name of a Java class: set the object in code instead.");

@@ -11,7 +11,7 @@ internal static class TlsConfigs
     [
         String("ssl.client.auth", Medium, PerBroker).Default("none").OneOf("required", "requested", "none").ActedOn()
             .Doc("Whether clients must present a certificate, may present one, or are not asked for one."),
-        List("ssl.enabled.protocols", Medium, PerBroker).Default("TLSv1.2,TLSv1.3").DistinctNonEmpty().ActedOn()
+        List("ssl.enabled.protocols", Medium, PerBroker).Default("TLSv1.2,TLSv1.3").Distinct().ActedOn()
             .Doc("TLS versions offered."),
         String("ssl.protocol", Medium, PerBroker).Default("TLSv1.3").ActedOn()
             .Doc("Highest TLS version of connections to other nodes."),
