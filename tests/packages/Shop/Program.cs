@@ -2,7 +2,7 @@ using Barnabas.Client.Producing;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddKafkaDefaults(builder.Configuration.GetSection("Kafka"));
-builder.Services.AddKafkaProducer<string, string>();
+builder.Services.AddKafkaProducer<string, string>(options => options with { ClientId = "shop" });
 
 var app = builder.Build();
 app.MapPost("/orders/{customer}", async (string customer, string goods, IKafkaProducer<string, string> producer) =>
