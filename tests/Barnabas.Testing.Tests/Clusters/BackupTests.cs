@@ -16,7 +16,8 @@ public sealed class BackupTests
     public async Task Restored_cluster_is_as_it_was_at_the_backup(int brokers, bool killed)
     {
         using TemporaryDirectory backup = new();
-        await using KafkaCluster kafka = await KafkaCluster.StartAsync(brokers);
+        // A restarted cluster waits for the sessions of its former brokers to expire.
+        await using KafkaCluster kafka = await KafkaCluster.StartAsync(brokers, ("broker.session.timeout.ms", "1500"), ("broker.heartbeat.interval.ms", "300"));
         await kafka.CreateTopicAsync("orders");
         await ProduceAndCommitAsync(kafka, "before");
 
