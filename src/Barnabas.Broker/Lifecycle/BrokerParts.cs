@@ -130,7 +130,7 @@ internal sealed class BrokerParts
 
         var current = new CurrentConfiguration(configuration);
         current.Changed += ConfigurationLog.WarnOfDynamicKeysWithoutEffect(logger);
-        var tls = new NodeTls(current, options.Logging.CreateLogger<NodeTls>());
+        var tls = new NodeTls(current, options.Logging.CreateLogger<NodeTls>(), new(options.SystemProperties));
         var links = new NodeLinks(options, tls);
         var random = new Random(options.Seed);
         var history = new NodeHistory(configuration.NodeId, options.Time);

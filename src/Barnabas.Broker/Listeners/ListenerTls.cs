@@ -113,7 +113,8 @@ internal sealed class ListenerTls
     /// <summary>What is probably a mistake, but may work for some clients.</summary>
     public IEnumerable<string> Warnings()
     {
-        if ((Identity?.FaultAs(TlsRole.Server) is { } own ? $"The certificate {Identity} {own}." : FaultBefore(this)) is { } fault)
+        TlsRole role = Server is null ? TlsRole.Client : TlsRole.Server;
+        if ((Identity?.FaultAs(role) is { } own ? $"The certificate {Identity} {own}." : FaultBefore(this)) is { } fault)
         {
             yield return fault;
         }

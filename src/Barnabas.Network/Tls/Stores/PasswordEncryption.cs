@@ -13,7 +13,9 @@ internal static class PasswordEncryption
     /// <summary>Java's limit, which keeps a file from occupying a processor for hours.</summary>
     public const int MostIterations = 5_000_000;
 
-    private const string Pbes2 = "1.2.840.113549.1.5.13", Pbkdf2 = "1.2.840.113549.1.5.12", Scrypt = "1.3.6.1.4.1.11591.4.11";
+    public const string Pbes2 = "1.2.840.113549.1.5.13";
+
+    private const string Pbkdf2 = "1.2.840.113549.1.5.12", Scrypt = "1.3.6.1.4.1.11591.4.11";
 
     /// <summary>Returns the plain text; null if the password is wrong. One wrong password in about 256 yields random bytes instead.</summary>
     /// <param name="algorithm">The content of the AlgorithmIdentifier.</param>

@@ -229,7 +229,11 @@ internal sealed class Store
     private Exception WhyLocked(byte[] encryptedKey, string? password)
     {
         AsnReader fields = new AsnReader(encryptedKey, AsnEncodingRules.BER).ReadSequence();
-        byte[]? key = PasswordEncryption.Decrypt(fields.ReadSequence(), fields.ReadOctetString(), password ?? "");
+        AsnReader algorithm = fields.ReadSequence();
+        // .NET knows the old schemes, so there the password is the likely cause.
+        byte[]? key = algorithm.Clone().ReadObjectIdentifier() == PasswordEncryption.Pbes2
+            ? PasswordEncryption.Decrypt(algorithm, fields.ReadOctetString(), password ?? "")
+            : null;
         return KindOf(key) is null ? WrongPassword(TlsSettings.KeyPassword) : WhyUnreadable("PRIVATE KEY", key);
     }
 
