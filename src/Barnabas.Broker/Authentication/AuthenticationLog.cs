@@ -26,4 +26,8 @@ internal static partial class AuthenticationLog
 
     [LoggerMessage(7, LogLevel.Error, "A listener keeps its earlier SASL settings, because the dynamic ones cannot be used: {Reason}")]
     public static partial void NotChanged(ILogger logger, string reason);
+
+    [LoggerMessage(8, LogLevel.Warning, "{Key} has characters outside ASCII. Barnabas reads properties files as UTF-8, but Apache Kafka and Java clients read them as " +
+        @"ISO-8859-1: unless their files use \uXXXX escapes, they see other names and passwords")]
+    public static partial void NotAscii(ILogger logger, string key);
 }

@@ -32,6 +32,11 @@ internal sealed class BrokerSasl : IAsyncDisposable
             _listeners[endpoint.Name] = new(delay, options.Configuration.SaslServerMaxReceiveSize, new(_meter, endpoint.Name), options.Time, options.Threads, _logger);
         }
 
+        foreach (string key in NonAsciiSettings.KeysOf(options.Configuration))
+        {
+            AuthenticationLog.NotAscii(_logger, key);
+        }
+
         if (Read(options.Configuration, isTrial: false) is { } fault)
         {
             Stop();

@@ -31,10 +31,14 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
     public IEnumerable<string?> DynamicValues => Enabled.SelectMany(mechanism =>
         new[] { mechanism, _settings.NameOf(PlainJaasKey, mechanism), _settings.Text(PlainJaasKey, mechanism), _settings.Text(KerberosNames.RulesKey, mechanism) });
 
+    private string[] Sections => [$"{name.ToLowerInvariant()}.KafkaServer", "KafkaServer"];
+
     public string JaasKey(string mechanism) => ConfigTable.OfListener(name, $"{mechanism.ToLowerInvariant()}.{PlainJaasKey}");
 
-    public JaasEntry? FindJaas(string mechanism) =>
-        JaasLookup.Find(mechanism, JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, $"{name.ToLowerInvariant()}.KafkaServer", "KafkaServer");
+    public JaasEntry? FindJaas(string mechanism) => JaasLookup.Find(mechanism, JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, Sections);
+
+    /// <summary>All entries that the mechanism's key or the listener's section has, of whichever module.</summary>
+    public List<JaasEntry> AllJaas(string mechanism) => JaasLookup.FindAll(JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, Sections);
 
     public SaslSettings SettingsOf(string mechanism, string mechanismKey = EnabledKey) => new()
     {

@@ -1,7 +1,6 @@
 using Barnabas.Broker.Authentication.Kerberos;
 using Barnabas.Broker.Authentication.OAuth;
 using Barnabas.Broker.Authentication.Scram;
-using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Credentials;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
@@ -9,6 +8,7 @@ using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.Kerberos;
 using Barnabas.Network.Sasl.Scram;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Java;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Authentication;
@@ -34,7 +34,7 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
         string? handler = settings.BuiltInClass(HandlerKey, "PlainServerCallbackHandler", "ScramServerCallbackHandler", "SaslServerCallbackHandler", SignedHandler, UnsignedHandler);
         Func<ILoginExchange> begin = settings.Mechanism switch
         {
-            SaslMechanisms.Plain => OfferPlain(settings),
+            SaslMechanisms.Plain => OfferPlain(listener, settings),
             SaslMechanisms.Gssapi => OfferKerberos(settings),
             SaslMechanisms.OAuthBearer when handler == SignedHandler || (handler != UnsignedHandler && settings[SigningKeys.UrlKey] is not null) => Once(OfferSigned),
             SaslMechanisms.OAuthBearer => OfferUnsigned(listener, settings),
@@ -46,9 +46,9 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
             _lasting.GetValueOrDefault((listener.Name, mechanism)) ?? (_lasting[(listener.Name, mechanism)] = offer(listener, settings));
     }
 
-    private static Func<ILoginExchange> OfferPlain(SaslSettings settings)
+    private static Func<ILoginExchange> OfferPlain(ListenerSasl listener, SaslSettings settings)
     {
-        PlainUsers users = new(settings.Jaas);
+        PlainUsers users = new(listener.AllJaas(settings.Mechanism), settings.Jaas.Source);
         return () => users;
     }
 
@@ -89,7 +89,7 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
 
     private Func<ILoginExchange> OfferKerberos(SaslSettings settings)
     {
-        if (settings.Jaas["principal"] is not { } principal || principal.Split('@') is not [_, var realm])
+        if (settings.Jaas["principal"] is not { Length: > 0 } principal || principal == "*" || principal.Count('@') > 1)
         {
             throw new SettingException(
                 $"{settings.MechanismKey} has GSSAPI, the default, but {settings.Jaas.Source} has no principal=\"kafka/host@REALM\": add it, or list the mechanisms that you mean.");
@@ -102,8 +102,12 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
                 : throw new SettingException($"keyTab in {settings.Jaas.Source} is not {_keytab}, but all listeners share one keytab: merge the files with ktutil."));
         }
 
-        KerberosNames names = new(ConfigValue.ParseList(settings[KerberosNames.RulesKey] ?? "DEFAULT"), realm);
+        // As in Kafka, DEFAULT stands for the default realm, even if the broker's principal is in another.
+        string realm = KerberosSetup.DefaultRealm(settings) ?? principal.Split('@').ElementAtOrDefault(1) ?? throw new SettingException(
+            $"principal in {settings.Jaas.Source} has no realm, and krb5.conf has no default_realm: write it as {principal}@REALM.");
+        string qualified = principal.Contains('@') ? principal : $"{principal}@{realm}";
+        KerberosNames names = new(JavaText.Items(settings[KerberosNames.RulesKey] ?? "DEFAULT", ','), realm);
         Action<Action> pool = _kerberosPool ??= options.Threads.Pool("kerberos", static () => 2);
-        return () => new KerberosExchange(principal, names, options.Threads, pool);
+        return () => new KerberosExchange(qualified, names, options.Threads, pool);
     }
 }

@@ -6,7 +6,7 @@ using Barnabas.Network.Security;
 
 namespace Barnabas.Broker.Authentication;
 
-/// <summary>Checks PLAIN logins (RFC 4616) against the <c>user_NAME="password"</c> options of a listener's JAAS entry. Immutable.</summary>
+/// <summary>Checks PLAIN logins (RFC 4616) against the <c>user_NAME="password"</c> options of a listener's JAAS entries. Immutable.</summary>
 internal sealed class PlainUsers : ILoginExchange
 {
     /// <summary>Passwords are compared by their hashes, so that the time does not tell their length.</summary>
@@ -14,10 +14,15 @@ internal sealed class PlainUsers : ILoginExchange
     private readonly byte[] _nobody = new byte[SHA256.HashSizeInBytes];
     private readonly string _source;
 
-    public PlainUsers(JaasEntry jaas)
+    /// <param name="entries">Only those of the PLAIN module count. If several have a user, the first one does.</param>
+    /// <param name="source">The key or section that has the entries, for messages.</param>
+    public PlainUsers(IEnumerable<JaasEntry> entries, string source)
     {
-        _source = jaas.Source;
-        _hashes = jaas.WithPrefix("user_").ToDictionary(static user => user.Key, static user => Hash(user.Value), StringComparer.Ordinal);
+        _source = source;
+        _hashes = entries.Where(static entry => entry.Module == SaslMechanisms.ModuleOf(SaslMechanisms.Plain))
+            .SelectMany(static entry => entry.WithPrefix("user_"))
+            .DistinctBy(static user => user.Key)
+            .ToDictionary(static user => user.Key, static user => Hash(user.Value), StringComparer.Ordinal);
         if (_hashes.Count == 0)
         {
             throw new SettingException($"PLAIN is enabled, but {_source} has no users: set it to {JaasEntry.Format(SaslMechanisms.Plain, ("user_NAME", "PASSWORD"))}");

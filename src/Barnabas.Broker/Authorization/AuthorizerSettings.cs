@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Authorization;
 
@@ -39,7 +40,7 @@ internal sealed record AuthorizerSettings(HashSet<string> SuperUsers, bool Allow
             }
         }
 
-        string[] superUsers = ((string?)configuration.Value("super.users") ?? "").Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        string[] superUsers = JavaText.Items(configuration.TextOf("super.users"), ';');
         if (Array.Find(superUsers, static user => !user.Contains(':') || user.Replace(" ", "").Contains(",User:", StringComparison.Ordinal)) is { } malformed)
         {
             throw new BrokerStartException($"super.users has '{malformed}'. Give each principal its type, and separate them by semicolons: User:admin;User:broker.");
@@ -53,7 +54,7 @@ internal sealed record AuthorizerSettings(HashSet<string> SuperUsers, bool Allow
 
         return new(
             [.. superUsers],
-            "true".Equals((string?)configuration.Value("allow.everyone.if.no.acl.found"), StringComparison.OrdinalIgnoreCase),
+            "true".Equals(JavaText.Trim(configuration.TextOf("allow.everyone.if.no.acl.found") ?? ""), StringComparison.OrdinalIgnoreCase),
             new(early ?? configuration.ControllerListenerNames, StringComparer.OrdinalIgnoreCase));
     }
 }

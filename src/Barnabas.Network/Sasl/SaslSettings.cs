@@ -1,6 +1,7 @@
 using System.Globalization;
 using Barnabas.Network.Sasl.Jaas;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Java;
 using Barnabas.Threading;
 
 namespace Barnabas.Network.Sasl;
@@ -26,7 +27,7 @@ internal sealed class SaslSettings
     public Threads Threads { get; init; } = Threads.System;
 
     /// <summary>The value of a key; null if it is empty.</summary>
-    public string? this[string key] => Values(key)?.Trim() is { Length: > 0 } value ? value : null;
+    public string? this[string key] => JavaText.Trim(Values(key) ?? "") is { Length: > 0 } value ? value : null;
 
     /// <exception cref="SettingException">The value is not a number.</exception>
     public double? Number(string key) => this[key] is not { } text ? null

@@ -23,9 +23,8 @@ internal static class JavaText
     /// <summary>Kafka's <c>Utils.isBlank</c>: null, or empty after <see cref="Trim"/>.</summary>
     public static bool IsBlank([NotNullWhen(false)] string? text) => !text.AsSpan().ContainsAnyExceptInRange('\0', ' ');
 
-    /// <summary><c>String.split</c>: empty items at the end are dropped, unless the text has no separator.</summary>
-    public static string[] Split(string text, char separator) =>
-        !text.Contains(separator) ? [text] : text.TrimEnd(separator) is { Length: > 0 } rest ? rest.Split(separator) : [];
+    /// <summary>Splits a list, trims each item, and drops the empty ones.</summary>
+    public static string[] Items(string? list, char separator) => [.. (list ?? "").Split(separator).Select(Trim).Where(static item => item.Length > 0)];
 
     /// <summary><c>Integer.parseInt</c> and its relatives: an optional sign and the decimal digits of any script, without white space.</summary>
     public static bool TryParse<T>(string? text, out T number)

@@ -9,13 +9,13 @@ namespace Barnabas.Broker.Authentication.Kerberos;
 /// <c>RULE:[parts:format](filter)s/pattern/replacement/g/L</c>, where everything after the brackets is optional. Patterns, replacements and case are Java's. Immutable.
 /// </summary>
 /// <param name="rules">The items of <see cref="RulesKey"/>.</param>
-/// <param name="ownRealm">The only realm to which <c>DEFAULT</c> applies.</param>
-internal sealed partial class KerberosNames(IEnumerable<string> rules, string ownRealm)
+/// <param name="defaultRealm">The only realm to which <c>DEFAULT</c> applies.</param>
+internal sealed partial class KerberosNames(IEnumerable<string> rules, string defaultRealm)
 {
     public const string RulesKey = "sasl.kerberos.principal.to.local.rules";
 
     /// <summary>Each takes the realm followed by the parts of the name, and returns null if it does not apply.</summary>
-    private readonly Func<string[], string?>[] _rules = [.. rules.Select(rule => rule == "DEFAULT" ? parts => parts[0] == ownRealm ? parts[1] : null : Parse(rule))];
+    private readonly Func<string[], string?>[] _rules = [.. rules.Select(rule => rule == "DEFAULT" ? parts => parts[0] == defaultRealm ? parts[1] : null : Parse(rule))];
 
     /// <summary>Returns null if no rule applies, or if the result is not a simple name.</summary>
     /// <exception cref="JavaMatchException">A rule could not be evaluated.</exception>

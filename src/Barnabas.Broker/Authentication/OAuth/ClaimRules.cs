@@ -1,5 +1,6 @@
 using Barnabas.Network.Sasl.OAuth;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Authentication.OAuth;
 
@@ -9,9 +10,12 @@ namespace Barnabas.Broker.Authentication.OAuth;
 /// <param name="SkewSetting">Where that is set, for messages.</param>
 internal sealed record ClaimRules(string SubjectClaim, TimeSpan Skew, string SkewSetting)
 {
+    /// <summary>Kafka trims the name in a signed token, but not in an unsigned one.</summary>
+    public bool TrimsSubject { get; init; }
+
     public LoginStep Judge(JsonClaims claims, DateTimeOffset now)
     {
-        if (claims[SubjectClaim]?.Trim() is not { Length: > 0 } subject)
+        if (claims[SubjectClaim] is not { } subject || JavaText.IsBlank(subject))
         {
             return LoginStep.Refused.Openly($"the token has no {SubjectClaim} claim, which names the user");
         }
@@ -32,7 +36,7 @@ internal sealed record ClaimRules(string SubjectClaim, TimeSpan Skew, string Ske
         }
 
         // A token that only the skew lets in gets the rest of the skew, because a session without any time would be useless.
-        return new LoginStep.Accepted([], KafkaPrincipal.User(subject), end > now ? end : end + Skew);
+        return new LoginStep.Accepted([], KafkaPrincipal.User(TrimsSubject ? JavaText.Trim(subject) : subject), end > now ? end : end + Skew);
     }
 
     private LoginStep.Refused OutOfTime(string validity, DateTimeOffset now) =>

@@ -1,5 +1,6 @@
 using System.Text;
 using Barnabas.Network.Sasl;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Authentication.OAuth;
 
@@ -26,7 +27,7 @@ internal sealed class OAuthExchange(Func<string, ValueTask<LoginStep>> validate)
             return LoginStep.Refused.Openly("the message is not one of OAUTHBEARER");
         }
 
-        LoginStep verdict = await validate(authorization[Scheme.Length..].Trim()).ConfigureAwait(false);
+        LoginStep verdict = await validate(JavaText.Trim(authorization[Scheme.Length..])).ConfigureAwait(false);
         if (verdict is LoginStep.Accepted accepted)
         {
             return role is "" or "a=" || role == $"a={SaslName.Encode(accepted.Principal.Name)}"

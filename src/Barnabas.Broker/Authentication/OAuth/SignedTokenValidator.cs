@@ -1,6 +1,6 @@
-using Barnabas.Broker.Configuration;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.OAuth;
+using Barnabas.Protocol.Java;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
@@ -17,10 +17,12 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
     /// <summary>Only public-key signatures: with any other kind, whoever can read the key set could sign.</summary>
     private static readonly string[] Algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512"];
 
-    private readonly JsonWebTokenHandler _handler = new();
+    /// <summary><c>sasl.server.max.receive.size</c> limits a token's size.</summary>
+    private readonly JsonWebTokenHandler _handler = new() { MaximumTokenSizeInBytes = int.MaxValue };
     private readonly string? _issuer = settings[IssuerKey];
-    private readonly IReadOnlyList<string> _audiences = ConfigValue.ParseList(settings[AudienceKey] ?? "");
-    private readonly ClaimRules _rules = new(settings["sasl.oauthbearer.sub.claim.name"] ?? "sub", TimeSpan.FromSeconds(settings.Number(SkewKey) ?? 0), SkewKey);
+    private readonly string[] _audiences = JavaText.Items(settings[AudienceKey], ',');
+    private readonly ClaimRules _rules =
+        new(settings["sasl.oauthbearer.sub.claim.name"] ?? "sub", TimeSpan.FromSeconds(settings.Number(SkewKey) ?? 0), SkewKey) { TrimsSubject = true };
 
     /// <exception cref="IOException">The provider's keys are not available.</exception>
     public async ValueTask<LoginStep> ValidateAsync(string token)
@@ -30,14 +32,34 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
             return LoginStep.Refused.Openly("the token is not a signed JSON Web Token");
         }
 
+        if (TokenForm.FaultOf(header, claims, _rules.SubjectClaim) is { } fault)
+        {
+            return LoginStep.Refused.Openly(fault);
+        }
+
+        if (header["alg"] is not { } algorithm || !Algorithms.Contains(algorithm))
+        {
+            return LoginStep.Refused.Openly($"the token's algorithm is {TokenForm.Quote(header["alg"])}, but the broker verifies only {string.Join(", ", Algorithms)}");
+        }
+
+        string? id = header["kid"];
+        SigningKey[] named = Array.FindAll(await keys.GetAsync(id).ConfigureAwait(false), key => id is null || key.Id == id);
+        SecurityKey[] usable = [.. named.Where(key => key.FaultFor(algorithm) is null).SelectMany(static key => key.Forms)];
+        return usable.Length > 0 ? await VerifyAsync(token, claims, usable).ConfigureAwait(false)
+            : named is [var key, ..] ? LoginStep.Refused.Openly($"the key {TokenForm.Quote(key.Id)} at the broker's {SigningKeys.UrlKey} {key.FaultFor(algorithm)}")
+            : LoginStep.Refused.Openly($"the token is not signed by a key at the broker's {SigningKeys.UrlKey}, which has no key {TokenForm.Quote(id)}");
+    }
+
+    private async ValueTask<LoginStep> VerifyAsync(string token, JsonClaims claims, SecurityKey[] usable)
+    {
         TokenValidationParameters expected = new()
         {
-            IssuerSigningKeys = await keys.GetAsync(header["kid"]).ConfigureAwait(false),
+            IssuerSigningKeys = usable,
             ValidAlgorithms = Algorithms,
             ValidateIssuer = _issuer is not null,
             ValidIssuer = _issuer,
             // As in Kafka, a token that names an audience is refused by a broker that expects none, because it was issued for another service.
-            ValidateAudience = _audiences.Count > 0 || claims.ListOf("aud").Length > 0,
+            ValidateAudience = _audiences.Length > 0 || claims.ListOf("aud").Length > 0,
             ValidAudiences = _audiences,
             IgnoreTrailingSlashWhenValidatingAudience = false,
             // The rules check the times, by the broker's injected clock.
@@ -49,7 +71,10 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
             { Exception: SecurityTokenInvalidIssuerException } => LoginStep.Refused.Openly($"the token's issuer '{claims["iss"]}' is not the broker's {IssuerKey}"),
             { Exception: SecurityTokenInvalidAudienceException } =>
                 LoginStep.Refused.Openly($"the token's audience '{string.Join(',', claims.ListOf("aud"))}' is not in the broker's {AudienceKey}"),
-            _ => LoginStep.Refused.Openly($"the token is not signed by a key at the broker's {SigningKeys.UrlKey}"),
+            { Exception: SecurityTokenInvalidSignatureException } =>
+                LoginStep.Refused.Openly($"the token is not signed by a key at the broker's {SigningKeys.UrlKey}"),
+            // The library's messages may quote the token.
+            var other => LoginStep.Refused.Openly($"the token is malformed ({other.Exception?.GetType().Name})"),
         };
     }
 }

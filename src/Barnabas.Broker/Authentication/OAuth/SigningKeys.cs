@@ -27,7 +27,7 @@ internal sealed class SigningKeys
     private readonly Lock _gate = new();
 
     // Guarded by _gate.
-    private SecurityKey[] _keys = [];
+    private SigningKey[] _keys = [];
     private Task _fetching;
     private long _attemptedMs;
     private long _fetchedMs;
@@ -42,16 +42,16 @@ internal sealed class SigningKeys
         _fetching = settings.Threads.Run(FetchAsync);
     }
 
-    /// <summary>Returns the keys to check a token with.</summary>
+    /// <summary>Returns all keys, after an attempt to fetch the one that a token names.</summary>
     /// <param name="id">The key that the token names, if any.</param>
     /// <exception cref="IOException">There are none.</exception>
-    public async ValueTask<SecurityKey[]> GetAsync(string? id)
+    public async ValueTask<SigningKey[]> GetAsync(string? id)
     {
         Task fetching;
         lock (_gate)
         {
             long now = _settings.Time.MonotonicMs;
-            bool isKnown = Array.Exists(_keys, key => id is null || key.KeyId == id);
+            bool isKnown = Array.Exists(_keys, key => id is null || key.Id == id);
             bool isFresh = now - _fetchedMs < _refreshMs;
             if (!(isKnown && isFresh) && _fetching.IsCompleted && now - _attemptedMs >= _pauseMs)
             {
@@ -75,7 +75,7 @@ internal sealed class SigningKeys
 
     private async Task FetchAsync()
     {
-        SecurityKey[]? keys = null;
+        SigningKey[]? keys = null;
         try
         {
             keys = Parse(await _endpoint.GetAsync(_stopping).ConfigureAwait(false));
@@ -98,14 +98,16 @@ internal sealed class SigningKeys
         }
     }
 
-    private SecurityKey[] Parse(byte[] json)
+    private SigningKey[] Parse(byte[] json)
     {
         string problem = $"{_endpoint} holds no key set: set it to the provider's jwks_uri.";
         try
         {
             // An empty set counts: the provider has withdrawn its keys.
             string text = Encoding.UTF8.GetString(json).TrimStart('\uFEFF');
-            return JsonNode.Parse(text) is JsonObject set && set["keys"] is JsonArray ? [.. new JsonWebKeySet(text).GetSigningKeys()] : throw new IOException(problem);
+            return JsonNode.Parse(text) is JsonObject set && set["keys"] is JsonArray
+                ? [.. new JsonWebKeySet(text).Keys.Select(static key => new SigningKey(key))]
+                : throw new IOException(problem);
         }
         catch (Exception e) when (e is not IOException)
         {

@@ -1,7 +1,7 @@
-using System.Globalization;
 using Barnabas.Network.Sasl.Jaas;
 using Barnabas.Network.Sasl.OAuth;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Authentication.OAuth;
 
@@ -10,23 +10,28 @@ internal sealed class UnsignedTokenValidator(JaasEntry jaas, TimeProvider time)
 {
     private const string SkewOption = "unsecuredValidatorAllowableClockSkewMs";
 
-    private readonly ClaimRules _rules = new(jaas["unsecuredValidatorPrincipalClaimName"] ?? "sub", SkewOf(jaas), $"{SkewOption} in the broker's JAAS entry");
-    private readonly string _scopeClaim = jaas["unsecuredValidatorScopeClaimName"] ?? "scope";
-    private readonly string[] _requiredScopes = jaas["unsecuredValidatorRequiredScope"]?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+    private readonly ClaimRules _rules = new(Option(jaas, "unsecuredValidatorPrincipalClaimName") ?? "sub", SkewOf(jaas), $"{SkewOption} in the broker's JAAS entry");
+    private readonly string _scopeClaim = Option(jaas, "unsecuredValidatorScopeClaimName") ?? "scope";
+    private readonly string[] _requiredScopes = JavaText.Items(jaas["unsecuredValidatorRequiredScope"], ' ');
 
     public ValueTask<LoginStep> ValidateAsync(string token)
     {
-        if (token.Split('.', 4) is not [var header, var payload, ""] || JsonClaims.Decode(header)?["alg"] != "none" || JsonClaims.Decode(payload) is not { } claims)
+        if (token.Split('.', 4) is not [var head, var payload, ""] || JsonClaims.Decode(head) is not { } header || header["alg"] != "none"
+            || JsonClaims.Decode(payload) is not { } claims)
         {
             return new(LoginStep.Refused.Openly($"the token is signed or malformed, and the broker has no {SigningKeys.UrlKey} to check signatures with"));
         }
 
-        return new(_requiredScopes.Except(claims.ListOf(_scopeClaim).SelectMany(static scopes => scopes.Split(' '))).FirstOrDefault() is { } missing
-            ? LoginStep.Refused.Openly($"the token lacks the scope {missing}")
-            : _rules.Judge(claims, time.GetUtcNow()));
+        // As in Kafka, a string is one scope, even if it has spaces.
+        return new(TokenForm.FaultOf(header, claims, _rules.SubjectClaim) is { } fault ? LoginStep.Refused.Openly(fault)
+            : _requiredScopes.Except(claims.ListOf(_scopeClaim).Select(JavaText.Trim)).FirstOrDefault() is { } missing
+                ? LoginStep.Refused.Openly($"the token lacks the scope {missing}")
+                : _rules.Judge(claims, time.GetUtcNow()));
     }
 
-    private static TimeSpan SkewOf(JaasEntry jaas) => int.TryParse(jaas[SkewOption] ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out int ms)
+    private static string? Option(JaasEntry jaas, string name) => JavaText.Trim(jaas[name] ?? "") is { Length: > 0 } value ? value : null;
+
+    private static TimeSpan SkewOf(JaasEntry jaas) => JavaText.TryParse(Option(jaas, SkewOption) ?? "0", out int ms) && ms >= 0
         ? TimeSpan.FromMilliseconds(ms)
         : throw new SettingException($"{SkewOption} in {jaas.Source} is '{jaas[SkewOption]}': set it to a number of milliseconds.");
 }

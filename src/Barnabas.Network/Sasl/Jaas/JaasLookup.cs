@@ -19,7 +19,7 @@ internal static class JaasLookup
     /// <exception cref="SettingException">The text or file is malformed, or has no module for the mechanism.</exception>
     public static JaasEntry? Find(string mechanism, string key, string? text, SystemProperties properties, params string[] sections)
     {
-        List<JaasEntry>? entries = string.IsNullOrWhiteSpace(text) ? InFile(properties, sections) : [JaasParser.ParseProperty(text, key)];
+        List<JaasEntry> entries = FindAll(key, text, properties, sections);
         if (entries is not [var first, ..])
         {
             return null;
@@ -27,13 +27,28 @@ internal static class JaasLookup
 
         string module = SaslMechanisms.ModuleOf(mechanism);
         // Kafka takes a user name and password from either of the two modules that have them.
-        JaasEntry entry = entries.Find(entry => entry.Module == module)
+        return entries.Find(entry => entry.Module == module)
             ?? entries.Find(entry => SaslMechanisms.UsesPassword(mechanism) && SaslMechanisms.All.Where(SaslMechanisms.UsesPassword).Select(SaslMechanisms.ModuleOf).Contains(entry.Module))
             ?? throw new SettingException($"{first.Source} names {first.Module}, but the mechanism is {mechanism}: use {module}, or set the mechanism that you mean.");
-        string? forbidding = properties.ListOf(Allowed) is { } allowed
-            ? allowed.Contains(entry.Module) ? null : Allowed
-            : properties.ListOf(Disallowed)?.Contains(entry.Module) == true ? Disallowed : null;
-        return forbidding is null ? entry : throw new SettingException($"{entry.Source} names {entry.Module}, which -D{forbidding} in KAFKA_OPTS rules out: change one of them.");
+    }
+
+    /// <summary>Returns the entry in the text, else those of the first section that the file has, else none. The parameters are those of <see cref="Find"/>.</summary>
+    /// <exception cref="SettingException">The text or file is malformed, or names a module that is ruled out.</exception>
+    public static List<JaasEntry> FindAll(string key, string? text, SystemProperties properties, params string[] sections)
+    {
+        List<JaasEntry> entries = string.IsNullOrWhiteSpace(text) ? InFile(properties, sections) ?? [] : [JaasParser.ParseProperty(text, key)];
+        foreach (JaasEntry entry in entries)
+        {
+            string? forbidding = properties.ListOf(Allowed) is { } allowed
+                ? allowed.Contains(entry.Module) ? null : Allowed
+                : properties.ListOf(Disallowed)?.Contains(entry.Module) == true ? Disallowed : null;
+            if (forbidding is not null)
+            {
+                throw new SettingException($"{entry.Source} names {entry.Module}, which -D{forbidding} in KAFKA_OPTS rules out: change one of them.");
+            }
+        }
+
+        return entries;
     }
 
     private static List<JaasEntry>? InFile(SystemProperties properties, string[] names)

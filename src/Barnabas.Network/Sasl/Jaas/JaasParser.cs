@@ -64,8 +64,8 @@ internal static partial class JaasParser
                 throw scanner.Error(NoSemicolon);
             }
 
-            string? name = scanner.TakeText();
-            if (name is null || !scanner.Take('=') || scanner.TakeText() is not { } value)
+            string? name = scanner.TakeOptionText();
+            if (name is null || !scanner.Take('=') || scanner.TakeOptionText() is not { } value)
             {
                 throw scanner.Error(name?.EndsWith("LoginModule", StringComparison.Ordinal) == true
                     ? NoSemicolon

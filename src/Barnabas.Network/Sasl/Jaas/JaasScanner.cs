@@ -27,6 +27,16 @@ internal sealed class JaasScanner(string text, string source)
         _ => null,
     };
 
+    /// <summary>Like <see cref="TakeText"/>, for the name or value of an option. Java would make a no-break space after a word a part of that name or secret.</summary>
+    public string? TakeOptionText()
+    {
+        bool isWord = Peek() is { } first && StartsWord(first);
+        string? taken = TakeText();
+        return isWord && text.AsSpan(_position) is [> ' ' and var next, ..] && char.IsWhiteSpace(next)
+            ? throw Error($"a word is followed by the blank U+{(int)next:X4}: replace it with a space, or put the word in double quotes")
+            : taken;
+    }
+
     /// <summary>Reports a mistake by its position. It quotes nothing, because any part of malformed text may be a password.</summary>
     public SettingException Error(string problem)
     {

@@ -18,7 +18,7 @@ internal sealed class KerberosLogin : SaslLogin
     {
         _service = settings.Jaas["serviceName"] ?? settings[KerberosSetup.ServiceKey] ?? throw new SettingException(
             $"{settings.MechanismKey} is GSSAPI, the default, which needs {KerberosSetup.ServiceKey}: set that (usually to kafka), or choose another mechanism.");
-        _keytab = KerberosSetup.Prepare(settings) is { } path ? (path, settings.Jaas.Require("principal")) : null;
+        _keytab = KerberosSetup.Prepare(settings) is { } path ? (path, PrincipalOf(settings)) : null;
         _cache = _keytab is { } keytab ? $"MEMORY:{keytab.Principal} {keytab.Path}" : settings.Jaas["ticketCache"];
     }
 
@@ -53,6 +53,13 @@ internal sealed class KerberosLogin : SaslLogin
         }
 
         await channel.ExchangeAsync(choice.WrittenSpan.ToArray()).ConfigureAwait(false);
+    }
+
+    /// <summary>The library adds the default realm of krb5.conf itself, but knows nothing of Java's option.</summary>
+    private static string PrincipalOf(SaslSettings settings)
+    {
+        string principal = settings.Jaas.Require("principal");
+        return !principal.Contains('@') && settings.Properties[KerberosSetup.RealmProperty] is { } realm ? $"{principal}@{realm}" : principal;
     }
 
     private byte[] Step(NegotiateAuthentication context, byte[] reply)

@@ -7,6 +7,7 @@ internal static class KerberosSetup
 {
     public const string ServiceKey = "sasl.kerberos.service.name";
     public const string ConfigurationProperty = "java.security.krb5.conf";
+    public const string RealmProperty = "java.security.krb5.realm";
 
     /// <summary>The bit for "no security layer" in the last two messages of RFC 4752. Kafka leaves encryption to TLS.</summary>
     public const byte NoSecurityLayer = 1;
@@ -41,6 +42,9 @@ internal static class KerberosSetup
 
         return keytab;
     }
+
+    /// <summary>The realm that <c>KAFKA_OPTS</c> or else krb5.conf names as the default; null if there is none. Call <see cref="Prepare"/> first.</summary>
+    public static string? DefaultRealm(SaslSettings settings) => settings.Properties[RealmProperty] ?? (OperatingSystem.IsLinux() ? MitKerberos.DefaultRealm() : null);
 
     private static void RequireReadable(string path, string setting)
     {

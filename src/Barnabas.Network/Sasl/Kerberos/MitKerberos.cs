@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Barnabas.Network.Security;
 
 namespace Barnabas.Network.Sasl.Kerberos;
 
@@ -10,6 +11,7 @@ namespace Barnabas.Network.Sasl.Kerberos;
 internal static unsafe partial class MitKerberos
 {
     private const string Library = "libgssapi_krb5.so.2";
+    private const string CoreLibrary = "libkrb5.so.3";
     private const int Initiate = 1;
     private const int Accept = 2;
     private const int MechanismStatus = 2;
@@ -27,6 +29,26 @@ internal static unsafe partial class MitKerberos
 
     /// <summary>Names krb5.conf for the whole process. Variables that are set through .NET do not reach native code.</summary>
     public static void UseConfiguration(string path) => _ = SetVariable("KRB5_CONFIG", path, overwrite: 1);
+
+    /// <summary>Returns <c>default_realm</c> of krb5.conf; null if it has none.</summary>
+    /// <exception cref="SettingException">The file is malformed.</exception>
+    public static string? DefaultRealm()
+    {
+        if (InitContext(out nint context) is not 0 and var error)
+        {
+            throw new SettingException($"MIT Kerberos cannot read krb5.conf (error {error}): correct the file.");
+        }
+
+        string? realm = null;
+        if (GetDefaultRealm(context, out nint text) == 0)
+        {
+            realm = Marshal.PtrToStringUTF8(text);
+            FreeDefaultRealm(context, text);
+        }
+
+        FreeContext(context);
+        return realm;
+    }
 
     /// <summary>Names the keytab with which the whole process accepts logins.</summary>
     public static void AcceptWith(string keytab) => _ = RegisterAcceptor(keytab);
@@ -108,6 +130,18 @@ internal static unsafe partial class MitKerberos
 
     [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int SetVariable(string name, string value, int overwrite);
+
+    [LibraryImport(CoreLibrary, EntryPoint = "krb5_init_context")]
+    private static partial int InitContext(out nint context);
+
+    [LibraryImport(CoreLibrary, EntryPoint = "krb5_free_context")]
+    private static partial void FreeContext(nint context);
+
+    [LibraryImport(CoreLibrary, EntryPoint = "krb5_get_default_realm")]
+    private static partial int GetDefaultRealm(nint context, out nint realm);
+
+    [LibraryImport(CoreLibrary, EntryPoint = "krb5_free_default_realm")]
+    private static partial void FreeDefaultRealm(nint context, nint realm);
 
     [LibraryImport(Library, EntryPoint = "krb5_gss_register_acceptor_identity", StringMarshalling = StringMarshalling.Utf8)]
     private static partial uint RegisterAcceptor(string keytab);

@@ -1,0 +1,29 @@
+using System.Text.Json;
+using Barnabas.Network.Sasl.OAuth;
+
+namespace Barnabas.Broker.Authentication.OAuth;
+
+/// <summary>
+/// Finds what makes a token ambiguous. A member that is repeated, or has an unexpected type, may mean something else to the broker than it did to the provider.
+/// Stateless.
+/// </summary>
+internal static class TokenForm
+{
+    private const int LongestQuote = 64;
+
+    /// <summary>Returns the reason to refuse the token, or null.</summary>
+    public static string? FaultOf(JsonClaims header, JsonClaims claims, string subjectClaim) =>
+        (header.Repeated ?? claims.Repeated) is { } repeated ? $"the token has {Quote(repeated)} twice"
+        : header.KindOf("crit") is not JsonValueKind.Undefined ? "the token's header has crit, and the broker knows no critical extension"
+        : OtherThan(JsonValueKind.String, header, "alg", "kid") is { } field ? $"{field} in the token's header is not a string"
+        : OtherThan(JsonValueKind.String, claims, subjectClaim, "sub", "iss", "jti") is { } text ? $"the token's {text} claim is not a string"
+        : OtherThan(JsonValueKind.Number, claims, "exp", "nbf", "iat") is { } time ? $"the token's {time} claim is not a number"
+        : !claims.HasOnlyStrings("aud") ? "the token's aud claim is neither a string nor a list of strings"
+        : null;
+
+    /// <summary>A part of a token, for a message. Strangers choose it, so it must neither forge lines of the log nor fill it.</summary>
+    public static string Quote(string? text) => $"'{string.Concat((text ?? "").Take(LongestQuote).Select(static letter => letter is >= ' ' and <= '~' ? letter : '?'))}'";
+
+    private static string? OtherThan(JsonValueKind expected, JsonClaims part, params string[] names) =>
+        Array.Find(names, name => part.KindOf(name) is not (JsonValueKind.Undefined or JsonValueKind.Null) and var kind && kind != expected);
+}
