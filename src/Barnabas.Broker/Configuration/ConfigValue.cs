@@ -1,5 +1,6 @@
 using System.Globalization;
 using Barnabas.Broker.Configuration.Constraints;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -12,7 +13,8 @@ public static class ConfigValue
     /// <summary>Parses and checks the text of a key. On failure, the error names the key, the value and what is allowed.</summary>
     public static bool TryParse(ConfigDefinition definition, string text, out object? value, out string? error)
     {
-        string trimmed = text.Trim();
+        // A no-break space at the end of a secret is a part of it, as in Java.
+        string trimmed = definition.IsSensitive ? JavaText.Trim(text) : text.Trim();
         value = Parse(definition.Type, trimmed);
         if (value is null)
         {

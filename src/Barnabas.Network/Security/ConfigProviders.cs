@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Barnabas.Protocol.Configuration;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.Network.Security;
 
@@ -73,9 +74,21 @@ internal sealed partial class ConfigProviders(Func<string, string?> textOf)
     private string Variable(string prefix, string name)
     {
         string key = $"{prefix}.param.allowlist.pattern";
-        return textOf(key) is { } pattern && !Regex.IsMatch(name, $@"\A(?:{pattern.Trim()})\z")
+        return textOf(key) is { } pattern && !Matches(key, pattern, name)
             ? throw new SettingException($"{key} does not match {name}: widen the pattern")
             : Environment.GetEnvironmentVariable(name) ?? throw new SettingException($"there is no environment variable {name}: set it");
+    }
+
+    private static bool Matches(string key, string pattern, string name)
+    {
+        try
+        {
+            return new JavaPattern(JavaText.Trim(pattern)).Matches(name);
+        }
+        catch (Exception e) when (e is FormatException or JavaMatchException)
+        {
+            throw new SettingException($"{key} must be rewritten: {e.Message}");
+        }
     }
 
     /// <summary>The path ends at its first colon, unless that follows the letter of a Windows drive.</summary>

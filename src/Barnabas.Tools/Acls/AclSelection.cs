@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
+using Barnabas.Protocol.Java;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -45,7 +46,7 @@ internal sealed class AclSelection
         ];
 
         IEnumerable<AclResource> Named(AclResourceType type, Option<string[]> flag) =>
-            run.All(flag).Select(name => new AclResource(type, flag == _transactionalId ? name : name.Trim(), pattern)).Distinct();
+            run.All(flag).Select(name => new AclResource(type, flag == _transactionalId ? name : JavaText.Trim(name), pattern)).Distinct();
     }
 
     /// <summary>The ACLs to add to or remove from each resource. There are none if the flags name no principal.</summary>
@@ -115,7 +116,7 @@ internal sealed class AclSelection
         // Ignoring the host would make --remove delete every ACL of the resource.
         Needs(run, hosts, principals);
         return from principal in Principals.Of(run, principals)
-               from host in run.All(hosts).Select(static host => host.Trim()).Distinct().DefaultIfEmpty("*")
+               from host in run.All(hosts).Select(JavaText.Trim).Distinct().DefaultIfEmpty("*")
                select (principal, host, permission);
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Barnabas.Protocol.Java;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.CommandLine;
@@ -9,7 +10,7 @@ internal static class Principals
     /// <exception cref="UsageException">One lacks its type or its name.</exception>
     public static string[] Of(Invocation run, Option<string[]> flag)
     {
-        string[] principals = [.. run.All(flag).Select(static principal => principal.Trim()).Distinct()];
+        string[] principals = [.. run.All(flag).Select(JavaText.Trim).Distinct()];
         return principals.FirstOrDefault(static principal => principal.Split(':', 2) is not [{ Length: > 0 }, { Length: > 0 }]) is { } wrong
             ? throw new UsageException($"{flag.Name} is '{wrong}'; a principal has a type and a name, such as User:alice.")
             : principals;

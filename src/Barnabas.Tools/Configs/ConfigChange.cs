@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Barnabas.Protocol.Java;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
@@ -60,14 +61,14 @@ internal sealed partial record ConfigChange(IReadOnlyDictionary<string, string> 
                 throw new UsageException($"Part {index + 1} of --add-config is not key=value; a value with a comma or an equals sign stands in brackets: k1=v1,k2=[v1,v2].");
             }
 
-            yield return (sides[0].Trim(), sides[1].Replace("[", "", StringComparison.Ordinal).Replace("]", "", StringComparison.Ordinal).Trim());
+            yield return (sides[0].Trim(), JavaText.Trim(sides[1].Replace("[", "", StringComparison.Ordinal).Replace("]", "", StringComparison.Ordinal)));
         }
     }
 
     [GeneratedRegex(@",(?=[^\]]*(?:\[|$))")]
     private static partial Regex Comma();
 
-    [GeneratedRegex(@"\s*=\s*(?=[^\]]*(?:\[|$))")]
+    [GeneratedRegex(@"=(?=[^\]]*(?:\[|$))")]
     private static partial Regex EqualsSign();
 
     [GeneratedRegex("^[$a-zA-Z0-9._-]*$")]

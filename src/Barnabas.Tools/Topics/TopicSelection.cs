@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Protocol.Java;
 using Barnabas.Tools.CommandLine;
 
 namespace Barnabas.Tools.Topics;
@@ -23,18 +24,18 @@ internal static class TopicSelection
         ];
     }
 
-    /// <summary>The regular expression that must match the whole name. Commas separate alternatives.</summary>
+    /// <summary>The regular expression, in Java's syntax, that must match the whole name. Commas separate alternatives.</summary>
     /// <exception cref="UsageException">The text is not a valid regular expression.</exception>
     public static Regex Expression(string flag, string text)
     {
         string pattern = text.Trim().Replace(',', '|').Replace(" ", "", StringComparison.Ordinal).Trim('"', '\'');
         try
         {
-            return new Regex($"^(?:{pattern})$", RegexOptions.CultureInvariant, TimeSpan.FromSeconds(5));
+            return new JavaPattern(pattern).Whole;
         }
-        catch (ArgumentException e)
+        catch (FormatException e)
         {
-            throw new UsageException($"{flag} is '{text}', which is not a regular expression: {e.Message}");
+            throw new UsageException($"{flag} is '{text}', which is not a regular expression that can be used: {e.Message}.");
         }
     }
 }

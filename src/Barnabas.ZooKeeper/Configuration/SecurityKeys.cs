@@ -35,14 +35,15 @@ internal static class SecurityKeys
         RefuseWhatIsNotBuilt(keys);
         var security = new ServerSecurity
         {
-            Passwords = JaasSection.Find(keys.Properties, keys["sasl.serverconfig"] ?? "Server")?.WithPrefix("user_") ?? [],
+            Passwords = JaasSection.Users(keys.Properties, keys["sasl.serverconfig"] ?? "Server"),
             RequiredSchemes = RequiredSchemes(keys),
             SuperUsers =
             [
                 .. keys.Starting("superUser").Select(user => new Identity("sasl", user.Value)),
                 .. keys.Starting("DigestAuthenticationProvider.superDigest").Select(user => new Identity("digest", user.Value)),
                 .. keys.Starting("X509AuthenticationProvider.superUser").Select(user => new Identity("x509", user.Value)),
-                .. keys.IsOn("skipACL") ? [Identity.Anyone] : Array.Empty<Identity>(),
+                // With any other value, even "true", ZooKeeper keeps checking ACLs.
+                .. keys["skipACL"] == "yes" ? [Identity.Anyone] : Array.Empty<Identity>(),
             ],
         };
         return security is { RequiredSchemes: ["sasl"], Passwords.Count: 0 }

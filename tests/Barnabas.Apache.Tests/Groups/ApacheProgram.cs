@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Barnabas.Apache.Tests.Groups;
 
-/// <summary>A small Java program of this folder that runs Apache Kafka's own classes: a line in, a line out.</summary>
+/// <summary>A small Java program of this project that runs Apache Kafka's own classes: a line in, a line out.</summary>
 public sealed class ApacheProgram : IAsyncDisposable
 {
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(1);
@@ -16,10 +16,10 @@ public sealed class ApacheProgram : IAsyncDisposable
     }
 
     /// <summary>Skips the test if Apache Kafka or the Java compiler is missing.</summary>
-    public static async Task<ApacheProgram> StartAsync(string source)
+    public static async Task<ApacheProgram> StartAsync(string source, string folder = "Groups")
     {
         await JavaProgram.RequireAsync("4.3");
-        string program = Path.Combine(Repository.Root, "tests", "Barnabas.Apache.Tests", "Groups", source);
+        string program = Path.Combine(Repository.Root, "tests", "Barnabas.Apache.Tests", folder, source);
         return new(Process.Start(Tool.Describe("java", await JavaCommand.DescribeAsync("4.3", "512m", program), null))!);
     }
 

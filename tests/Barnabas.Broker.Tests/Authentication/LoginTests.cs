@@ -251,7 +251,37 @@ public sealed class LoginTests : IAsyncDisposable
         await _node.RefusalAsync(Alice);
     }
 
+    [Fact]
+    public async Task The_users_of_PLAIN_are_those_of_all_its_modules_and_of_no_other()
+    {
+        string file = Path.Combine(_node.Directory, "jaas.conf");
+        File.WriteAllText(file, $$"""
+            KafkaServer {
+                org.apache.kafka.common.security.scram.ScramLoginModule required user_admin="hunter2";
+                {{PlainModule}} required user_alice="not-hunter2";
+                {{PlainModule}} required user_alice="hunter2" user_bob="hunter2";
+            };
+            """);
+        _node.KafkaOpts = $"-Djava.security.auth.login.config={file}";
+        await _node.StartAsync((PlainKey, ""));
+
+        Assert.Equal("User:bob", await _node.LogInAsync(SaslOptions.Plain("bob", Password)));
+        await _node.RefusalAsync(Alice);
+        await _node.RefusalAsync(SaslOptions.Plain("admin", Password));
+    }
+
+    [Fact]
+    public async Task A_password_outside_ASCII_works_with_a_warning()
+    {
+        await _node.StartAsync((PlainKey, $"{PlainModule} required user_alice=\"hunter2ä\";"));
+
+        Assert.Equal("User:alice", await _node.LogInAsync(SaslOptions.Plain("alice", "hunter2ä")));
+        Assert.Contains($"{PlainKey} has characters outside ASCII", _node.Log);
+    }
+
     [Theory]
+    [InlineData(PlainKey, "org.apache.kafka.common.security.scram.ScramLoginModule required user_alice=hunter2;", "has no users")]
+    [InlineData(PlainKey, $"{PlainModule} required user_admin\u00A0=hunter2;", "U+00A0")]
     [InlineData(PlainKey, $"{PlainModule} required user_alice=\"hunter2\"", "does not end with a semicolon")]
     [InlineData(PlainKey, "", "has no users")]
     [InlineData(PlainKey, "com.sun.security.auth.module.LdapLoginModule required;", $"use {PlainModule}")]

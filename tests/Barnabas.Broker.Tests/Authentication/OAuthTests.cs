@@ -41,7 +41,7 @@ public sealed class OAuthTests : IAsyncLifetime
             (_provider.Issue("alice", static claims => claims.Remove("exp")), "no exp claim"),
             (_provider.Issue(" "), "no sub claim"),
             ($"{good[0]}.{_provider.Issue("admin").Split('.')[1]}.{good[2]}", "not signed by a key"),
-            ($"{none}.{good[1]}.{good[2]}", "not signed by a key"),
+            ($"{none}.{good[1]}.{good[2]}", "algorithm is 'none'"),
             ($"{none}.{good[1]}.", "not a signed JSON Web Token"),
             ("a.b.c", "not a signed JSON Web Token"),
         ];

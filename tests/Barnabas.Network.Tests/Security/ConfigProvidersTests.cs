@@ -21,7 +21,7 @@ public sealed class ConfigProvidersTests : IDisposable
             ["config.providers.dir.class"] = $"{Package}.DirectoryConfigProvider",
             ["config.providers.dir.param.allowed.paths"] = _directory,
             ["config.providers.env.class"] = $"{Package}.EnvVarConfigProvider",
-            ["config.providers.env.param.allowlist.pattern"] = "PROVIDED_.*",
+            ["config.providers.env.param.allowlist.pattern"] = @"PROVIDED_\p{Upper}++",
             ["config.providers.vault.class"] = "com.example.Vault",
         }.GetValueOrDefault);
     }
