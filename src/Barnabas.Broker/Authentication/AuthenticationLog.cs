@@ -28,6 +28,6 @@ internal static partial class AuthenticationLog
     public static partial void NotChanged(ILogger logger, string reason);
 
     [LoggerMessage(8, LogLevel.Warning, "{Key} has characters outside ASCII. Barnabas reads properties files as UTF-8, but Apache Kafka and Java clients read them as " +
-        @"ISO-8859-1: unless their files use \uXXXX escapes, they see other names and passwords")]
+        "ISO-8859-1: unless their files use Unicode escapes, they see other names and passwords")]
     public static partial void NotAscii(ILogger logger, string key);
 }

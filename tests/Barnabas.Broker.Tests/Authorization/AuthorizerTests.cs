@@ -128,6 +128,15 @@ public sealed class AuthorizerTests
         Assert.Contains("it must be in super.users", _audit.Texts[^1]);
     }
 
+    [Fact]
+    public void A_no_break_space_in_a_setting_is_not_trimmed()
+    {
+        (string, string)[] settings = [("super.users", " User:a\u00A0;User:b\u00A0"), ("allow.everyone.if.no.acl.found", "true\u00A0")];
+        Assert.True(Request("a\u00A0", settings: settings).May(Right.ClusterAction));
+        Assert.False(Request("a", settings: settings).May(Right.ClusterAction));
+        Assert.False(Request("b", settings: settings).May(Right.ClusterAction));
+    }
+
     [Theory]
     [InlineData("super.users", "User:a, User:b", "semicolons")]
     [InlineData("super.users", "admin", "its type")]

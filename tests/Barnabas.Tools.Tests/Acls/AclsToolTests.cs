@@ -43,6 +43,16 @@ public sealed class AclsToolTests
     }
 
     [Fact]
+    public async Task A_no_break_space_stays_in_a_name()
+    {
+        await using var cluster = await StartAsync();
+        string added = (await RunAsync(cluster, "--add --allow-principal User:alice\u00A0 --group billing\u00A0")).Succeeded().Out;
+
+        Assert.Contains("User:alice\u00A0", added, StringComparison.Ordinal);
+        Assert.Contains("billing\u00A0", added, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_cluster_without_an_authorizer_is_told_how_to_get_one()
     {
         await using var cluster = ToolsCluster.Empty();

@@ -30,6 +30,13 @@ public sealed class TopicsToolTests(ToolsCluster cluster)
     public async Task Topics_says_what_apaches_tool_says(string name, string arguments) => await Comparison.SameAsync(cluster, name, "topics", arguments);
 
     [Fact]
+    public async Task A_pattern_is_read_as_by_Java()
+    {
+        Assert.Equal(["orders"], (await RunAsync(@"--list --topic ord\p{Lower}[a-z&&[^x]]s")).Succeeded().Lines);
+        Assert.Contains("the flag x", (await RunAsync("--list --topic (?x)orders")).Error);
+    }
+
+    [Fact]
     public async Task A_topic_is_created_described_altered_and_deleted()
     {
         (await RunAsync("--create --topic life --partitions 1 --config=retention.ms=60000")).Succeeded();

@@ -43,6 +43,20 @@ public sealed class ConfigurationTests : Lab
     public void A_setting_that_cannot_be_honoured_is_refused(string lines, string expected) =>
         Assert.Contains(expected, Assert.Throws<FormatException>(() => ZooKeeperConfiguration.Read(Configure(lines).Configuration, _ => null)).Message);
 
+    [Theory]
+    [InlineData("yes", 1)]
+    [InlineData("true", 0)]
+    public void Only_yes_turns_ACLs_off(string value, int superUsers) =>
+        Assert.Equal(superUsers, ZooKeeperConfiguration.Read(Configure($"skipACL={value}").Configuration, _ => null).Options.Serving.Security.SuperUsers.Count);
+
+    [Fact]
+    public void Users_come_from_all_entries_of_the_section()
+    {
+        string options = "-Djava.security.auth.login.config=" + Write("Server { Digest required user_a=old user_b=kept; Digest required user_a=new; };");
+        var passwords = ZooKeeperConfiguration.Read(Configure().Configuration, _ => options).Options.Serving.Security.Passwords;
+        Assert.Equal(("new", "kept"), (passwords["a"], passwords["b"]));
+    }
+
     [Fact]
     public void Kerberos_is_refused()
     {
