@@ -4,6 +4,7 @@ using System.Text;
 using Barnabas.Cli.Processes;
 using Barnabas.Cli.Server;
 using Barnabas.Raft;
+using Barnabas.Tools.Running;
 using Barnabas.ZooKeeper.Configuration;
 using Barnabas.ZooKeeper.Serving;
 using Barnabas.ZooKeeper.Shell;
@@ -27,6 +28,7 @@ internal static class ZooKeeperCommand
     public static async Task<int> ShellAsync(string[] arguments)
     {
         // Znodes are UTF-8 whatever the locale is.
+        using var console = Utf8Console.Enter();
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         using var input = new StreamReader(Console.OpenStandardInput(), utf8);
         await using StreamWriter output = new(Console.OpenStandardOutput(), utf8) { AutoFlush = true }, error = new(Console.OpenStandardError(), utf8) { AutoFlush = true };
