@@ -45,7 +45,7 @@ internal static class FetchedBatches
             using var set = new LegacyMessageSet(batches[..(int)frame.Size], BatchOpener.MaxBytes);
             return (set.MoveNext() && set.Current.Offset is >= 0 and long first ? Math.Min(first, frame.LastOffset) : frame.LastOffset, frame.LastOffset);
         }
-        catch (Exception unreadable) when (unreadable is InvalidRecordsException or CodecUnavailableException)
+        catch (InvalidRecordsException)
         {
             // A replica needs only the frame, and has to keep what it cannot read. The append reports a wrong checksum.
             return (frame.LastOffset, frame.LastOffset);

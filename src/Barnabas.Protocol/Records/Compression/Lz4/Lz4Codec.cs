@@ -10,7 +10,7 @@ namespace Barnabas.Protocol.Records;
 /// <param name="brokenHeaderChecksum">
 /// Whether to write the header checksum of message format 0. When reading, both checksums are accepted, because Kafka's clients differed.
 /// </param>
-/// <param name="library">Null for the fastest one on this machine, which is loaded at its first use.</param>
+/// <param name="library">Null for the system's library if there is one, else the managed one. Either is loaded at its first use.</param>
 internal sealed class Lz4Codec(bool brokenHeaderChecksum, ILz4Library? library = null) : ICompressionCodec
 {
     /// <summary>The lowest level of the library's high-compression mode. Kafka has no faster levels besides its default.</summary>

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Barnabas.Protocol.Records;
 
-/// <summary>Linux's libzstd, which is faster than <see cref="ManagedZstd"/> (docs/decisions/0034-codec-libraries.md).</summary>
+/// <summary>Linux's libzstd, which unlike <see cref="ManagedZstd"/> needs no warm-up (docs/decisions/0034-codec-libraries.md).</summary>
 internal sealed unsafe partial class SystemZstd : IZstdLibrary
 {
     private const string Library = "libzstd.so.1";

@@ -3,7 +3,7 @@ namespace Barnabas.Protocol.Records;
 /// <summary>
 /// Zstandard frames (KIP-110), with or without a content size. Stateless and thread-safe; the library allocates its working memory for each call.
 /// </summary>
-/// <param name="library">Null for the fastest one on this machine, which is loaded at its first use.</param>
+/// <param name="library">Null for the system's library if there is one, else the managed one. Either is loaded at its first use.</param>
 internal sealed class ZstdCodec(IZstdLibrary? library = null) : ICompressionCodec
 {
     private const int ChunkSize = 64 * 1024;
