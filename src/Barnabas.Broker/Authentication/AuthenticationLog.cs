@@ -30,4 +30,8 @@ internal static partial class AuthenticationLog
     [LoggerMessage(8, LogLevel.Warning, "{Key} has characters outside ASCII. Barnabas reads properties files as UTF-8, but Apache Kafka and Java clients read them as " +
         "ISO-8859-1: unless their files use Unicode escapes, they see other names and passwords")]
     public static partial void NotAscii(ILogger logger, string key);
+
+    [LoggerMessage(9, LogLevel.Warning, "The Kerberos rule DEFAULT accepts only users of the default realm {Realm}, which is not that of {Principal}. If that is not " +
+        "intended, correct default_realm in krb5.conf, or add a rule to sasl.kerberos.principal.to.local.rules")]
+    public static partial void OtherDefaultRealm(ILogger logger, string realm, string principal);
 }

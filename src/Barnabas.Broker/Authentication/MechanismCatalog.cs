@@ -106,7 +106,13 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
         string realm = KerberosSetup.DefaultRealm(settings) ?? principal.Split('@').ElementAtOrDefault(1) ?? throw new SettingException(
             $"principal in {settings.Jaas.Source} has no realm, and krb5.conf has no default_realm: write it as {principal}@REALM.");
         string qualified = principal.Contains('@') ? principal : $"{principal}@{realm}";
-        KerberosNames names = new(JavaText.Items(settings[KerberosNames.RulesKey] ?? "DEFAULT", ','), realm);
+        string[] rules = JavaText.Items(settings[KerberosNames.RulesKey] ?? "DEFAULT", ',');
+        if (rules.Contains("DEFAULT") && !qualified.EndsWith($"@{realm}", StringComparison.Ordinal))
+        {
+            AuthenticationLog.OtherDefaultRealm(logger, realm, qualified);
+        }
+
+        KerberosNames names = new(rules, realm);
         Action<Action> pool = _kerberosPool ??= options.Threads.Pool("kerberos", static () => 2);
         return () => new KerberosExchange(qualified, names, options.Threads, pool);
     }

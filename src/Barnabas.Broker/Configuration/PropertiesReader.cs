@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Configuration;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -45,7 +46,7 @@ public static class PropertiesReader
                 throw new ConfigurationException($"Invalid override '{argument}': it must have the form key=value.");
             }
 
-            properties[argument[..equals].Trim()] = argument[(equals + 1)..].Trim();
+            properties[argument[..equals].Trim()] = JavaText.Trim(argument[(equals + 1)..]);
         }
     }
 }

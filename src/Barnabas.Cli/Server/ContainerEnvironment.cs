@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Java;
+
 namespace Barnabas.Cli.Server;
 
 /// <summary>
@@ -29,7 +31,7 @@ internal static class ContainerEnvironment
         {
             if (name.StartsWith(Prefix, StringComparison.Ordinal) && !OtherVariables.Contains(name))
             {
-                properties[KeyOf(name)] = value.Trim();
+                properties[KeyOf(name)] = JavaText.Trim(value);
             }
         }
 

@@ -3,6 +3,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
+using Barnabas.Protocol.Java;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Configuration;
@@ -50,7 +51,8 @@ internal sealed class OptionTable<TOptions>
     private TOptions Read(List<Setting> all, ILoggerFactory? logging)
     {
         var providers = new ConfigProviders(key => all.FindLast(setting => setting.Name == key)?.Value);
-        Setting Provided(Setting setting, bool isNeeded) => setting with { Value = (isNeeded ? providers.Resolve(setting.Given, setting.Value) : setting.Value).Trim() };
+        Setting Provided(Setting setting, bool isNeeded) =>
+            setting with { Value = JavaText.Trim(isNeeded ? providers.Resolve(setting.Given, setting.Value) : setting.Value) };
 
         // The protocol comes first, because the secrets that it does not call for may not be on this machine.
         List<Setting> given = [.. all.Where(static setting => !ConfigProviders.Owns(setting.Name)).Select(setting => Provided(setting, setting.Name == SecuritySettings.ProtocolKey))];

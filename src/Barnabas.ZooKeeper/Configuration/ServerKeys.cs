@@ -1,6 +1,7 @@
 using System.Globalization;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.ZooKeeper.Configuration;
 
@@ -40,7 +41,7 @@ internal sealed class ServerKeys
     {
         foreach ((string key, string value) in settings)
         {
-            _values[key.StartsWith(Prefix, StringComparison.Ordinal) ? key[Prefix.Length..] : key] = value.Trim();
+            _values[key.StartsWith(Prefix, StringComparison.Ordinal) ? key[Prefix.Length..] : key] = JavaText.Trim(value);
         }
     }
 

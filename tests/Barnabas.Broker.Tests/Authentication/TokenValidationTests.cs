@@ -44,6 +44,8 @@ public sealed class TokenValidationTests : IDisposable
     [Theory]
     [InlineData("'alg':'RS256'", "User:admin")]
     [InlineData($"{Header},'crit':['x'],'x':1", "has crit")]
+    [InlineData($"{Header},'cty':'JWT'", "nested token")]
+    [InlineData($"{Header},'x5t':'abc'", "User:admin")]
     [InlineData($"{Header},'kid':'k'", "'kid' twice")]
     [InlineData("'alg':'RS256','kid':7", "kid in the token's header is not a string")]
     [InlineData(@"'alg':'RS256','kid':'other\n'", "has no key 'other?'")]

@@ -15,6 +15,7 @@ internal static class TokenForm
     public static string? FaultOf(JsonClaims header, JsonClaims claims, string subjectClaim) =>
         (header.Repeated ?? claims.Repeated) is { } repeated ? $"the token has {Quote(repeated)} twice"
         : header.KindOf("crit") is not JsonValueKind.Undefined ? "the token's header has crit, and the broker knows no critical extension"
+        : header["cty"]?.ToLowerInvariant() is "jwt" or "application/jwt" ? "the token's header announces a nested token (cty)"
         : OtherThan(JsonValueKind.String, header, "alg", "kid") is { } field ? $"{field} in the token's header is not a string"
         : OtherThan(JsonValueKind.String, claims, subjectClaim, "sub", "iss", "jti") is { } text ? $"the token's {text} claim is not a string"
         : OtherThan(JsonValueKind.Number, claims, "exp", "nbf", "iat") is { } time ? $"the token's {time} claim is not a number"
