@@ -25,6 +25,7 @@ public sealed class PartitionLog
     private readonly LogFlusher _flusher;
     private readonly LogTruncation _truncation;
     private readonly LogCompaction _compaction;
+    private readonly LogClosing _closing;
     private readonly (long Checkpointed, long Local) _loadedStart;
 
     private PartitionLog(PartitionLogOptions options, LoadedLog loaded)
@@ -35,6 +36,7 @@ public sealed class PartitionLog
         _appends = new LogAppends(_state, _writer, _flusher);
         _truncation = new LogTruncation(_state, _writer, _flusher, loaded.Gap, loaded.AnyGap);
         _compaction = new LogCompaction(_state, _flusher);
+        _closing = new LogClosing(_state, _flusher, _compaction);
         Relocation = new LogRelocation(_state, _writer, _flusher, _compaction);
         Recovery = loaded.Recovery;
         _loadedStart = (options.LogStartOffset, LogStartOffset);
@@ -165,38 +167,8 @@ public sealed class PartitionLog
     /// Returns the batches below <paramref name="maxOffsetExclusive"/>, starting with the one that contains <paramref name="offset"/>, as a range of a segment
     /// file of about <paramref name="maxBytes"/>. With <paramref name="minOneMessage"/>, at least the first batch is complete.
     /// </summary>
-    public LogReadResult Read(long offset, int maxBytes, bool minOneMessage, long maxOffsetExclusive)
-    {
-        if (_state.IsFailed)
-        {
-            return LogReader.Nothing(_state, ErrorCode.KafkaStorageError);
-        }
-
-        long end = LogEndOffset;
-        if (offset > end || offset < LogStartOffset)
-        {
-            return LogReader.Nothing(_state, ErrorCode.OffsetOutOfRange);
-        }
-
-        if (offset == end || offset >= maxOffsetExclusive || (maxBytes <= 0 && !minOneMessage))
-        {
-            return LogReader.Nothing(_state, ErrorCode.None);
-        }
-
-        try
-        {
-            return LogReader.Read(_state, _state.Segments, offset, maxBytes, minOneMessage, maxOffsetExclusive);
-        }
-        catch (IOException exception)
-        {
-            _state.Fail(exception);
-            return LogReader.Nothing(_state, ErrorCode.KafkaStorageError);
-        }
-        catch (InvalidRecordsException exception)
-        {
-            return LogReader.Nothing(_state, _state.Report(exception));
-        }
-    }
+    public LogReadResult Read(long offset, int maxBytes, bool minOneMessage, long maxOffsetExclusive) =>
+        LogReader.Read(_state, offset, maxBytes, minOneMessage, maxOffsetExclusive);
 
     /// <summary>
     /// Like <see cref="Read"/>, but copies whole batches into pooled memory, for callers that need the bytes (down-conversion, coordinators).
@@ -231,32 +203,7 @@ public sealed class PartitionLog
     /// Answers ListOffsets: finds the first record with at least this timestamp, or a special position
     /// (<see cref="ListOffsetsTimestamp"/>). The latest position is the log end offset.
     /// </summary>
-    public TimestampOffset FetchOffsetByTimestamp(long timestamp)
-    {
-        try
-        {
-            switch (timestamp)
-            {
-                case ListOffsetsTimestamp.Earliest or ListOffsetsTimestamp.EarliestLocal:
-                    return new TimestampOffset(ErrorCode.None, LogStartOffset, -1, Epochs.EpochOf(LogStartOffset));
-                case ListOffsetsTimestamp.Latest:
-                    return new TimestampOffset(ErrorCode.None, LogEndOffset, -1, Epochs.LatestEpoch);
-                case ListOffsetsTimestamp.LatestTiered or ListOffsetsTimestamp.EarliestPendingUpload:
-                    return TimestampOffset.None;
-                default:
-                    return OffsetSearch.Find(_state, timestamp);
-            }
-        }
-        catch (IOException exception)
-        {
-            _state.Fail(exception);
-            return TimestampOffset.None with { ErrorCode = ErrorCode.KafkaStorageError };
-        }
-        catch (InvalidRecordsException exception)
-        {
-            return TimestampOffset.None with { ErrorCode = _state.Report(exception) };
-        }
-    }
+    public TimestampOffset FetchOffsetByTimestamp(long timestamp) => OffsetSearch.Answer(_state, timestamp);
 
     /// <summary>
     /// Answers ListOffsets v0: up to <paramref name="max"/> base offsets of segments that were last written at or before a timestamp, newest first.
@@ -367,34 +314,7 @@ public sealed class PartitionLog
     /// <summary>
     /// Removes segments that exceed the retention limits and returns how many. Their files are deleted after <c>file.delete.delay.ms</c>.
     /// </summary>
-    public int DeleteOldSegments(long now)
-    {
-        lock (_state.AppendLock)
-        {
-            if (!_state.IsWritable)
-            {
-                return 0;
-            }
-
-            int count = 0;
-            string reason = "";
-            ErrorCode error = _state.Guarded(() =>
-            {
-                (count, reason) = SegmentRetention.Deletable(_state.Segments, _state.Config, now, _state.LogStartOffset, _state.LogEndOffset, _state.HighWatermark);
-                if (count > 0)
-                {
-                    _truncation.RemoveFirst(count);
-                }
-            });
-            if (count == 0 || error != ErrorCode.None)
-            {
-                return 0;
-            }
-
-            StorageLog.DeletedSegments(_state.Context.Logger, TopicPartition.ToString(), count, reason, _state.LogStartOffset);
-            return count;
-        }
-    }
+    public int DeleteOldSegments(long now) => _truncation.DeleteOldSegments(now);
 
     /// <summary>Returns the range of the log that is worth compacting now, or null if there is none.</summary>
     internal DirtyRange? Dirty(long now) => _compaction.Dirty(now);
@@ -453,62 +373,10 @@ public sealed class PartitionLog
     /// Flushes the log, writes a producer snapshot at its end, and trims and closes the files. Returns KafkaStorageError if any
     /// of that failed; the shutdown is not clean then.
     /// </summary>
-    public ErrorCode Close()
-    {
-        lock (_state.AppendLock)
-        {
-            if (_state.IsClosed)
-            {
-                return _state.IsFailed ? ErrorCode.KafkaStorageError : ErrorCode.None;
-            }
-
-            _state.IsClosed = true;
-        }
-
-        _compaction.Stop();
-        bool pending = _flusher.IsPending;
-        ErrorCode flushed = Flush();
-        _flusher.Stop();
-        lock (_state.AppendLock)
-        {
-            _state.Deletions.Close();
-            ErrorCode closed = _state.Guarded(() =>
-            {
-                _state.Producers.AdvanceMapEndOffset(_state.LogEndOffset);
-                pending |= _state.Snapshots.Take(_state.Producers);
-                foreach (LogSegment segment in _state.Segments.All)
-                {
-                    segment.CloseCleanly(sync: pending && segment == _state.Segments.Active);
-                }
-
-                // The next start trusts these files, and takes a missing snapshot to mean that no producer had an id.
-                if (pending)
-                {
-                    _state.Snapshots.Sync(_state.LogEndOffset);
-                    _state.Context.Disk.SyncDirectory(_state.Directory);
-                }
-
-                _flusher.OnClosed();
-            });
-            return flushed != ErrorCode.None ? flushed : closed;
-        }
-    }
+    public ErrorCode Close() => _closing.Close();
 
     /// <summary>Closes the files without writing anything, as a crash would.</summary>
-    public void CloseHandles()
-    {
-        _compaction.Stop();
-        _flusher.Stop();
-        lock (_state.AppendLock)
-        {
-            _state.IsClosed = true;
-            _state.Deletions.Close();
-            foreach (LogSegment segment in _state.Segments.All)
-            {
-                segment.Close();
-            }
-        }
-    }
+    public void CloseHandles() => _closing.CloseHandles();
 
     /// <summary>Takes the log offline because its directory failed. Nothing is read or written after that. Takes no lock.</summary>
     internal void GoOffline() => _state.GoOffline();

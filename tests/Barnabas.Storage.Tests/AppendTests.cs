@@ -24,7 +24,7 @@ public sealed class AppendTests
         Assert.Equal(ErrorCode.None, fixture.Log.Flush());
         Assert.Equal("0\n2\n7 0\n8 3\n", File.ReadAllText(Path.Combine(fixture.Path, "leader-epoch-checkpoint")));
         Assert.Equal([(0, "v0"), (1, "v1"), (2, "v2"), (3, "v0"), (4, "v1")], LogFixture.ReadAll(fixture.Log));
-        Assert.Equal((byte[])[.. first, .. second], File.ReadAllBytes(fixture.Files().Where(name => name.EndsWith(".log", StringComparison.Ordinal)).Select(name => Path.Combine(fixture.Path, name)).Single()));
+        Assert.Equal((byte[])[.. first, .. second], SharedFile.ReadAllBytes(fixture.Files().Where(name => name.EndsWith(".log", StringComparison.Ordinal)).Select(name => Path.Combine(fixture.Path, name)).Single()));
     }
 
     [Fact]

@@ -201,5 +201,5 @@ public sealed class FollowerAppendTests
     private static IEnumerable<long> BaseOffsets(LogFixture fixture) =>
         SegmentsOf(fixture).Select(static name => long.Parse(name[..^4], System.Globalization.CultureInfo.InvariantCulture));
 
-    private static byte[] BytesOf(LogFixture fixture) => [.. SegmentsOf(fixture).SelectMany(name => File.ReadAllBytes(Path.Combine(fixture.Path, name)))];
+    private static byte[] BytesOf(LogFixture fixture) => [.. SegmentsOf(fixture).SelectMany(name => SharedFile.ReadAllBytes(Path.Combine(fixture.Path, name)))];
 }

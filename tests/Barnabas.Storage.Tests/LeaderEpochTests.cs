@@ -130,7 +130,7 @@ public sealed class LeaderEpochTests
         fixture.Log.Roll();
         Copy(fixture, (1, 8, 4), (2, 12, 4));
         Assert.Equal(ErrorCode.None, fixture.Log.Close());
-        File.WriteAllBytes(Path.Combine(fixture.Path, "00000000000000000000.log"), [.. Enumerable.Repeat((byte)0xFF, 200)]);
+        SharedFile.WriteAllBytes(Path.Combine(fixture.Path, "00000000000000000000.log"), [.. Enumerable.Repeat((byte)0xFF, 200)]);
 
         Assert.Equal([new(0, 0), new(1, 4), new(2, 12)], Reopen(fixture, "0 0,1 4,2 14"));
     }
@@ -179,7 +179,7 @@ public sealed class LeaderEpochTests
     public void Empty_checkpoint_of_apache_kafka_is_no_damage()
     {
         using var fixture = new LogFixture();
-        File.WriteAllBytes(CheckpointOf(fixture), []);
+        SharedFile.WriteAllBytes(CheckpointOf(fixture), []);
 
         Assert.Empty(Reopen(fixture, entries: null));
         Assert.Empty(fixture.Lines.Texts);

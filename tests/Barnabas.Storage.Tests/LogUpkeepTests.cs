@@ -147,7 +147,7 @@ public sealed class LogUpkeepTests : IDisposable
             Fill(first, 0, OneBatchPerSegment);
         }
 
-        File.WriteAllBytes(_root.Combine("t-0", "00000000000000000002.log"), []);
+        SharedFile.WriteAllBytes(_root.Combine("t-0", "00000000000000000002.log"), []);
         using LogManager manager = Open();
         PartitionLog log = Fill(manager, 0, OneBatchPerSegment with { CleanupPolicy = policy }, batches: 0);
 
@@ -173,7 +173,7 @@ public sealed class LogUpkeepTests : IDisposable
             log.AppendAsFollower(BatchesAt(before));
         }
 
-        File.WriteAllBytes(_root.Combine("t-0", $"{after[0]:D20}.log"), BatchesAt(after));
+        SharedFile.WriteAllBytes(_root.Combine("t-0", $"{after[0]:D20}.log"), BatchesAt(after));
         using LogManager manager = Open();
 
         Assert.Equal(10, Fill(manager, 0, LogConfig.Default, batches: 0).LogEndOffset);

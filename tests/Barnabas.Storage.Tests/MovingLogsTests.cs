@@ -26,7 +26,7 @@ public sealed class MovingLogsTests : IDisposable
         PartitionLog original = Fill(manager, 20);
         Assert.Equal(ErrorCode.None, original.DeleteRecords(7));
         PartitionLog copy = manager.Moving.Begin(original, Other(manager));
-        Assert.Matches(@"/b/t\.x-y-3\.[0-9a-f]{32}-future$", copy.DirectoryPath);
+        Assert.Matches(@"[/\\]b[/\\]t\.x-y-3\.[0-9a-f]{32}-future$", copy.DirectoryPath);
         Assert.Equal(ErrorCode.None, LogCopy.Next(original, copy, 100).Error);
         Fill(manager, 3);
         var records = LogFixture.ReadAll(original);
@@ -218,7 +218,7 @@ public sealed class MovingLogsTests : IDisposable
             path = copy.DirectoryPath;
         }
 
-        File.WriteAllBytes(Directory.GetFiles(path, "*.log").Order(StringComparer.Ordinal).ElementAt(1), []);
+        SharedFile.WriteAllBytes(Directory.GetFiles(path, "*.log").Order(StringComparer.Ordinal).ElementAt(1), []);
     }
 
     private LogManager Open() => LogManager.Open(new LogManagerOptions

@@ -292,7 +292,7 @@ public sealed class ProducerStateTests
         Send(fixture, sequence: 0, records: 2);
 
         PartitionLog log = fixture.OpenAfterKill(damage: directory =>
-            File.WriteAllBytes(Path.Combine(directory, "00000000000000000002.snapshot"), [0, 1, 2, 3]));
+            SharedFile.WriteAllBytes(Path.Combine(directory, "00000000000000000002.snapshot"), [0, 1, 2, 3]));
 
         Assert.Equal(1, log.ActiveProducers().Single().LastSequence);
         log.CloseHandles();

@@ -77,13 +77,15 @@ public sealed class ReadTests
         Assert.NotEqual(0, fixture.Log.DeleteOldSegments(fixture.Now));
         Assert.Contains(fixture.Files(), name => name.EndsWith(".log.deleted", StringComparison.Ordinal));
         Assert.Equal(ErrorCode.None, fixture.Log.DeleteDueFiles(fixture.Now + 10));
-        Assert.DoesNotContain(fixture.Files(), name => name.EndsWith(".deleted", StringComparison.Ordinal));
 
         byte[] bytes = new byte[records.Length];
         Assert.Equal(bytes.Length, records.Read(0, bytes));
         Assert.Equal(RecordBatchFault.None, RecordBatchValidator.Check(bytes, out _));
         Assert.Equal(ErrorCode.OffsetOutOfRange, fixture.Log.Read(0, 100, true, long.MaxValue).ErrorCode);
+
+        // Some versions of Windows list a deleted file until it is closed.
         records.Dispose();
+        Assert.DoesNotContain(fixture.Files(), name => name.EndsWith(".deleted", StringComparison.Ordinal));
         Assert.True(records.Handle!.IsClosed);
     }
 
@@ -172,9 +174,9 @@ public sealed class ReadTests
         }
 
         string segment = Path.Combine(fixture.Path, "00000000000000000000.log");
-        byte[] bytes = File.ReadAllBytes(segment);
+        byte[] bytes = SharedFile.ReadAllBytes(segment);
         bytes[Batch.Of().Length + damaged] ^= 0x41;
-        File.WriteAllBytes(segment, bytes);
+        SharedFile.WriteAllBytes(segment, bytes);
 
         Assert.True(fixture.Log.SegmentCount > 1);
         Assert.Equal(TimestampOffset.None with { ErrorCode = ErrorCode.CorruptMessage }, fixture.Log.FetchOffsetByTimestamp(Batch.Time + 1));

@@ -15,12 +15,12 @@ public sealed class RecoveryTests
         int whole = fixture.Log.ActiveSegmentSize;
         byte[] last = Batch.Of(2, producerId: 9, epoch: 0, sequence: 0);
         fixture.Append(last);
-        byte[] file = File.ReadAllBytes(Path.Combine(fixture.Path, LogFileNames.Of(0, ".log")));
+        byte[] file = SharedFile.ReadAllBytes(Path.Combine(fixture.Path, LogFileNames.Of(0, ".log")));
 
         for (int kept = 0; kept < last.Length; kept++)
         {
             PartitionLog log = fixture.OpenAfterKill(damage: directory =>
-                File.WriteAllBytes(Path.Combine(directory, LogFileNames.Of(0, ".log")), file[..(whole + kept)]));
+                SharedFile.WriteAllBytes(Path.Combine(directory, LogFileNames.Of(0, ".log")), file[..(whole + kept)]));
 
             Assert.Equal((5L, whole, kept), (log.LogEndOffset, log.ActiveSegmentSize, (int)log.Recovery!.BytesTruncated));
             Assert.Empty(log.ActiveProducers());
@@ -61,7 +61,7 @@ public sealed class RecoveryTests
         fixture.Add(3);
         int whole = fixture.Log.ActiveSegmentSize;
         fixture.Add(2);
-        byte[] file = File.ReadAllBytes(Path.Combine(fixture.Path, LogFileNames.Of(0, ".log")));
+        byte[] file = SharedFile.ReadAllBytes(Path.Combine(fixture.Path, LogFileNames.Of(0, ".log")));
 
         // Base offset (8 bytes) and leader epoch (4 bytes) are not under the CRC.
         for (int i = whole; i < file.Length; i += i < whole + 80 ? 1 : 17)
@@ -73,7 +73,7 @@ public sealed class RecoveryTests
 
             byte[] damaged = [.. file];
             damaged[i] ^= 0x10;
-            PartitionLog log = fixture.OpenAfterKill(damage: directory => File.WriteAllBytes(Path.Combine(directory, LogFileNames.Of(0, ".log")), damaged));
+            PartitionLog log = fixture.OpenAfterKill(damage: directory => SharedFile.WriteAllBytes(Path.Combine(directory, LogFileNames.Of(0, ".log")), damaged));
             Assert.Equal((3L, whole), (log.LogEndOffset, log.ActiveSegmentSize));
             log.CloseHandles();
         }
@@ -153,8 +153,8 @@ public sealed class RecoveryTests
         foreach (string file in Directory.GetFiles(fixture.Path))
         {
             Assert.Equal(
-                (Path.GetFileName(file), Convert.ToHexString(File.ReadAllBytes(file))),
-                (Path.GetFileName(file), Convert.ToHexString(File.ReadAllBytes(Path.Combine(log.DirectoryPath, Path.GetFileName(file))))));
+                (Path.GetFileName(file), Convert.ToHexString(SharedFile.ReadAllBytes(file))),
+                (Path.GetFileName(file), Convert.ToHexString(SharedFile.ReadAllBytes(Path.Combine(log.DirectoryPath, Path.GetFileName(file))))));
         }
     }
 
@@ -192,13 +192,13 @@ public sealed class RecoveryTests
 
         fixture.Log.Close();
         string index = Path.Combine(fixture.Path, LogFileNames.Of(0, ".index"));
-        byte[] before = File.ReadAllBytes(index);
+        byte[] before = SharedFile.ReadAllBytes(index);
         File.Delete(index);
 
         PartitionLog log = fixture.Open(clean: true);
         log.Flush();
 
-        Assert.Equal(before, File.ReadAllBytes(index));
+        Assert.Equal(before, SharedFile.ReadAllBytes(index));
         Assert.Equal(60, LogFixture.ReadAll(log).Count);
         log.CloseHandles();
     }
@@ -267,11 +267,11 @@ public sealed class RecoveryTests
     {
         using var fixture = new LogFixture();
         fixture.Add(3, Batch.Time);
-        byte[] batches = File.ReadAllBytes(Path.Combine(fixture.Path, LogFileNames.Of(0, ".log")));
+        byte[] batches = SharedFile.ReadAllBytes(Path.Combine(fixture.Path, LogFileNames.Of(0, ".log")));
         byte[] legacy = Barnabas.Protocol.Records.Legacy.LegacyConverter.DownConvert(batches, 1, 0, int.MaxValue);
 
         PartitionLog log = fixture.OpenAfterKill(damage: directory =>
-            File.WriteAllBytes(Path.Combine(directory, LogFileNames.Of(0, ".log")), [.. legacy, .. legacy.AsSpan(0, 5)]));
+            SharedFile.WriteAllBytes(Path.Combine(directory, LogFileNames.Of(0, ".log")), [.. legacy, .. legacy.AsSpan(0, 5)]));
 
         Assert.Equal((3L, 5L), (log.LogEndOffset, log.Recovery!.BytesTruncated));
         Assert.Equal(new TimestampOffset(ErrorCode.None, 1, Batch.Time + 1, -1), log.FetchOffsetByTimestamp(Batch.Time + 1) with { LeaderEpoch = -1 });

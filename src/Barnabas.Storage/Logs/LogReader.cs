@@ -9,11 +9,45 @@ namespace Barnabas.Storage.Logs;
 /// <summary>Finds ranges of records in the segments of a log. Stateless: works on one immutable segment set, on any thread.</summary>
 internal static class LogReader
 {
+    /// <inheritdoc cref="PartitionLog.Read"/>
+    public static LogReadResult Read(LogState log, long offset, int maxBytes, bool minOneMessage, long maxOffsetExclusive)
+    {
+        if (log.IsFailed)
+        {
+            return Nothing(log, ErrorCode.KafkaStorageError);
+        }
+
+        long end = log.LogEndOffset;
+        if (offset > end || offset < log.LogStartOffset)
+        {
+            return Nothing(log, ErrorCode.OffsetOutOfRange);
+        }
+
+        if (offset == end || offset >= maxOffsetExclusive || (maxBytes <= 0 && !minOneMessage))
+        {
+            return Nothing(log, ErrorCode.None);
+        }
+
+        try
+        {
+            return Read(log, log.Segments, offset, maxBytes, minOneMessage, maxOffsetExclusive);
+        }
+        catch (IOException exception)
+        {
+            log.Fail(exception);
+            return Nothing(log, ErrorCode.KafkaStorageError);
+        }
+        catch (InvalidRecordsException exception)
+        {
+            return Nothing(log, log.Report(exception));
+        }
+    }
+
     /// <summary>
     /// Returns the batches from <paramref name="offset"/> on, up to <paramref name="maxOffset"/> (exclusive) and about <paramref name="maxBytes"/>. The caller
     /// has checked that the offset is within the log.
     /// </summary>
-    public static LogReadResult Read(LogState log, SegmentSet segments, long offset, int maxBytes, bool minOneMessage, long maxOffset)
+    private static LogReadResult Read(LogState log, SegmentSet segments, long offset, int maxBytes, bool minOneMessage, long maxOffset)
     {
         for (int i = Math.Max(segments.Floor(offset), 0); i < segments.Count; i++)
         {

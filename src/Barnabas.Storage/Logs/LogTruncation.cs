@@ -6,7 +6,8 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Logs;
 
 /// <summary>
-/// Removes records: from the start for retention and DeleteRecords, from the end for truncation. Every method is called under the append lock.
+/// Removes records: from the start for retention and DeleteRecords, from the end for truncation. Every method but <see cref="DeleteOldSegments"/> is
+/// called under the append lock.
 /// </summary>
 internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher flusher, (long Start, long End)? gap, long? anyGap)
 {
@@ -32,7 +33,37 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         state.PublishFirstUnstableOffset();
     }
 
-    public void RemoveFirst(int count)
+    /// <inheritdoc cref="PartitionLog.DeleteOldSegments"/>
+    public int DeleteOldSegments(long now)
+    {
+        lock (state.AppendLock)
+        {
+            if (!state.IsWritable)
+            {
+                return 0;
+            }
+
+            int count = 0;
+            string reason = "";
+            ErrorCode error = state.Guarded(() =>
+            {
+                (count, reason) = SegmentRetention.Deletable(state.Segments, state.Config, now, state.LogStartOffset, state.LogEndOffset, state.HighWatermark);
+                if (count > 0)
+                {
+                    RemoveFirst(count);
+                }
+            });
+            if (count == 0 || error != ErrorCode.None)
+            {
+                return 0;
+            }
+
+            StorageLog.DeletedSegments(state.Context.Logger, state.TopicPartition.ToString(), count, reason, state.LogStartOffset);
+            return count;
+        }
+    }
+
+    private void RemoveFirst(int count)
     {
         if (count == state.Segments.Count)
         {

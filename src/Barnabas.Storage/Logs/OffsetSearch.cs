@@ -15,10 +15,38 @@ internal static class OffsetSearch
 {
     private const int HeaderBuffer = 4096;
 
+    /// <inheritdoc cref="PartitionLog.FetchOffsetByTimestamp"/>
+    public static TimestampOffset Answer(LogState log, long timestamp)
+    {
+        try
+        {
+            switch (timestamp)
+            {
+                case ListOffsetsTimestamp.Earliest or ListOffsetsTimestamp.EarliestLocal:
+                    return new TimestampOffset(ErrorCode.None, log.LogStartOffset, -1, log.Epochs.EpochOf(log.LogStartOffset));
+                case ListOffsetsTimestamp.Latest:
+                    return new TimestampOffset(ErrorCode.None, log.LogEndOffset, -1, log.Epochs.LatestEpoch);
+                case ListOffsetsTimestamp.LatestTiered or ListOffsetsTimestamp.EarliestPendingUpload:
+                    return TimestampOffset.None;
+                default:
+                    return Find(log, timestamp);
+            }
+        }
+        catch (IOException exception)
+        {
+            log.Fail(exception);
+            return TimestampOffset.None with { ErrorCode = ErrorCode.KafkaStorageError };
+        }
+        catch (InvalidRecordsException exception)
+        {
+            return TimestampOffset.None with { ErrorCode = log.Report(exception) };
+        }
+    }
+
     /// <summary>Finds the first record with at least this timestamp, or, for <see cref="ListOffsetsTimestamp.MaxTimestamp"/>, the first with the largest one.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="InvalidRecordsException">A batch that the search has to look at cannot be read.</exception>
-    public static TimestampOffset Find(LogState log, long timestamp)
+    private static TimestampOffset Find(LogState log, long timestamp)
     {
         while (true)
         {

@@ -49,7 +49,7 @@ public sealed class CompactionRacesTests
     {
         using var directory = new TempDirectory();
         string path = directory.Combine("file");
-        File.WriteAllBytes(path, new byte[8]);
+        SharedFile.WriteAllBytes(path, new byte[8]);
         var file = new SegmentFile(Files.Of(FileDisk.Instance), path);
         Task renames = Task.Run(() =>
         {

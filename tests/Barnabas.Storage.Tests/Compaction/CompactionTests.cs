@@ -150,6 +150,8 @@ public sealed class CompactionTests
         Assert.Equal(old, again);
         Assert.Null(log.AbortedTransactions(0, read));
 
+        // Some versions of Windows list a deleted file until it is closed.
+        read.Dispose();
         Assert.Contains(fixture.Files(), static name => name.EndsWith(".deleted", StringComparison.Ordinal));
         log.DeleteDueFiles(fixture.Now + KeyedLog.Config.FileDeleteDelayMs);
         Assert.Equal(2, fixture.Files().Count(static name => name.Contains(".log", StringComparison.Ordinal)));
@@ -229,7 +231,7 @@ public sealed class CompactionTests
             KeyedLog.BatchOf(new RecordBatchOptions { Codec = codec }, Batch.Time, ("a", "1"), ("b", "1"), ("a", "2"), ("c", "1")), magic, 0, 1 << 20);
         using var fixture = new LogFixture(KeyedLog.Config);
         fixture.Log.CloseHandles();
-        File.WriteAllBytes(Path.Combine(fixture.Path, "00000000000000000000.log"), old);
+        SharedFile.WriteAllBytes(Path.Combine(fixture.Path, "00000000000000000000.log"), old);
         PartitionLog log = fixture.Open(clean: false);
         log.Put(Batch.Time, ("b", "2"));
 
@@ -249,7 +251,7 @@ public sealed class CompactionTests
         log.Put(Batch.Time, ("a", "2"));
         log.Roll();
         string file = Path.Combine(fixture.Path, "00000000000000000000.log");
-        byte[] bytes = File.ReadAllBytes(file);
+        byte[] bytes = SharedFile.ReadAllBytes(file);
         bytes[^3] ^= 1;
         using (var stream = new FileStream(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
         {
@@ -260,7 +262,7 @@ public sealed class CompactionTests
 
         Assert.Null(log.Dirty(fixture.Now));
         Assert.False(log.IsFailed);
-        Assert.Equal(bytes, File.ReadAllBytes(file));
+        Assert.Equal(bytes, SharedFile.ReadAllBytes(file));
         Assert.DoesNotContain(fixture.Files(), static name => name.EndsWith(".cleaned", StringComparison.Ordinal));
         Assert.Contains(fixture.Lines.Texts, line => line.Contains($"position {position}", StringComparison.Ordinal) && line.Contains(file, StringComparison.Ordinal));
     }

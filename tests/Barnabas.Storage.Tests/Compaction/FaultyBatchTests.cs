@@ -69,7 +69,7 @@ public sealed class FaultyBatchTests
         Assert.True(fixture.Log.RollAndCompact(fixture.Now));
 
         Assert.Equal([(2, "2")], LogFixture.ReadAll(fixture.Log, from: 1));
-        Assert.Equal(batch, File.ReadAllBytes(Path.Combine(fixture.Path, "00000000000000000000.log"))[..batch.Length]);
+        Assert.Equal(batch, SharedFile.ReadAllBytes(Path.Combine(fixture.Path, "00000000000000000000.log"))[..batch.Length]);
     }
 
     [Fact]
