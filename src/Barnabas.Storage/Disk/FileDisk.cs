@@ -5,7 +5,9 @@ namespace Barnabas.Storage.Disk;
 /// <summary>The operating system's file system. On Windows it waits for files that are in use (<see cref="InUseRetry"/>). Stateless and thread-safe.</summary>
 public sealed partial class FileDisk : IDisk
 {
+#pragma warning disable RS0030 // This is the real disk, which blocks its caller in real time anyway.
     private static readonly InUseRetry? Retry = OperatingSystem.IsWindows() ? new(Thread.Sleep) : null;
+#pragma warning restore RS0030
 
     public static FileDisk Instance { get; } = new();
 
