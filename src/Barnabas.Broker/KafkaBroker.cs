@@ -18,9 +18,6 @@ namespace Barnabas.Broker;
 /// </summary>
 public sealed class KafkaBroker : IAsyncDisposable
 {
-    /// <summary>How long a stop waits for requests in progress, including long polls.</summary>
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
-
     private readonly BrokerParts _parts;
     private readonly ILogger _logger;
     private int _stopped;
@@ -35,7 +32,7 @@ public sealed class KafkaBroker : IAsyncDisposable
     public IReadOnlyList<ListenerEndpoint> Listeners => _parts.Server.Endpoints;
 
     /// <summary>The cluster id in text form, as clients see it.</summary>
-    public string ClusterId => _parts.Identity.ClusterId;
+    public string ClusterId => _parts.Node.Identity.ClusterId;
 
     /// <summary>The APIs of the client listeners, as listed by ApiVersions.</summary>
     public HandlerTable Apis => _parts.Handlers.Broker;
@@ -47,10 +44,10 @@ public sealed class KafkaBroker : IAsyncDisposable
     /// Fails when the broker cannot continue: the metadata log or the last log directory has failed, or another process has taken its id. The owner must then stop
     /// the broker.
     /// </summary>
-    public Task Failed => _parts.Failed;
+    public Task Failed => _parts.Node.Failed;
 
     /// <summary>The metadata that the broker has applied so far.</summary>
-    internal MetadataImage Image => _parts.Image;
+    internal MetadataImage Image => _parts.Metadata.Image;
 
     /// <summary>The replicas on this node.</summary>
     internal PartitionTable Partitions => _parts.Partitions;
@@ -73,7 +70,7 @@ public sealed class KafkaBroker : IAsyncDisposable
         BrokerLog.Starting(logger, BuildVersion.Current, RuntimeInformation.FrameworkDescription, RuntimeInformation.RuntimeIdentifier);
         long began = options.Time.GetTimestamp();
         var parts = await BrokerParts.StartAsync(options, cancellation).ConfigureAwait(false);
-        BrokerLog.Started(logger, parts.Identity.NodeId, parts.Identity.ClusterId, options.Time.GetElapsedTime(began).TotalMilliseconds);
+        BrokerLog.Started(logger, parts.Node.Id, parts.Node.Identity.ClusterId, options.Time.GetElapsedTime(began).TotalMilliseconds);
         return new(parts, logger);
     }
 
@@ -98,12 +95,12 @@ public sealed class KafkaBroker : IAsyncDisposable
 
         if (Failed.Exception?.GetBaseException() is { } failure)
         {
-            BrokerLog.CannotContinue(_logger, _parts.Identity.NodeId, failure.Message);
+            BrokerLog.CannotContinue(_logger, _parts.Node.Id, failure.Message);
         }
 
-        BrokerLog.Stopping(_logger, _parts.Identity.NodeId);
-        await _parts.StopAsync(StopPatience).ConfigureAwait(false);
-        BrokerLog.Stopped(_logger, _parts.Identity.NodeId);
+        BrokerLog.Stopping(_logger, _parts.Node.Id);
+        await _parts.List.StopAsync().ConfigureAwait(false);
+        BrokerLog.Stopped(_logger, _parts.Node.Id);
     }
 
     /// <summary>
@@ -114,7 +111,7 @@ public sealed class KafkaBroker : IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _stopped, 1) == 0)
         {
-            await _parts.KillAsync().ConfigureAwait(false);
+            await _parts.List.KillAsync().ConfigureAwait(false);
         }
     }
 

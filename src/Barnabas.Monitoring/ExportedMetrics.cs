@@ -13,7 +13,7 @@ internal static class ExportedMetrics
     /// <summary>Up-down counters are left out, because they are wrong for a listener that missed their beginning. Gauges stand in for them.</summary>
     public static bool Exports(this NodeMonitor node, Instrument instrument) => instrument.Meter.Name == RuntimeMeter
         ? instrument.Name is "dotnet.process.cpu.time" or "dotnet.process.memory.working_set" or "dotnet.gc.pause.time"
-        : node.Owns(instrument.Meter) && instrument is not UpDownCounter<int>;
+        : node.Instruments.Owns(instrument.Meter) && instrument is not UpDownCounter<int>;
 
     public static bool IsCounter(Instrument instrument) => instrument is Counter<long> or ObservableCounter<long> or ObservableCounter<double>;
 

@@ -74,7 +74,7 @@ internal sealed partial class OtlpExport : IAsyncDisposable
         {
             try
             {
-                await Node.RefreshAsync().ConfigureAwait(false);
+                await Node.Instruments.RefreshAsync().ConfigureAwait(false);
                 bool works = await Aside(() => _providers.All(static provider => provider.ForceFlush())).ConfigureAwait(false);
                 if (worked && !works)
                 {

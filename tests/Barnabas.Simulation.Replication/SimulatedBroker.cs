@@ -60,7 +60,7 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
         Requests = new(this, _cluster, _table, storage, new Random(random.Next()));
         _membership = new(this, _cluster, new Random(random.Next()), Disk.CleanEpoch);
         _registration = new(Id, _membership.Incarnation, _ => Post(Exit));
-        var gate = new RegistrationGate(_registration, waits: true, this);
+        var gate = new RegistrationGate(_registration, waits: true).Before(this);
         _metadata = new(this, _cluster, new Random(random.Next()), change =>
         {
             if (_cluster.Mistake != Mistake.BorrowBrokerEpoch || _registration.Epoch == OwnRegistration.NoEpoch)

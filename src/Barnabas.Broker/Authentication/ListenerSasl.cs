@@ -70,8 +70,8 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
         }
         catch (SettingException e)
         {
-            // A node that runs alone has nobody to log in to.
-            return _configuration.IsSingleNode ? null : throw new ConfigurationException(e.Message);
+            // A single node has nobody to log in to.
+            return _configuration.ExpectsOtherNodes ? throw new ConfigurationException(e.Message) : null;
         }
     }
 }

@@ -207,8 +207,11 @@ public sealed class BrokerConfiguration
         RetryBackoff = Int("controller.quorum.retry.backoff.ms"),
     };
 
-    /// <summary>Whether this node is both a broker and the only controller.</summary>
-    public bool IsSingleNode => IsBroker && IsController && QuorumVoters.All(voter => voter.Id == NodeId);
+    /// <summary>Whether this node is both a broker and a controller, and its configuration names no other node. Other nodes may still join it.</summary>
+    public bool IsSingleNode => !ExpectsOtherNodes;
+
+    /// <summary>Whether the configuration says that there are other nodes. Convenient defaults apply only if it does not.</summary>
+    internal bool ExpectsOtherNodes => !IsBroker || !IsController || QuorumVoters.Any(voter => voter.Id != NodeId) || BootstrapServers.NameAnotherNode(this);
 
     public string MetadataLogDir => Text("metadata.log.dir") ?? LogDirs[0];
     public int MetadataLogSegmentBytes => NullableInt("internal.metadata.log.segment.bytes") ?? Int("metadata.log.segment.bytes");
@@ -261,10 +264,10 @@ public sealed class BrokerConfiguration
     public int TransactionStateLogNumPartitions => Int("transaction.state.log.num.partitions");
 
     /// <summary>
-    /// A broker that runs alone can keep one copy only. Its server.properties need not say so, because transactions would otherwise fail long after the start.
+    /// A single broker can keep one copy only. Its server.properties need not say so, because transactions would otherwise fail long after the start.
     /// </summary>
     public short TransactionStateLogReplicationFactor =>
-        IsSingleNode && !_layers.File.ContainsKey(TransactionCopiesKey) ? (short)1 : Short(TransactionCopiesKey);
+        !ExpectsOtherNodes && !_layers.File.ContainsKey(TransactionCopiesKey) ? (short)1 : Short(TransactionCopiesKey);
 
     internal int TransactionStateLogMinInSync => Math.Min(Int("transaction.state.log.min.isr"), TransactionStateLogReplicationFactor);
 

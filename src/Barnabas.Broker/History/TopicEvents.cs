@@ -6,6 +6,14 @@ namespace Barnabas.Broker.History;
 /// <summary>Puts the controller's decisions about topics into words. The metadata log records no reasons, so they are read from the state of the brokers. Pure.</summary>
 internal static class TopicEvents
 {
+    /// <summary>The partitions that existed before a change and are different after it.</summary>
+    public static IEnumerable<(PartitionRegistration Old, PartitionRegistration Now)> ChangedPartitions(MetadataChange change) =>
+        from topic in change.Delta.Topics?.ChangedTopics.Values ?? []
+        from changed in topic.PartitionChanges
+        let old = topic.Image?.Partition(changed.Key)
+        where old is not null
+        select (old, changed.Value);
+
     public static IEnumerable<HistoryEvent> Of(MetadataChange change) => Describe(change).Select(
         told => new HistoryEvent(change.Image.Provenance.LastTimestamp, HistoryEvent.Controller, told.Text)
         {

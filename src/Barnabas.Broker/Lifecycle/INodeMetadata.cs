@@ -10,7 +10,7 @@ namespace Barnabas.Broker.Lifecycle;
 
 /// <summary>
 /// Where a node's metadata comes from, and how the node joins and leaves its cluster: through a KRaft quorum or through ZooKeeper. The properties are thread-safe;
-/// the rest belongs to <see cref="BrokerParts"/>.
+/// the rest is called only while the node starts and stops.
 /// </summary>
 internal interface INodeMetadata : IAsyncDisposable
 {
@@ -23,20 +23,29 @@ internal interface INodeMetadata : IAsyncDisposable
     /// <summary>Whether the metadata is recent enough to judge by its ACLs. The first images of a node that was away may lack a DENY, or have a revoked ALLOW.</summary>
     bool IsLoaded { get; }
 
-    /// <summary>Whether the node is a quorum of its own, which nobody can join.</summary>
-    bool IsAlone { get; }
-
     /// <summary>In ZooKeeper mode it has no voters, and the controller is its leader.</summary>
     QuorumDescription Quorum { get; }
 
     /// <summary>Decides what clients ask for.</summary>
     IClusterController ActiveController { get; }
 
+    /// <summary>The controller of this node, which decides only while it is the active one. Null in ZooKeeper mode, which has no controller listeners.</summary>
+    IClusterController? LocalController { get; }
+
     /// <summary>Decides on the ISRs that this broker proposes.</summary>
     IClusterController IsrController { get; }
 
     /// <summary>The APIs that the listeners of a broker have only in this mode.</summary>
     IReadOnlyList<IApiHandler> BrokerHandlers { get; }
+
+    /// <summary>The quorum's APIs on the controller listeners.</summary>
+    IReadOnlyList<IApiHandler> ControllerHandlers { get; }
+
+    /// <summary>How many heartbeats a controller has accepted. Null in ZooKeeper mode, which has none.</summary>
+    long? Heartbeats { get; }
+
+    /// <summary>The metadata records that ZooKeeper lacks during a migration.</summary>
+    long MigrationLag { get; }
 
     /// <summary>Null if the metadata alone says which logs to delete.</summary>
     RetainedLogs? RetainedLogs { get; }

@@ -28,13 +28,9 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         var formatter = new StorageFormatter(storage, random);
         try
         {
-            bool isJoining = IsJoining(metadataDirectory);
             // The metadata directory comes first, so that interrupted formatting can be resumed.
             string[] directories = [metadataDirectory, .. configuration.LogDirs.Select(LogDirectory.FullPath).Distinct().Where(directory => directory != metadataDirectory && IsReadable(storage.Disk, directory, logger))];
             FormatEmpty(directories, formatter, requiredClusterId);
-            // Without a controller listener nobody could join, however the directory was formatted.
-            bool isAlone = configuration.IsSingleNode && !isJoining
-                && (configuration.ControllerListenerNames.Count == 0 || QuorumDirectory.IsSoleVoter(storage.Disk, metadataDirectory, configuration.NodeId));
             var metas = directories.ToDictionary(directory => directory, ReadMeta);
             RequireOneCluster(metas, metadataDirectory);
             if (requiredClusterId is not null && metas[metadataDirectory].ClusterId != requiredClusterId)
@@ -43,7 +39,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
             }
 
             var bootstrap = formatter.ReadBootstrap(metadataDirectory).Select(MetadataRecordCodec.Decode).ToArray();
-            return new(new(configuration.NodeId, metas[metadataDirectory].ClusterId), metas[metadataDirectory].DirectoryId ?? Guid.Empty, FirstRecords(bootstrap), isAlone);
+            return new(new(configuration.NodeId, metas[metadataDirectory].ClusterId), metas[metadataDirectory].DirectoryId ?? Guid.Empty, FirstRecords(bootstrap), VotersOf(metadataDirectory));
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or RaftStorageException or UnauthorizedAccessException)
         {
@@ -63,9 +59,27 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         return MigrationControl.Bootstrap(version is { SupportsZkMigrationRecords: true, SupportsMetadataTransactions: true } ? version : configuration.ZooKeeper.ProtocolVersion!);
     }
 
-    /// <summary>Whether the node was formatted without voters (--no-initial-controllers) and has not started yet: it has to find the quorum of others.</summary>
-    private bool IsJoining(string metadataDirectory) => configuration is { QuorumVoters.Count: 0, QuorumBootstrapServers.Count: > 0 }
-        && IsFormatted(metadataDirectory) && !storage.Disk.DirectoryExists(MetadataLog.PathIn(metadataDirectory));
+    /// <summary>
+    /// A controller without configured voters is the only one if it was the last time. On its first start it is so only if it has no bootstrap servers: with them, it was
+    /// formatted to join a quorum, and leading one of its own would split the cluster.
+    /// </summary>
+    private int[] VotersOf(string metadataDirectory)
+    {
+        if (configuration.QuorumVoters.Count > 0 || !configuration.IsController)
+        {
+            return [.. configuration.QuorumVoters.Select(static voter => voter.Id)];
+        }
+
+        bool wasOnlyVoter = QuorumDirectory.LastVoters(storage.Disk, metadataDirectory) is { } last
+            ? last is [var only] && only == configuration.NodeId
+            : configuration.QuorumBootstrapServers.Count == 0;
+        if (wasOnlyVoter && BootstrapServers.NameAnotherNode(configuration))
+        {
+            LogOwnCluster();
+        }
+
+        return wasOnlyVoter ? [configuration.NodeId] : [];
+    }
 
     private void FormatEmpty(string[] directories, StorageFormatter formatter, string? requiredClusterId)
     {
@@ -88,9 +102,11 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         }
 
         string? clusterId = directories.Except(unformatted).Select(directory => ReadMeta(directory).ClusterId).FirstOrDefault();
-        if ((clusterId ?? requiredClusterId) is null && !configuration.IsSingleNode)
+        bool founds = clusterId is null && !configuration.ExpectsOtherNodes && BootstrapServers.AreThisNode(configuration);
+        if ((clusterId ?? requiredClusterId) is null && !founds)
         {
-            throw new BrokerStartException($"{unformatted[0]} is not formatted. Format each node of a cluster with the cluster's id before its first start.");
+            throw new BrokerStartException(
+                $"{unformatted[0]} is not formatted, and the configuration names other nodes. Format each node of a cluster with the cluster's id before its first start.");
         }
 
         formatter.Format(new()
@@ -101,6 +117,11 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
             NodeId = configuration.NodeId,
             BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.Latest).Select(record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
         });
+        if (founds && configuration is { QuorumVoters.Count: 0, QuorumBootstrapServers.Count: > 0 })
+        {
+            QuorumDirectory.MarkAsOnlyVoter(storage.Disk, directories[0], configuration.NodeId);
+        }
+
         foreach (string directory in unformatted)
         {
             LogFormatted(directory);
@@ -173,6 +194,12 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Formatted {Directory}")]
     private partial void LogFormatted(string directory);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "This node is the only voter of its own cluster, although controller.quorum.bootstrap.servers names other nodes. If those were started the same way, each is a "
+            + "separate cluster. docs/operations.md explains how a single node grows")]
+    private partial void LogOwnCluster();
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Log directory {Directory} cannot be read: the broker starts without it")]
     private static partial void LogUnreadable(ILogger logger, Exception failure, string directory);

@@ -7,5 +7,5 @@ namespace Barnabas.Broker.Lifecycle;
 /// <param name="Identity">The node and its cluster.</param>
 /// <param name="MetadataDirectoryId">The directory of the metadata log.</param>
 /// <param name="Bootstrap">The first metadata records of a new cluster.</param>
-/// <param name="IsAlone">Whether the node is a quorum of its own, which others can neither lead nor join.</param>
-internal sealed record PreparedNode(BrokerIdentity Identity, Guid MetadataDirectoryId, IReadOnlyList<VersionedRecord> Bootstrap, bool IsAlone);
+/// <param name="Voters">The voters for as long as the metadata log names none. Empty if the node has to learn them from a leader.</param>
+internal sealed record PreparedNode(BrokerIdentity Identity, Guid MetadataDirectoryId, IReadOnlyList<VersionedRecord> Bootstrap, IReadOnlyList<int> Voters);

@@ -19,10 +19,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Lifecycle;
 
-/// <summary>A KRaft node's metadata loop, its way to the active controller, and its broker's membership. Owned by <see cref="BrokerParts"/>.</summary>
+/// <summary>A KRaft node's metadata loop, its way to the active controller, and its broker's membership.</summary>
 internal sealed class QuorumMetadata : INodeMetadata
 {
-    private readonly QuorumMember? _member;
+    private readonly QuorumMember _member;
     private readonly DeadBrokerWatch? _watch;
     private readonly ControllerRegistrationRequest? _registration;
     private readonly BrokerOptions _options;
@@ -31,17 +31,11 @@ internal sealed class QuorumMetadata : INodeMetadata
     private volatile BrokerMembership? _membership;
     private volatile bool _isLoaded;
 
-    /// <param name="options">Configuration, clock and logging.</param>
-    /// <param name="links">Lead to the other nodes.</param>
-    /// <param name="node">This node.</param>
-    /// <param name="logs">Know which directories have failed.</param>
-    /// <param name="storage">The disk.</param>
-    /// <param name="random">For ids and elections.</param>
-    /// <param name="incarnation">The incarnation id of the node's broker, if the node may also be a controller.</param>
+    /// <summary><paramref name="incarnation"/> is that of the node's broker, if the node may also be a controller.</summary>
     public QuorumMetadata(BrokerOptions options, NodeLinks links, PreparedNode node, LogManager logs, StorageContext storage, Random random, Guid? incarnation = null)
     {
         var configuration = options.Configuration;
-        var (identity, directoryId, bootstrap, isAlone) = node;
+        var (identity, _, bootstrap, voters) = node;
         (_options, _logs, _logger) = (options, logs, options.Logging.CreateLogger<KafkaBroker>());
         var log = new MetadataLogOptions
         {
@@ -52,10 +46,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             RetentionBytes = configuration.MetadataMaxRetentionBytes,
             RetentionMs = configuration.MetadataMaxRetentionMs,
         };
-        _member = isAlone
-            ? null
-            : new QuorumMember(options, links, identity, directoryId, log, action => Loop!.Post(action), new Random(random.Next()));
-        int[] voters = isAlone ? [identity.NodeId] : [.. configuration.QuorumVoters.Select(static voter => voter.Id)];
+        _member = new(options, links, node, log, action => Loop!.Post(action), new Random(random.Next()));
         var controller = new Controller(
             ControllerConfiguration.Of(configuration, identity, logs) with { QuorumNodeIds = voters, LocalIncarnation = incarnation },
             new ControllerConfigValidator(configuration) { Logger = options.Logging.CreateLogger<Controller>() },
@@ -70,11 +61,11 @@ internal sealed class QuorumMetadata : INodeMetadata
                 MaxBytesBetweenSnapshots = configuration.MetadataLogMaxRecordBytesBetweenSnapshots,
                 MaxSnapshotIntervalMs = configuration.MetadataLogMaxSnapshotIntervalMs,
             },
-            _member is null ? new SingleVoterQuorum(identity.NodeId, directoryId, MetadataLog.Open(log), log) : _member.Quorum,
+            _member.Quorum,
             controller,
             options.Time,
             options.Logging.CreateLogger<ControllerLoop>());
-        if (configuration.IsController && !isAlone)
+        if (configuration.IsController)
         {
             _watch = new DeadBrokerWatch(
                 identity.NodeId,
@@ -94,35 +85,31 @@ internal sealed class QuorumMetadata : INodeMetadata
         }
 
         Applied = new MetadataWaitList(options.Threads, options.Time);
-        IQuorumPeer peer = _member is null ? new SoleVoter(identity.NodeId, () => Loop.Quorum.Leader.Epoch) : _member.Quorum;
+        IQuorumPeer peer = _member.Quorum;
         LocalController = new LocalController(Loop)
         {
-            QuorumUpgrade = new QuorumUpgrade(peer, () => Loop.Quorum.KRaftVersion),
+            QuorumUpgrade = new QuorumUpgrade(peer, () => Loop.Quorum.KRaftVersion, isReachable: _registration is not null),
             Mutations = new(() => Loop.Image, configuration.ControllerQuotaWindowsMs, options.Time),
         };
         var self = new LocalReplica(identity.ClusterId, identity.NodeId);
+        ActiveController = new NearestController(
+            LocalController, new RemoteController(_member.Controllers, Applied, options.Time), () => _member.Quorum.Leader.IsLeader(identity.NodeId));
         BrokerHandlers =
         [
             new AddRaftVoterHandler(self, peer) { Leader = Controllers },
             new RemoveRaftVoterHandler(self, peer) { Leader = Controllers },
             new DescribeQuorumHandler(() => Loop.Quorum, () => Loop.Image) { Leader = Controllers },
+            .. ClusterChangesBy(ActiveController),
         ];
-        ActiveController = _member is { } member
-            ? new NearestController(
-                LocalController, new RemoteController(member.Controllers, Applied, options.Time), () => member.Quorum.Leader.IsLeader(identity.NodeId))
-            : LocalController;
     }
 
     public MetadataImage Image => Loop.Image;
 
     public QuorumDescription Quorum => Loop.Quorum;
 
-    public bool IsAlone => _member is null;
-
     /// <summary>Null unless this controller takes part in a migration from ZooKeeper.</summary>
-    public MigrationDriver? Migration { get; }
+    private MigrationDriver? Migration { get; }
 
-    /// <summary>The controller of this node, which decides only while it is the active one.</summary>
     public IClusterController LocalController { get; }
 
     /// <summary>The active controller, wherever it is.</summary>
@@ -130,8 +117,8 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     public IClusterController IsrController => ActiveController;
 
-    /// <summary>The connections to the active controller; null for a node that is the only one.</summary>
-    public IControllerChannel? Controllers => _member?.Controllers;
+    /// <summary>The connections to the active controller.</summary>
+    public IControllerChannel Controllers => _member.Controllers;
 
     public MetadataWaitList Applied { get; }
 
@@ -139,7 +126,7 @@ internal sealed class QuorumMetadata : INodeMetadata
     {
         get
         {
-            if (!_isLoaded && !Applied.Image.IsEmpty && _member?.HasCaughtUp != false)
+            if (!_isLoaded && !Applied.Image.IsEmpty && _member.HasCaughtUp)
             {
                 _isLoaded = true;
             }
@@ -148,17 +135,22 @@ internal sealed class QuorumMetadata : INodeMetadata
         }
     }
 
-    /// <summary>Answer the other voters, on the controller listeners.</summary>
-    public IReadOnlyList<IApiHandler> QuorumHandlers => _member?.Handlers ?? [];
+    public IReadOnlyList<IApiHandler> ControllerHandlers =>
+    [
+        .. _member.Handlers,
+        new DescribeQuorumHandler(() => Loop.Quorum, () => Loop.Image),
+        .. ClusterChangesBy(LocalController),
+    ];
 
     public IReadOnlyList<IApiHandler> BrokerHandlers { get; }
+
+    public long MigrationLag => Migration?.Lag ?? 0;
 
     public RetainedLogs? RetainedLogs => null;
 
     public long BrokerEpoch => _membership?.BrokerEpoch ?? -1;
 
-    /// <inheritdoc cref="BrokerMembership.Heartbeats"/>
-    public long Heartbeats => _membership?.Heartbeats ?? 0;
+    public long? Heartbeats => _membership?.Heartbeats ?? 0;
 
     public Task Completion => Migration is null ? Loop.Completion : Task.WhenAny(Loop.Completion, Migration.Completion).Unwrap();
 
@@ -166,7 +158,7 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     public void Subscribe(IMetadataPublisher publisher) => Loop.Subscribe(publisher);
 
-    public Task StartAsync() => Loop.StartAsync();
+    public Task StartAsync() => new LeaderWait(_options.Configuration, _member, Loop.Post, _options.Threads, _options.Time, _logger).UntilAsync(Loop.StartAsync());
 
     public async Task JoinAsync(BrokerRegistrationRequest? broker, Action listen, CancellationToken cancellation)
     {
@@ -175,12 +167,12 @@ internal sealed class QuorumMetadata : INodeMetadata
         if (broker is not null)
         {
             RequireMigration();
-            var limits = IsAlone ? MembershipOptions.Alone : MembershipOptions.Of(_options.Configuration);
+            var limits = MembershipOptions.Of(_options.Configuration);
             _membership = new(ActiveController, broker, () => Applied.Image.Provenance.LastOffset, limits, _options.Threads, _options.Time, _logger)
             {
                 IsIdRegistered = () => Applied.Image.Cluster.Broker(broker.BrokerId) is not null,
-                // A broker that runs alone has nobody who could lead its partitions instead.
-                LostDirectories = () => IsAlone ? [] : _logs.Directories.Where(static directory => !directory.IsOnline).Select(static directory => directory.Meta?.DirectoryId).OfType<Guid>(),
+                IsOnlyController = () => _member.IsOnlyVoter,
+                LostDirectories = () => _logs.Directories.Where(static directory => !directory.IsOnline).Select(static directory => directory.Meta?.DirectoryId).OfType<Guid>(),
             };
             await _membership.RegisterAsync().WaitAsync(cancellation).ConfigureAwait(false);
             await _membership.UnfenceAsync().ConfigureAwait(false);
@@ -205,7 +197,7 @@ internal sealed class QuorumMetadata : INodeMetadata
     public async Task ResignAsync()
     {
         await (Migration?.DrainAsync() ?? Task.CompletedTask).ConfigureAwait(false);
-        await (_member?.ResignAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        await _member.ResignAsync().ConfigureAwait(false);
     }
 
     public void Abandon() => _membership?.Dispose();
@@ -216,11 +208,10 @@ internal sealed class QuorumMetadata : INodeMetadata
         await Loop.DisposeAsync().ConfigureAwait(false);
         await (Migration?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
         _watch?.Dispose();
-        if (_member is not null)
-        {
-            await _member.DisposeAsync().ConfigureAwait(false);
-        }
+        await _member.DisposeAsync().ConfigureAwait(false);
     }
+
+    private IApiHandler[] ClusterChangesBy(IClusterController controller) => [new UpdateFeaturesHandler(controller, _options.Time), new UnregisterBrokerHandler(controller)];
 
     /// <summary>A quorum that merely has the id of a cluster on ZooKeeper knows none of its topics.</summary>
     private void RequireMigration()
@@ -249,7 +240,7 @@ internal sealed class QuorumMetadata : INodeMetadata
     private async Task RegisterControllerAsync()
     {
         long began = _options.Time.GetTimestamp();
-        while (_registration is { } registration && _member is { } member && !member.Quorum.Leader.IsLeader(registration.ControllerId))
+        while (_registration is { } registration && !_member.Quorum.Leader.IsLeader(registration.ControllerId))
         {
             try
             {
@@ -266,18 +257,14 @@ internal sealed class QuorumMetadata : INodeMetadata
     /// <summary>Waits for something that needs a controller. Returns false as soon as it is clear that there will be none, because all other voters have ended.</summary>
     private async Task<bool> TryAwaitAsync(Task work)
     {
-        if (_member is { } member)
+        using var over = new CancellationTokenSource();
+        Task vacant = _member.WhenVacantAsync(over.Token);
+        if (await Task.WhenAny(work, vacant).ConfigureAwait(false) != work)
         {
-            using var over = new CancellationTokenSource();
-            Task vacant = member.WhenVacantAsync(over.Token);
-            if (await Task.WhenAny(work, vacant).ConfigureAwait(false) != work)
-            {
-                return false;
-            }
-
-            await _options.Threads.CancelAsync(over).ConfigureAwait(false);
+            return false;
         }
 
+        await _options.Threads.CancelAsync(over).ConfigureAwait(false);
         await work.ConfigureAwait(false);
         return true;
     }

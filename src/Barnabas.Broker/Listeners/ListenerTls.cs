@@ -63,9 +63,9 @@ internal sealed class ListenerTls
     public TlsClient Client { get; }
 
     /// <summary>Whether brokers connect to each other by this listener.</summary>
-    public bool IsBetweenBrokers => !_configuration.IsSingleNode && _listener.Name == _configuration.InterBrokerListenerName;
+    public bool IsBetweenBrokers => _configuration.ExpectsOtherNodes && _listener.Name == _configuration.InterBrokerListenerName;
 
-    private bool IsBetweenNodes => IsBetweenBrokers || (!_configuration.IsSingleNode && _configuration.ControllerListenerNames.Contains(_listener.Name));
+    private bool IsBetweenNodes => IsBetweenBrokers || (_configuration.ExpectsOtherNodes && _configuration.ControllerListenerNames.Contains(_listener.Name));
 
     /// <summary>With SASL only the listener's own key counts (KIP-684).</summary>
     private bool IgnoresClientAuth => _listener.Protocol.HasSasl && _listener.NameOf(ClientAuthKey) == ClientAuthKey;

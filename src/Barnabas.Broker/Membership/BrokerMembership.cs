@@ -69,6 +69,9 @@ internal sealed partial class BrokerMembership : IDisposable
     /// <summary>Whether this broker's metadata has a registration under its id, of this process or of another.</summary>
     public Func<bool> IsIdRegistered { get; init; } = static () => false;
 
+    /// <summary>Whether this node's own controller is the only one.</summary>
+    public Func<bool> IsOnlyController { get; init; } = static () => false;
+
     /// <summary>The epoch of the latest registration; -1 before the first.</summary>
     public long BrokerEpoch => Volatile.Read(ref _brokerEpoch);
 
@@ -117,6 +120,14 @@ internal sealed partial class BrokerMembership : IDisposable
 
     /// <summary>Ends the heartbeats without a controlled shutdown, like a crash. The controller fences the broker when its session is over.</summary>
     public void Dispose() => Wish(() => _isDisposed = true);
+
+    private static string GoalOf(MembershipState state) => state switch
+    {
+        MembershipState.Unregistered => "register",
+        MembershipState.Fenced => "be unfenced",
+        MembershipState.Leaving => "hand over its partitions",
+        _ => "send its heartbeats",
+    };
 
     private static void Fail(Completion source, Exception reason)
     {
@@ -187,7 +198,7 @@ internal sealed partial class BrokerMembership : IDisposable
         }
         catch (Exception failure)
         {
-            return _machine.OnSilence(failure.Message, Now);
+            return _machine.OnSilence(failure.Message, Now, IsOnlyController());
         }
     }
 
@@ -236,7 +247,7 @@ internal sealed partial class BrokerMembership : IDisposable
         bool isStuck = _machine.Problem is not null && pause != TimeSpan.Zero && !_isDisposed;
         if (isStuck && !_hasWarned)
         {
-            LogProblem(_registration.BrokerId, _machine.State, _machine.Problem!);
+            LogProblem(_registration.BrokerId, GoalOf(_machine.State), _machine.Problem!);
         }
 
         _hasWarned = isStuck || (_hasWarned && _machine.Problem is not null);
@@ -260,6 +271,6 @@ internal sealed partial class BrokerMembership : IDisposable
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {BrokerId} is registered with epoch {BrokerEpoch}")]
     private partial void LogRegistered(int brokerId, long brokerEpoch);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {BrokerId} is {State}, and keeps trying to change that: {Problem}")]
-    private partial void LogProblem(int brokerId, MembershipState state, string problem);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {BrokerId} cannot {Goal} and is retrying: {Problem}")]
+    private partial void LogProblem(int brokerId, string goal, string problem);
 }

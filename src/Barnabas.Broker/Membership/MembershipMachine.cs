@@ -77,7 +77,8 @@ internal sealed class MembershipMachine(MembershipOptions options)
     }
 
     /// <summary>No controller has answered.</summary>
-    public TimeSpan OnSilence(string reason, TimeSpan now) => Fail(reason, now);
+    /// <remarks>A broker that is joining or leaving retries only if another controller could take over.</remarks>
+    public TimeSpan OnSilence(string reason, TimeSpan now, bool isOnlyController = false) => Fail(reason, now, isFinal: isOnlyController);
 
     /// <summary>Errors that somebody has to correct. All others pass: a controller is elected, or the session of the broker's previous process ends.</summary>
     private static bool IsFinal(ErrorCode error) =>
@@ -112,7 +113,7 @@ internal sealed class MembershipMachine(MembershipOptions options)
     {
         Problem = reason;
         TimeSpan waited = now - _lastProgress;
-        bool isOver = State == MembershipState.Leaving ? waited >= options.LeaveLimit : !_hasJoined && (isFinal || waited >= options.JoinLimit);
+        bool isOver = State == MembershipState.Leaving ? isFinal || waited >= options.LeaveLimit : !_hasJoined && (isFinal || waited >= options.JoinLimit);
         return isOver ? GiveUp(reason) : Pause();
     }
 

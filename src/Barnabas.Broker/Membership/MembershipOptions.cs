@@ -5,14 +5,6 @@ namespace Barnabas.Broker.Membership;
 /// <summary>How often a broker talks to the active controller, and how long it looks for one. Immutable.</summary>
 internal sealed record MembershipOptions
 {
-    /// <summary>For a broker that is its own controller: it needs no heartbeats, and if the controller fails, there is no other.</summary>
-    public static MembershipOptions Alone { get; } = new()
-    {
-        HeartbeatInterval = Timeout.InfiniteTimeSpan,
-        JoinLimit = TimeSpan.Zero,
-        LeaveLimit = TimeSpan.Zero,
-    };
-
     /// <summary>broker.heartbeat.interval.ms</summary>
     public required TimeSpan HeartbeatInterval { get; init; }
 

@@ -17,6 +17,8 @@ internal sealed class OwnRegistration(int brokerId, Guid incarnation, Action<Bro
 
     private long _epoch = NoEpoch;
 
+    public Guid Incarnation => incarnation;
+
     /// <summary>The broker epoch of the latest registration of this process; <see cref="NoEpoch"/> until the metadata shows the first.</summary>
     public long Epoch => Volatile.Read(ref _epoch);
 

@@ -9,27 +9,51 @@ namespace Barnabas.Broker.Membership;
 /// the gate opens with it. It closes for good when another process takes the id, because the roles after that are the successor's. Runs on the metadata loop.
 /// </summary>
 /// <param name="own">Must have seen each change before the gate does.</param>
-/// <param name="waits">False if there is no registration to wait for: the metadata of a single node is always current, and a dedicated controller has no broker.</param>
-/// <param name="parts">They begin with everything in one change.</param>
-internal sealed class RegistrationGate(OwnRegistration own, bool waits, params IMetadataPublisher[] parts) : IMetadataPublisher
+/// <param name="waits">False for a dedicated controller, which has no broker to register.</param>
+internal sealed class RegistrationGate(OwnRegistration own, bool waits)
 {
+    private readonly Lock _gate = new();
     private bool _isOpen = !waits;
+    private bool _isClosed;
 
-    public void OnMetadataChange(MetadataChange change)
+    /// <summary>The change that opened the gate, and the whole metadata that subscribers get in its place.</summary>
+    private (MetadataChange Change, MetadataChange Whole)? _opening;
+
+    public IMetadataPublisher Before(IMetadataPublisher subscriber) => new Gated(this, subscriber);
+
+    /// <summary>When this returns, no subscriber behind the gate is running, and none will again. Thread-safe.</summary>
+    public void Close()
     {
-        if (own.IsReplaced || (!_isOpen && own.Epoch == OwnRegistration.NoEpoch))
+        lock (_gate)
         {
-            return;
+            _isClosed = true;
         }
+    }
 
-        if (!_isOpen)
+    private void Pass(MetadataChange change, IMetadataPublisher subscriber)
+    {
+        lock (_gate)
         {
-            (change, _isOpen) = (WholeImage.AsChange(change.Image), true);
-        }
+            if (_isClosed || own.IsReplaced || (!_isOpen && own.Epoch == OwnRegistration.NoEpoch))
+            {
+                return;
+            }
 
-        foreach (var part in parts)
-        {
-            part.OnMetadataChange(change);
+            if (!_isOpen)
+            {
+                (_opening, _isOpen) = ((change, WholeImage.AsChange(change.Image)), true);
+            }
+            else if (!ReferenceEquals(_opening?.Change, change))
+            {
+                _opening = null;
+            }
+
+            subscriber.OnMetadataChange(_opening?.Whole ?? change);
         }
+    }
+
+    internal sealed record Gated(RegistrationGate Gate, IMetadataPublisher Subscriber) : IMetadataPublisher
+    {
+        public void OnMetadataChange(MetadataChange change) => Gate.Pass(change, Subscriber);
     }
 }

@@ -27,18 +27,13 @@ internal sealed class ClusterMetrics(int nodeId, INodeMetadata metadata)
         instruments.Gauge(Controller + "lastappliedrecordoffset", "Last offset of the metadata log that this node has applied.", () => metadata.Image.Provenance.LastOffset);
         instruments.Gauge(
             Controller + "zkmigrationstate", "0 on KRaft from the start, 4 on ZooKeeper, 2 waiting for brokers, 1 writing to both, 3 migrated.", () => metadata.Image.Features.ZkMigrationState);
-        instruments.Gauge(Controller + "zkwritebehindlag", "Metadata records that ZooKeeper lacks during a migration.", () => (metadata as QuorumMetadata)?.Migration?.Lag ?? 0);
+        instruments.Gauge(Controller + "zkwritebehindlag", "Metadata records that ZooKeeper lacks during a migration.", () => metadata.MigrationLag);
         instruments.Total("kafka.controller.controllerstats.uncleanleaderelections", "Elections of a replica that was not in sync.", () => Interlocked.Read(ref _uncleanElections));
         instruments.Gauge(Raft + "current_leader", "Node id of the quorum's leader; -1 if unknown.", () => metadata.Quorum.Leader.LeaderId);
         instruments.Gauge(Raft + "current_epoch", "Epoch of the quorum, which rises with each election.", () => metadata.Quorum.Leader.Epoch);
         instruments.Gauge(Raft + "high_watermark", "Committed end of the metadata log.", () => metadata.Quorum.HighWatermark);
     }
 
-    public void OnChanged(PartitionRegistration old, PartitionRegistration now)
-    {
-        if (TopicEvents.IsUncleanElection(old, now))
-        {
-            Interlocked.Increment(ref _uncleanElections);
-        }
-    }
+    public void OnChange(MetadataChange change) =>
+        Interlocked.Add(ref _uncleanElections, TopicEvents.ChangedPartitions(change).Count(static changed => TopicEvents.IsUncleanElection(changed.Old, changed.Now)));
 }

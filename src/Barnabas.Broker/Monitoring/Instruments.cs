@@ -8,7 +8,11 @@ namespace Barnabas.Broker.Monitoring;
 /// </summary>
 internal sealed class Instruments(Meter meter, int maxSeries)
 {
+    public const string MeterName = "Barnabas.Broker";
+
     private readonly HashSet<Instrument> _wide = [];
+    private readonly List<Meter> _adopted = [];
+    private readonly List<Func<Task>> _refreshes = [];
     private long _omitted;
 
     public Meter Meter => meter;
@@ -24,6 +28,23 @@ internal sealed class Instruments(Meter meter, int maxSeries)
 
     /// <summary>Whether an instrument may have as many series as the limit allows.</summary>
     public bool IsWide(Instrument instrument) => _wide.Contains(instrument);
+
+    /// <summary>Counts a meter as this node's although it lacks the node's tags.</summary>
+    public void Adopt(Meter? other)
+    {
+        if (other is not null)
+        {
+            _adopted.Add(other);
+        }
+    }
+
+    /// <summary>Whether a meter is one of this node's. Other nodes in the process have meters with the same names.</summary>
+    public bool Owns(Meter other) => other.Tags?.SequenceEqual(meter.Tags!) == true || _adopted.Contains(other);
+
+    public void BeforeCollecting(Func<Task> refresh) => _refreshes.Add(refresh);
+
+    /// <summary>Brings the figures up to date that instruments cannot read at once.</summary>
+    public Task RefreshAsync() => Task.WhenAll(_refreshes.Select(static refresh => refresh()));
 
     public void Gauge(string name, string description, Func<long> observe) => meter.CreateObservableGauge(name, observe, null, description);
 

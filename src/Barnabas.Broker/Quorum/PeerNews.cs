@@ -16,7 +16,11 @@ internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<int, Absence> _lost = [];
+    private readonly ConcurrentDictionary<int, string> _foreign = [];
     private volatile bool _isMute;
+
+    public IEnumerable<string> Problems =>
+        _foreign.Values.Select(static name => $"controller {name} belongs to another cluster").Concat(_lost.Values.Select(static lost => $"controller {lost.Name} cannot be reached")).Order();
 
     /// <summary>This node is about to stop, and nobody has to care any more whom it cannot reach.</summary>
     public void Mute() => _isMute = true;
@@ -27,9 +31,20 @@ internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
     /// <summary>A controller has sent something.</summary>
     public void OnHeard(int nodeId)
     {
+        _foreign.TryRemove(nodeId, out _);
         if (_lost.TryRemove(nodeId, out var absence))
         {
             LogBack(absence.Name, time.GetElapsedTime(absence.Began).TotalSeconds);
+        }
+    }
+
+    /// <summary>A controller has answered with INCONSISTENT_CLUSTER_ID.</summary>
+    public void OnOtherCluster(int nodeId, NodeAddress? address, string ownClusterId)
+    {
+        _lost.TryRemove(nodeId, out _);
+        if (_foreign.TryAdd(nodeId, NameOf(nodeId, address)))
+        {
+            LogOtherCluster(NameOf(nodeId, address), ownClusterId);
         }
     }
 
@@ -42,8 +57,7 @@ internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
         }
 
         long now = time.GetTimestamp();
-        string place = address is { } known ? $"{known.Host}:{known.Port}" : "an unknown address";
-        string name = nodeId >= 0 ? $"{nodeId} at {place}" : $"at {place}";
+        string name = NameOf(nodeId, address);
         if (!_lost.TryGetValue(nodeId, out var absence) || time.GetElapsedTime(absence.LastAttempt, now) > LongestPause)
         {
             _lost[nodeId] = new(name, now, now);
@@ -55,9 +69,21 @@ internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
         LogStillLost(name, reason);
     }
 
+    private static string NameOf(int nodeId, NodeAddress? address)
+    {
+        string place = address is { } known ? $"{known.Host}:{known.Port}" : "an unknown address";
+        return nodeId >= 0 ? $"{nodeId} at {place}" : $"at {place}";
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Controller {Controller} belongs to another cluster (INCONSISTENT_CLUSTER_ID): this node was formatted with cluster id {ClusterId}. Correct the address, or format "
+            + "an empty directory with the id that kafka-cluster.sh cluster-id prints")]
+    private partial void LogOtherCluster(string controller, string clusterId);
+
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Controller {Controller} cannot be reached, and is tried again and again. If it has ended, start it again; if it runs, look at the network in between ({Reason})")]
+        Message = "Controller {Controller} cannot be reached; retrying. If it has stopped, start it; if it is running, check the network ({Reason})")]
     private partial void LogLost(string controller, string reason);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "Controller {Controller} still cannot be reached ({Reason})")]

@@ -28,9 +28,7 @@ internal static class QuorumEndpoints
     }
 
     /// <summary>The servers through which a node finds a quorum whose voters it does not know.</summary>
-    public static IReadOnlyDictionary<int, NodeAddress> Contacts(BrokerConfiguration configuration) => configuration.QuorumBootstrapServers
-        .Select(static server => ListenerText.TryParse("CONTACT://" + server))
-        .OfType<ListenerEndpoint>()
+    public static IReadOnlyDictionary<int, NodeAddress> Contacts(BrokerConfiguration configuration) => BootstrapServers.Of(configuration)
         .Select(static (server, index) => (Id: FirstContact - index, Address: new NodeAddress(server.Host, server.Port)))
         .ToDictionary(static contact => contact.Id, static contact => contact.Address);
 

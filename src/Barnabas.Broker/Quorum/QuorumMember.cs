@@ -13,8 +13,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Quorum;
 
 /// <summary>
-/// What a node needs to take part in a quorum that has or may get other voters: its copy of the log, the connections to the others, and the handlers of what they ask. Owned by the
-/// broker; the quorum itself belongs to the metadata loop, which disposes it.
+/// A node's part in the metadata quorum: its copy of the log, the connections to the other nodes, and the handlers of their requests. The quorum itself belongs to the
+/// metadata loop, which disposes it.
 /// </summary>
 internal sealed class QuorumMember : IAsyncDisposable
 {
@@ -29,16 +29,11 @@ internal sealed class QuorumMember : IAsyncDisposable
     private readonly QuorumNetwork _network;
     private readonly VacancyWatch _vacancy;
 
-    /// <param name="options">Names the voters and their time limits.</param>
-    /// <param name="nodes">Lead to them.</param>
-    /// <param name="identity">This node.</param>
-    /// <param name="directoryId">The directory of the metadata log.</param>
-    /// <param name="log">The options of that log.</param>
-    /// <param name="post">Runs something on the metadata loop.</param>
-    /// <param name="random">Spreads elections and retries.</param>
-    public QuorumMember(BrokerOptions options, NodeLinks nodes, BrokerIdentity identity, Guid directoryId, MetadataLogOptions log, Action<Action> post, Random random)
+    /// <summary>The quorum does all its work through <paramref name="post"/>, which leads to the metadata loop.</summary>
+    public QuorumMember(BrokerOptions options, NodeLinks nodes, PreparedNode prepared, MetadataLogOptions log, Action<Action> post, Random random)
     {
         var configuration = options.Configuration;
+        var (identity, directoryId, _, voters) = prepared;
         _threads = options.Threads;
         _time = options.Time;
         // Without a controller for that long the cluster counts on this broker no more, so there is no point in waiting, least of all before it stops.
@@ -48,7 +43,7 @@ internal sealed class QuorumMember : IAsyncDisposable
         var self = new LocalReplica(identity.ClusterId, identity.NodeId) { DirectoryId = directoryId, Listeners = endpoints };
         var logger = options.Logging.CreateLogger<QuorumMember>();
         _news = new PeerNews(_time, logger);
-        var links = nodes.To(configuration.ControllerListenerNames[0], $"node-{identity.NodeId}", logger) with
+        var links = nodes.To(configuration.ControllerListenerNames is [var name, ..] ? name : configuration.InterBrokerListenerName, $"node-{identity.NodeId}", logger) with
         {
             // PeerNews says whom this node cannot reach, and whoever asks the active controller says what came of it.
             FailureLevel = LogLevel.Debug,
@@ -67,8 +62,8 @@ internal sealed class QuorumMember : IAsyncDisposable
             new()
             {
                 Node = node,
-                Voters = [.. configuration.QuorumVoters.Select(static voter => voter.Id)],
-                Network = _network,
+                Voters = voters,
+                Network = configuration.ControllerListenerNames.Count > 0 ? _network : null,
                 Addresses = configuration.QuorumVoters.Select(static voter => KeyValuePair.Create(voter.Id, new NodeAddress(voter.Host, voter.Port))).Concat(contacts).ToDictionary(),
                 ListenerNames = configuration.ControllerListenerNames,
                 Threads = options.Threads,
@@ -95,6 +90,15 @@ internal sealed class QuorumMember : IAsyncDisposable
 
     public ReplicatedQuorum Quorum { get; }
 
+    /// <summary>Whether this node leads the quorum and no other could.</summary>
+    public bool IsOnlyVoter => Quorum.Describe() is { Voters: [var only], Leader: var leader } && leader.IsLeader(only.NodeId) && Quorum.AddressesOfOthers().Count == 0;
+
+    /// <summary>How many fetches a leader has answered.</summary>
+    public long Fetches => _network.Fetches;
+
+    /// <summary>What has gone wrong with the other controllers lately.</summary>
+    public IEnumerable<string> Problems => _news.Problems;
+
     /// <summary>Whether the node has replayed everything that was committed before its start.</summary>
     public bool HasCaughtUp => Quorum.Describe().HighWatermark >= _network.FirstHighWatermark;
 
@@ -115,6 +119,12 @@ internal sealed class QuorumMember : IAsyncDisposable
     public async Task ResignAsync()
     {
         _news.Mute();
+        if (IsOnlyVoter)
+        {
+            // It would only elect itself again.
+            return;
+        }
+
         try
         {
             await Quorum.ResignAsync().WaitAsync(Farewell, _time).ConfigureAwait(false);

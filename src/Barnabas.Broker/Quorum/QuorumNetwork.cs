@@ -15,6 +15,10 @@ namespace Barnabas.Broker.Quorum;
 internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNews news) : IQuorumNetwork
 {
     private long _firstHighWatermark = -1;
+    private long _fetches;
+
+    /// <summary>How many fetches a leader has answered.</summary>
+    public long Fetches => Volatile.Read(ref _fetches);
 
     /// <summary>How much was committed when a leader first told this node; -1 until then.</summary>
     public long FirstHighWatermark => Volatile.Read(ref _firstHighWatermark);
@@ -39,7 +43,18 @@ internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNe
                 AskVersionsRequest => AskAsync<ApiVersionsResponse>(ApiKey.ApiVersions, static _ => VersionsRequest(), VoterMessages.Read),
                 _ => throw new ArgumentException($"{request.GetType().Name} is not a request to other nodes.", nameof(request)),
             }).ConfigureAwait(false);
+            if (response.Error == ErrorCode.InconsistentClusterId)
+            {
+                news.OnOtherCluster(nodeId, address, self.ClusterId);
+                return response;
+            }
+
             news.OnHeard(nodeId);
+            if (response is FetchResponse or FetchSnapshotResponse && response.Error == ErrorCode.None)
+            {
+                Interlocked.Increment(ref _fetches);
+            }
+
             if (response is FetchResponse { Error: ErrorCode.None, HighWatermark: > 0 } fetched)
             {
                 Interlocked.CompareExchange(ref _firstHighWatermark, fetched.HighWatermark, -1);

@@ -14,7 +14,8 @@ namespace Barnabas.Broker.Quorum;
 /// </summary>
 /// <param name="peer">This node's quorum.</param>
 /// <param name="current">The level now.</param>
-internal sealed class QuorumUpgrade(IQuorumPeer peer, Func<short> current)
+/// <param name="isReachable">Whether this node has a controller listener, whose address the upgrade writes to the log.</param>
+internal sealed class QuorumUpgrade(IQuorumPeer peer, Func<short> current, bool isReachable)
 {
     private const sbyte Upgrade = 1;
 
@@ -67,6 +68,11 @@ internal sealed class QuorumUpgrade(IQuorumPeer peer, Func<short> current)
         if (!isUpgrade)
         {
             return level == current() ? null : "Can't downgrade the version of this feature.";
+        }
+
+        if (!isReachable && level > current())
+        {
+            return "This node has no controller listener. Add one to listeners and controller.listener.names, and restart it.";
         }
 
         QuorumResponse response = await peer.AskAsync(new UpgradeVotersRequest(level, isDryRun)).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Parts;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;
 using Barnabas.Metadata.Znodes.Formats;
@@ -14,7 +15,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// Offers the metadata as read-only znodes (<c>barnabas.zookeeper.listener</c>), for tools that still look there. Its clients do not log in, so it has brokers, topics
 /// and their settings, and nothing about users. Runs on the metadata loop.
 /// </summary>
-internal sealed class ZnodeEndpoint(BrokerOptions options, ListenerEndpoint address, BrokerIdentity identity) : IMetadataPublisher, IAsyncDisposable
+internal sealed class ZnodeEndpoint(BrokerOptions options, ListenerEndpoint address, BrokerIdentity identity) : NodePart, IMetadataPublisher
 {
     private readonly ReadOnlyEndpoint _endpoint = new(
         new() { Host = address.Host, Port = address.Port, Sockets = new() { Bind = options.Bind, Threads = options.Threads } },
@@ -24,7 +25,13 @@ internal sealed class ZnodeEndpoint(BrokerOptions options, ListenerEndpoint addr
 
     private MetadataImage _shown = MetadataImage.Empty;
 
-    public void Start() => _endpoint.Start();
+    public override IEnumerable<IMetadataPublisher> Subscribers => [this];
+
+    public override Task StartAsync(CancellationToken cancellation)
+    {
+        _endpoint.Start();
+        return Task.CompletedTask;
+    }
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -39,7 +46,7 @@ internal sealed class ZnodeEndpoint(BrokerOptions options, ListenerEndpoint addr
             changes.Where(static znode => znode.Data is null).Select(static znode => znode.Path));
     }
 
-    public ValueTask DisposeAsync() => _endpoint.DisposeAsync();
+    public override ValueTask DisposeAsync() => _endpoint.DisposeAsync();
 
     /// <summary>Tools look the controller up among the brokers, and any broker passes their requests on.</summary>
     private static int ControllerOf(MetadataImage image) => image.Cluster.ControllingBroker ?? image.Cluster.Brokers.Values.FirstOrDefault(static broker => !broker.Fenced)?.Id ?? -1;

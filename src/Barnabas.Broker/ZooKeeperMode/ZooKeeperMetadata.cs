@@ -24,7 +24,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// The metadata of a broker in ZooKeeper mode. During a migration the broker also registers with the KRaft quorum and fetches its log, and goes by that for as long
-/// as the quorum holds <c>/controller</c>. Owned by <see cref="BrokerParts"/>.
+/// as the quorum holds <c>/controller</c>.
 /// </summary>
 internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 {
@@ -64,7 +64,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
         if (configuration.ZooKeeper.IsMigrating)
         {
             _quorum = FollowQuorum(links, node, logs, storage, new Random(random.Next()));
-            var remote = new RemoteController(_quorum.Controllers!, Applied, options.Time);
+            var remote = new RemoteController(_quorum.Controllers, Applied, options.Time);
             IsrController = new NearestController(IsrController, remote, () => !ObeysQuorum);
             ActiveController = new NearestController(ActiveController, remote, () => !ObeysQuorum);
         }
@@ -76,7 +76,13 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 
     public bool IsLoaded => !Image.IsEmpty;
 
-    public bool IsAlone => false;
+    public IClusterController? LocalController => null;
+
+    public IReadOnlyList<IApiHandler> ControllerHandlers => [];
+
+    public long? Heartbeats => null;
+
+    public long MigrationLag => 0;
 
     public QuorumDescription Quorum => ObeysQuorum ? _quorum!.Quorum : new(new(Image.Cluster.ControllingBroker ?? -1, _loop.Store.Reader.ControllerEpoch), -1, [], []);
 

@@ -75,6 +75,12 @@ internal sealed class QuorumMachine
             _state.Restore(now, state);
         }
 
+        if (_state.IsOnlyVoter)
+        {
+            // No timer is involved, so a cluster of one also starts while a test's clock stands still.
+            _state.BecomeCandidate(now);
+        }
+
         Tick(now);
     }
 

@@ -62,6 +62,8 @@ internal sealed class RoleState
     public bool MayLead => Voters.Contains(_node.Key)
         || (_voters.LastChange >= _log.HighWatermark && _voters.At(_voters.LastChange).Voters.Contains(_node.Key));
 
+    public bool IsOnlyVoter => Voters.Ids.Count == 1 && Voters.Contains(_node.Key);
+
     private VoterSet Voters => _voters.Current.Voters;
 
     /// <summary>Takes up the part that the node had when it stopped.</summary>
@@ -217,8 +219,10 @@ internal sealed class RoleState
     /// </summary>
     private VoterChange? CorrectVoters()
     {
-        bool isCorrect = _voters.LastChange >= 0 && Voters.Find(_node.Id)?.IsDescribedBy(_node.Self) == true;
-        return _voters.Current.IsDynamic && Voters.Contains(_node.Key) && !isCorrect ? new VoterChange(_voters.Current.KRaftVersion, Voters.With(_node.Self)) : null;
+        // A node that runs without a controller listener for now keeps the address that the log has.
+        Voter self = _node.Self.Endpoints.Count == 0 && Voters.Find(_node.Id) is { } known ? _node.Self with { Endpoints = known.Endpoints } : _node.Self;
+        bool isCorrect = _voters.LastChange >= 0 && Voters.Find(_node.Id)?.IsDescribedBy(self) == true;
+        return _voters.Current.IsDynamic && Voters.Contains(_node.Key) && !isCorrect ? new VoterChange(_voters.Current.KRaftVersion, Voters.With(self)) : null;
     }
 
     private void Save() => _effects.Add(new SaveElection(

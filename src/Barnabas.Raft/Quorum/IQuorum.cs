@@ -1,8 +1,7 @@
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>
-/// The replicated metadata log as a state machine sees it: the leader appends, and every node is told what is committed. A quorum of one node and a
-/// quorum of several both stand behind this interface.
+/// The replicated metadata log as a state machine sees it: the leader appends, and every node is told what is committed.
 /// </summary>
 public interface IQuorum : IDisposable
 {

@@ -1,5 +1,4 @@
 using Barnabas.Raft.Log;
-using Barnabas.Raft.Snapshots;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Raft.Quorum;
@@ -7,16 +6,15 @@ namespace Barnabas.Raft.Quorum;
 /// <summary>What a metadata directory says about the voters before its log is read. Stateless.</summary>
 internal static class QuorumDirectory
 {
-    /// <summary>
-    /// Whether a node without configured voters can only be a quorum of its own. It cannot if it was formatted with voters in the log, to which others can be added, or if
-    /// it has followed the leader of another quorum.
-    /// </summary>
+    /// <summary>The voters at the node's last election; empty if the log names them or the node knew none, and null if it has never run.</summary>
     /// <exception cref="RaftStorageException">The quorum's state cannot be read.</exception>
-    public static bool IsSoleVoter(IDisk disk, string logDirectory, int nodeId)
+    public static IReadOnlyList<int>? LastVoters(IDisk disk, string logDirectory) => new QuorumStateFile(disk, MetadataLog.PathIn(logDirectory)).Read()?.Voters;
+
+    /// <summary>Records that a newly formatted node founds a cluster, so that it does not look for one to join if its first start fails.</summary>
+    public static void MarkAsOnlyVoter(IDisk disk, string logDirectory, int nodeId)
     {
         string directory = MetadataLog.PathIn(logDirectory);
-        return new QuorumStateFile(disk, directory).Read() is { } state
-            ? state.Voters is [var only] && only == nodeId
-            : !disk.FileExists(Path.Combine(directory, SnapshotFileName.Of(default)));
+        disk.EnsureDirectory(directory);
+        new QuorumStateFile(disk, directory).Write(new QuorumState(-1, 0, -1, Guid.Empty, [nodeId]), isDynamic: false);
     }
 }

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>
-/// One node of a quorum of several voters: carries out what its <see cref="QuorumMachine"/> decides, on the metadata log and the network. Owned by the loop that
+/// One node of a quorum of any size: carries out what its <see cref="QuorumMachine"/> decides, on the metadata log and the network. Owned by the loop that
 /// <c>post</c> leads to, on which its timer, requests and responses are handled, too. <see cref="AskAsync"/> and <see cref="Describe"/> are thread-safe.
 /// </summary>
 internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
@@ -81,6 +81,11 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         QuorumState? state = _stateFile.Read();
         Snapshot? snapshot = _log.LatestSnapshot is { } latest ? _log.ReadSnapshot(latest) : null;
         VoterHistory voters = _log.ReadVoters(VoterSet.Of(_options.Voters), snapshot);
+        if (_options.Network is null)
+        {
+            RequireOnlyVoter(voters.Current.IsDynamic ? voters.Current.Voters.Ids : state?.Voters ?? []);
+        }
+
         _machine = new QuorumMachine(_options.Node, _options.Times, _options.Random, _log.Outline(), voters);
         _addresses.Follow(voters);
         _delivered = snapshot?.Id.Offset ?? _log.StartOffset;
@@ -148,7 +153,14 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
     }
 
-    public QuorumDescription Describe() => _description;
+    public QuorumDescription Describe()
+    {
+        // Fetches keep the times of a leader current, and the only voter may get none.
+        QuorumDescription description = _description;
+        return description.Voters is [var only] && only.NodeId == _options.Node.Id && WallClock is var now
+            ? description with { Voters = [only with { LastFetchTimestamp = now, LastCaughtUpTimestamp = now }] }
+            : description;
+    }
 
     /// <summary>Where a node of the quorum is reached, or null if that is not known. Thread-safe.</summary>
     public NodeAddress? AddressOf(int id) => _addresses.Find(id);
@@ -198,14 +210,33 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         known.Complete();
     }
 
+    /// <summary>
+    /// Whether a newer election state is saved before anything is sent or appended. The only voter goes through a whole election in one step, and each save costs two syncs.
+    /// </summary>
+    private static bool IsSavedAgain(IReadOnlyList<QuorumEffect> effects, int index) =>
+        effects.Skip(index + 1).FirstOrDefault(static effect => effect is not (ChangeLeader or Consensus.FlushLog)) is SaveElection;
+
+    private void RequireOnlyVoter(IReadOnlyList<int> voters)
+    {
+        if (voters.Any(id => id != _options.Node.Id))
+        {
+            throw new RaftStorageException($"The metadata log in {_log.Directory} belongs to a quorum of the voters {string.Join(", ", voters)}; node {_options.Node.Id} alone may not lead it. "
+                + "Restore its controller listener and its controller.quorum settings.");
+        }
+    }
+
     /// <summary>Gives the machine an input, and carries out what it wants in return, all of it before the next input.</summary>
     private void Drive(Action<QuorumMachine, long> input)
     {
         long now = Now;
         input(Machine, now);
-        foreach (QuorumEffect effect in Machine.TakeEffects())
+        IReadOnlyList<QuorumEffect> effects = Machine.TakeEffects();
+        for (int i = 0; i < effects.Count; i++)
         {
-            Carry(effect);
+            if (effects[i] is not SaveElection || !IsSavedAgain(effects, i))
+            {
+                Carry(effects[i]);
+            }
         }
 
         Announce();
@@ -293,7 +324,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         try
         {
             NodeAddress? address = send.Request is AskVersionsRequest ask ? _addresses.AddressOf(ask.Voter) : _addresses.Find(send.NodeId);
-            QuorumResponse response = await _options.Network.SendAsync(send.NodeId, address, send.Request).ConfigureAwait(false);
+            QuorumResponse response = await _options.Network!.SendAsync(send.NodeId, address, send.Request).ConfigureAwait(false);
             _post(() =>
             {
                 _addresses.LearnFromAnswer(response.Leader.LeaderId, response.LeaderAddress);

@@ -11,7 +11,8 @@ internal sealed record ReplicatedQuorumOptions
     /// <summary>The ids in controller.quorum.voters, which vote as long as the log does not name the voters.</summary>
     public IReadOnlyList<int> Voters { get; init; } = [];
 
-    public required IQuorumNetwork Network { get; init; }
+    /// <summary>Null for a node without a controller listener, which therefore has to be the only voter.</summary>
+    public required IQuorumNetwork? Network { get; init; }
 
     /// <summary>For those who wait for an answer.</summary>
     public Threads Threads { get; init; } = Threads.System;

@@ -52,7 +52,7 @@ public sealed class TypedPropertyTests
     /// <summary>These follow from several keys; BrokerConfigurationTests has them.</summary>
     private static readonly string[] Derived =
     [
-        "Errors", "UnknownKeys", "KeysNotActedOn", "DynamicKeysNotActedOn", "IsBroker", "IsController", "IsSingleNode", "ControllerListenerNames", "InterBrokerListenerName",
+        "Errors", "UnknownKeys", "KeysNotActedOn", "DynamicKeysNotActedOn", "IsBroker", "IsController", "IsSingleNode", "ExpectsOtherNodes", "ControllerListenerNames", "InterBrokerListenerName",
         "TransactionStateLogMinInSync",
     ];
 

@@ -87,7 +87,7 @@ public sealed class BrokerMembershipTests
         Assert.Equal(TimeSpan.FromMilliseconds(100), await _time.PassAsync());
         await _controller.AnswerAsync<BrokerRegistrationRequest>(new BrokerRegistrationResponse { BrokerEpoch = 1 });
         await registered;
-        Assert.Equal(["Broker 1 is Unregistered, and keeps trying to change that: Nobody is there.", "Broker 1 is registered with epoch 1"], _log.Texts);
+        Assert.Equal(["Broker 1 cannot register and is retrying: Nobody is there.", "Broker 1 is registered with epoch 1"], _log.Texts);
     }
 
     [Fact]

@@ -128,15 +128,17 @@ public sealed class MembershipMachineTests
     }
 
     [Fact]
-    public void Broker_with_its_own_controller_needs_no_heartbeats_and_no_second_attempt()
+    public void Broker_whose_own_controller_is_the_only_one_makes_no_second_attempt_to_leave()
     {
-        var alone = new MembershipMachine(MembershipOptions.Alone);
-        Assert.Equal(Timeout.InfiniteTimeSpan, alone.OnRegistration(new() { BrokerEpoch = 7 }, At(0)));
-        alone.Unfence(At(0));
-        Assert.Equal(Timeout.InfiniteTimeSpan, alone.OnHeartbeat(Active(), At(0)));
-        alone.Leave(At(1));
-        alone.OnSilence("The disk is full.", At(1));
-        Assert.Equal((MembershipState.Left, "The disk is full."), (alone.State, alone.Problem));
+        _machine.OnRegistration(new() { BrokerEpoch = 7 }, At(0));
+        _machine.Unfence(At(0));
+        _machine.OnHeartbeat(Active(), At(0));
+        _machine.OnSilence("The disk is full.", At(1), isOnlyController: true);
+        Assert.Equal(MembershipState.Active, _machine.State);
+
+        _machine.Leave(At(1));
+        _machine.OnSilence("The disk is full.", At(1), isOnlyController: true);
+        Assert.Equal((MembershipState.Left, "The disk is full."), (_machine.State, _machine.Problem));
     }
 
     private static TimeSpan At(int seconds) => TimeSpan.FromSeconds(seconds);

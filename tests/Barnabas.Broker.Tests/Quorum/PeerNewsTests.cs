@@ -1,7 +1,9 @@
 using Barnabas.Broker.Quorum;
 using Barnabas.Broker.Tests.Configuration;
+using Barnabas.Protocol.Errors;
 using Barnabas.Raft;
 using Barnabas.Raft.Consensus;
+using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Voters;
 using Barnabas.Testing.Time;
 using Microsoft.Extensions.Logging;
@@ -11,7 +13,7 @@ namespace Barnabas.Broker.Tests.Quorum;
 public sealed class PeerNewsTests
 {
     private const string Lost =
-        "Controller 2 at host:9093 cannot be reached, and is tried again and again. If it has ended, start it again; if it runs, look at the network in between (refused)";
+        "Controller 2 at host:9093 cannot be reached; retrying. If it has stopped, start it; if it is running, check the network (refused)";
 
     private readonly ManualTime _time = new();
     private readonly LogLines _log = new() { Lowest = LogLevel.Information };
@@ -42,7 +44,7 @@ public sealed class PeerNewsTests
     {
         Fail();
 
-        await _news.Before(new SoleVoter(1, static () => 1)).AskAsync(new FetchRequest(1, new ReplicaKey(2, Guid.Empty), new OffsetAndEpoch(0, 0), 0, 0));
+        await _news.Before(new RefusingQuorum()).AskAsync(new FetchRequest(1, new ReplicaKey(2, Guid.Empty), new OffsetAndEpoch(0, 0), 0, 0));
 
         Assert.Equal(2, _log.Texts.Count);
     }
@@ -57,4 +59,9 @@ public sealed class PeerNewsTests
     }
 
     private void Fail() => _news.OnFailure(2, new NodeAddress("host", 9093), "refused");
+
+    private sealed class RefusingQuorum : IQuorumPeer
+    {
+        public Task<QuorumResponse> AskAsync(QuorumRequest request) => Task.FromResult(QuorumResponse.Failed(ErrorCode.NotLeaderOrFollower));
+    }
 }

@@ -66,11 +66,11 @@ public sealed class OwnControllerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Voters_of_a_quorum_that_cannot_grow_stay_and_that_is_said()
+    public async Task Voters_change_only_from_kraft_version_1_on()
     {
         string change = $"--bootstrap-server {_brokers} --command-config {Config}";
         Assert.StartsWith("DRY RUN of adding controller 1 with directory id ", (await RunAsync("metadata-quorum", $"{change} add-controller --dry-run")).Succeeded().Out);
-        const string reason = "Node 1 was not formatted for a quorum that can grow.";
+        const string reason = "from kraft.version 1 on, and the cluster has 0.";
         Assert.Contains(reason, (await RunAsync("metadata-quorum", $"{change} add-controller")).Failed().Error);
         Assert.Contains(
             reason,

@@ -33,7 +33,7 @@ internal sealed class Enrollment(BrokerOptions options)
             }
 
             BrokerIdentity identity = await InSessionAsync(address, session => IdentifyAsync(session, directories), cancellation).ConfigureAwait(false);
-            return new(identity, directories.Mark(identity, _random), [], IsAlone: false);
+            return new(identity, directories.Mark(identity, _random), [], [.. _configuration.QuorumVoters.Select(static voter => voter.Id)]);
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or UnauthorizedAccessException)
         {

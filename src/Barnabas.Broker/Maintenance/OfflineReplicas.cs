@@ -1,7 +1,8 @@
+using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Partitions;
 using Barnabas.Storage;
 
-namespace Barnabas.Broker.Lifecycle;
+namespace Barnabas.Broker.Maintenance;
 
 /// <summary>
 /// Looks after the replicas that have no usable log. Those whose log could not be created are tried again, those on a failed disk give up their roles, and a broker

@@ -2,7 +2,7 @@ using Barnabas.Storage;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
-namespace Barnabas.Broker.Lifecycle;
+namespace Barnabas.Broker.Maintenance;
 
 /// <summary>
 /// Background work of the storage. Once a second, by the broker's clock, it runs retention, flushes, deletions and checkpoints that are due, and looks after

@@ -1,6 +1,6 @@
 using Barnabas.Threading;
 
-namespace Barnabas.Broker.Lifecycle;
+namespace Barnabas.Broker.Maintenance;
 
 /// <summary>Limits several threads together to a number of bytes per second, on average since the throttle was created. Thread-safe.</summary>
 internal sealed class Throttle(double bytesPerSecond, Threads threads, TimeProvider time)

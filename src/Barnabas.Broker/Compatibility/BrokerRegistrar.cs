@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Metadata;
 
-/// <summary>Registers, unfences and shuts down the broker of a node that is also its own controller. Used by the broker's start and stop only.</summary>
+/// <summary>Registers, unfences and shuts down the broker of a node that is also its own controller.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BrokerRegistrar(ControllerLoop controller, BrokerRegistrationRequest registration)
 {
@@ -17,7 +17,7 @@ public sealed class BrokerRegistrar(ControllerLoop controller, BrokerRegistratio
         new LocalController(controller),
         registration,
         () => controller.Image.Provenance.LastOffset,
-        MembershipOptions.Alone,
+        new() { HeartbeatInterval = Timeout.InfiniteTimeSpan, JoinLimit = TimeSpan.Zero, LeaveLimit = TimeSpan.Zero },
         Threads.System,
         TimeProvider.System,
         NullLogger.Instance);

@@ -1,11 +1,11 @@
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
 
-namespace Barnabas.Broker.Tests.Lifecycle;
+namespace Barnabas.Broker.Tests.Maintenance;
 
 public sealed class CleanerLoopTests
 {

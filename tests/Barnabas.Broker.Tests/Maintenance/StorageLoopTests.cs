@@ -1,12 +1,12 @@
 using System.Threading.Channels;
-using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 using Barnabas.Testing.Time;
 using Barnabas.Threading;
 
-namespace Barnabas.Broker.Tests.Lifecycle;
+namespace Barnabas.Broker.Tests.Maintenance;
 
 public sealed class StorageLoopTests
 {

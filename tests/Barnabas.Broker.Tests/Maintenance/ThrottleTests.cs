@@ -1,8 +1,8 @@
-using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Maintenance;
 using Barnabas.Threading;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Barnabas.Broker.Tests.Lifecycle;
+namespace Barnabas.Broker.Tests.Maintenance;
 
 public sealed class ThrottleTests
 {

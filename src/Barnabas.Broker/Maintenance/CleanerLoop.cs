@@ -4,7 +4,7 @@ using Barnabas.Storage.Compaction;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
-namespace Barnabas.Broker.Lifecycle;
+namespace Barnabas.Broker.Maintenance;
 
 /// <summary>
 /// The log cleaner. Every <c>log.cleaner.backoff.ms</c> it compacts all logs that are worth compacting, on <c>log.cleaner.threads</c> dedicated threads. It

@@ -1,0 +1,19 @@
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Requests;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Authorization;
+
+/// <summary>ACLs, and the authorizer that stands before every handler.</summary>
+internal sealed class AuthorizationPart(NodeContext node, INodeMetadata metadata) : NodePart
+{
+    private readonly Authorizer? _authorizer = AuthorizerSettings.Of(node.Configuration) is { } settings
+        ? new(settings, () => metadata.IsLoaded ? metadata.Image : null, node.Logging.CreateLogger(AuditLog.Name))
+        : null;
+
+    public IApiHandler Guard(IApiHandler handler) => _authorizer is null ? handler : new GuardedHandler(handler, _authorizer);
+
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
+        [new DescribeAclsHandler(() => metadata.Image), new CreateAclsHandler(site.Controller), new DeleteAclsHandler(site.Controller)];
+}

@@ -1,0 +1,48 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Barnabas.Network.Serving;
+
+namespace Barnabas.Broker.Configuration;
+
+/// <summary>Tells whether <c>controller.quorum.bootstrap.servers</c> names only the node itself, as in Apache Kafka's own <c>server.properties</c>. Stateless.</summary>
+internal static class BootstrapServers
+{
+    public static ListenerEndpoint[] Of(BrokerConfiguration configuration) =>
+        [.. configuration.QuorumBootstrapServers.Select(static server => ListenerText.TryParse("CONTACT://" + server)).OfType<ListenerEndpoint>().Distinct()];
+
+    /// <summary>Whether the text alone shows that a server is another node. A node that listens on every interface may have any host name.</summary>
+    public static bool NameAnotherNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Of(configuration) switch
+    {
+        [] => false,
+        [var server] => OwnListeners(configuration) is [_, ..] own && !own.Any(listener => listener.Port == server.Port && MayBe(listener.Host, server.Host)),
+        _ => true,
+    };
+
+    /// <summary>Whether every server is this node, for certain. May ask the name service.</summary>
+    public static bool AreThisNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count > 0 || (!NameAnotherNode(configuration) && Of(configuration).All(server =>
+        configuration.Listeners.Concat(configuration.AdvertisedListeners).Any(listener => listener.Host.Equals(server.Host, StringComparison.OrdinalIgnoreCase))
+        || IsThisMachine(server.Host)));
+
+    private static ListenerEndpoint[] OwnListeners(BrokerConfiguration configuration) =>
+        [.. configuration.Listeners.Concat(configuration.AdvertisedListeners).Where(listener => configuration.ControllerListenerNames.Contains(listener.Name))];
+
+    private static bool MayBe(string own, string host) =>
+        own is "" or "0.0.0.0" or "::" || own.Equals(host, StringComparison.OrdinalIgnoreCase) || (IsLocalhost(own) && IsLocalhost(host));
+
+    private static bool IsLocalhost(string host) => host is "localhost" or "127.0.0.1" or "::1";
+
+    private static bool IsThisMachine(string host)
+    {
+        try
+        {
+            return IsLocalhost(host) || Dns.GetHostAddresses(host).Intersect(NetworkInterface.GetAllNetworkInterfaces()
+                .SelectMany(static card => card.GetIPProperties().UnicastAddresses).Select(static unicast => unicast.Address)).Any();
+        }
+        catch (Exception failure) when (failure is SocketException or NetworkInformationException or ArgumentException)
+        {
+            // The name of a container that has not started yet does not resolve.
+            return false;
+        }
+    }
+}

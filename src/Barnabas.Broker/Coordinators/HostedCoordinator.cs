@@ -1,0 +1,100 @@
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Partitions;
+using Barnabas.Coordination.Groups;
+using Barnabas.Coordination.Runtime;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Broker.Coordinators;
+
+/// <summary>
+/// The coordinators of one kind on this broker: a shard for each partition of their internal topic that it leads. They are loaded and unloaded as the metadata changes,
+/// after the partitions themselves. Thread-safe; lives as long as the broker accepts requests.
+/// </summary>
+/// <param name="brokerId">This broker.</param>
+/// <param name="topic">The internal topic.</param>
+/// <param name="partitions">The replicas on this broker.</param>
+/// <param name="configuredPartitions">How many partitions the topic will have, for as long as it does not exist.</param>
+internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, PartitionTable partitions, Func<int> configuredPartitions) : IMetadataPublisher
+    where TShard : class, ICoordinatorShard
+{
+    private volatile int _partitionCount;
+
+    protected abstract CoordinatorRuntime<TShard> Runtime { get; }
+
+    /// <summary>Returns the partition of the internal topic that a key, such as a group id, belongs to.</summary>
+    public int PartitionOf(string key) => CoordinatorPartition.Of(key, _partitionCount > 0 ? _partitionCount : configuredPartitions());
+
+    /// <summary>Sends a request to the coordinator of a key.</summary>
+    public Task<CoordinatorAnswer<TResponse>> AskAsync<TResponse>(string key, Action<TShard, Decision, PendingReply<TResponse>> request)
+        where TResponse : class => Runtime.AskAsync(PartitionOf(key), request);
+
+    /// <summary>Sends a request to the coordinator of a key, and gives it a moment to load if it has just begun here.</summary>
+    public Task<CoordinatorAnswer<TResponse>> AskLoadedAsync<TResponse>(string key, Action<TShard, Decision, PendingReply<TResponse>> request)
+        where TResponse : class => Runtime.AskLoadedAsync(PartitionOf(key), request);
+
+    /// <summary>Sends a request about several keys to the coordinator that they share.</summary>
+    public Task<CoordinatorAnswer<TResponse>> AskAsync<TResponse>(int partition, Action<TShard, Decision, PendingReply<TResponse>> request)
+        where TResponse : class => Runtime.AskAsync(partition, request);
+
+    /// <summary>Sends a request to all coordinators of this broker, and skips those that have been unloaded in the meantime.</summary>
+    public async Task<IReadOnlyList<CoordinatorAnswer<TResponse>>> AskAllAsync<TResponse>(Action<TShard, Decision, PendingReply<TResponse>> request)
+        where TResponse : class
+    {
+        var answers = await Task.WhenAll(Runtime.Partitions.Order().Select(partition => Runtime.AskAsync(partition, request))).ConfigureAwait(false);
+        return [.. answers.Where(static answer => answer.Error != ErrorCode.NotCoordinator)];
+    }
+
+    /// <summary>Lets every loaded shard be read, on its own thread. The samples do not travel in replies, because those wait for the shard's last write to be replicated.</summary>
+    public async Task SampleAsync(Action<TShard, Decision> read, TimeSpan timeout, TimeProvider time)
+    {
+        Task replies = AskAllAsync<object>((shard, decision, reply) =>
+        {
+            read(shard, decision);
+            decision.Reply(reply, this);
+        });
+        await replies.WaitAsync(timeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public void OnMetadataChange(MetadataChange change)
+    {
+        if (change.Delta.Topics is not null)
+        {
+            _partitionCount = change.Image.Topics.Find(topic)?.Partitions.Length ?? 0;
+        }
+
+        Apply(change);
+        if (change.Delta.Topics is { } topics)
+        {
+            Follow(topics.LocalChanges(brokerId));
+        }
+    }
+
+    /// <summary>Answers all who wait with an error that makes them look for a new coordinator. Nothing is appended after that.</summary>
+    public Task StopAsync() => Runtime.StopAsync();
+
+    /// <summary>Takes from a change what the shards need, before any is loaded or unloaded.</summary>
+    protected abstract void Apply(MetadataChange change);
+
+    private void Follow(LocalReplicaChanges changes)
+    {
+        foreach (var removed in changes.Removed.Where(removed => removed.Topic == topic))
+        {
+            Runtime.Unload(removed.Partition, leaderEpoch: null);
+        }
+
+        foreach (var follower in changes.Followers.Where(follower => follower.Topic == topic))
+        {
+            Runtime.Unload(follower.Partition, follower.New.LeaderEpoch);
+        }
+
+        foreach (var led in changes.Leaders.Where(led => led.Topic == topic))
+        {
+            // If the partition's log could not be opened, there is no coordinator either.
+            if (partitions.Find(led.TopicId, led.Partition, out var partition) == ErrorCode.None)
+            {
+                Runtime.Load(led.Partition, led.New.LeaderEpoch, new PartitionCoordinatorLog(partition!));
+            }
+        }
+    }
+}

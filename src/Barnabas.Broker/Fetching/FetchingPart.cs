@@ -1,0 +1,29 @@
+using Barnabas.Broker.Maintenance;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Offsets;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Replication;
+using Barnabas.Broker.Requests;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Fetching;
+
+/// <summary>Serves consumers and followers: records, and the offsets at which to look for them.</summary>
+internal sealed class FetchingPart(NodeContext node, MetadataPart metadata, ReplicationPart replication) : NodePart
+{
+    private readonly FetchSessionCache _sessions = new(node.Configuration.MaxIncrementalFetchSessionCacheSlots, node.Time, node.NewRandom());
+
+    /// <summary>On a controller's listeners, Fetch belongs to the quorum.</summary>
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [] :
+    [
+        new FetchHandler(new(replication.Partitions), _sessions, new(node.Logging.CreateLogger<FetchDownConverter>()), node.Configuration.FetchMaxBytes, node.Time)
+        {
+            Followers = replication.Followers,
+            Throttle = replication.Throttles.Leader,
+            Hints = new(metadata.Image),
+        },
+        new ListOffsetsHandler(replication.Partitions),
+        new DeleteRecordsHandler(replication.Partitions),
+        new OffsetForLeaderEpochHandler(replication.Partitions),
+    ];
+}

@@ -1,0 +1,56 @@
+using Barnabas.Broker.History;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Requests;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Groups;
+
+/// <summary>
+/// Consumer groups and their offsets. It comes after the listeners in the list, so that members who wait for a rebalance are answered before the listeners wait for them.
+/// </summary>
+internal sealed class GroupsPart : NodePart
+{
+    private readonly NodeContext _node;
+    private readonly MetadataPart _metadata;
+    private readonly GroupLag _lag;
+
+    public GroupsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, PeerQuestions peers)
+    {
+        (_node, _metadata) = (node, metadata);
+        Coordinator = new(node.Id, partitions, node.Current, node.Threads, node.Time, node.NewRandom(), new HistoryLogging(node.Logging, node.History));
+        _lag = new(partitions, peers, metadata.Image);
+    }
+
+    public GroupCoordinator Coordinator { get; }
+
+    public override IEnumerable<IMetadataPublisher> Subscribers => [_metadata.Hosting.Before(Coordinator)];
+
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [] :
+    [
+        new JoinGroupHandler(Coordinator),
+        new SyncGroupHandler(Coordinator),
+        new HeartbeatHandler(Coordinator),
+        new LeaveGroupHandler(Coordinator),
+        new OffsetCommitHandler(Coordinator, _metadata.Image),
+        new OffsetFetchHandler(Coordinator, _metadata.Image),
+        new OffsetDeleteHandler(Coordinator, _metadata.Image),
+        new ListGroupsHandler(Coordinator),
+        new DescribeGroupsHandler(Coordinator),
+        new DeleteGroupsHandler(Coordinator),
+        new ConsumerGroupHeartbeatHandler(Coordinator),
+        new ConsumerGroupDescribeHandler(Coordinator),
+    ];
+
+    public override void DeclareMetrics(Instruments instruments)
+    {
+        if (_node.Configuration.IsBroker)
+        {
+            new GroupMetrics(Coordinator, _lag, _node.Time, _node.Logging.CreateLogger<NodeMonitor>()).Declare(instruments);
+        }
+    }
+
+    public override ValueTask DisposeAsync() => new(Coordinator.StopAsync());
+}

@@ -1,0 +1,72 @@
+using Barnabas.Broker.Authorization;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.History;
+using Barnabas.Broker.Listeners;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Replication;
+using Barnabas.Broker.ZooKeeperMode.Membership;
+using Barnabas.Raft.Log;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.WriteBehind;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Lifecycle;
+
+/// <summary>What a node needs before its parts can be created. Its settings are checked first, so that a mistake stops it before anything is written.</summary>
+internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links, ReserveDisk Disk, StorageContext Storage, PreparedNode Prepared)
+{
+    /// <summary>The broker warns if it may open fewer files than this, which is enough for a few thousand clients and partitions in use.</summary>
+    private const int FewOpenFiles = 10_000;
+
+    public static async Task<NodeSetup> RunAsync(BrokerOptions options, CancellationToken cancellation)
+    {
+        var logger = options.Logging.CreateLogger<KafkaBroker>();
+        Check(options, logger);
+        PreparedNode? prepared = null;
+        if (options.Configuration.ZooKeeper.IsMode)
+        {
+            prepared = await new Enrollment(options).RunAsync(cancellation).ConfigureAwait(false);
+            options = options with { Configuration = options.Configuration.WithNodeId(prepared.Identity.NodeId) };
+        }
+
+        var configuration = options.Configuration;
+        var current = new CurrentConfiguration(configuration);
+        current.Changed += ConfigurationLog.WarnOfDynamicKeysWithoutEffect(logger);
+        var tls = new NodeTls(current, options.Logging.CreateLogger<NodeTls>(), new(options.SystemProperties));
+        var links = new NodeLinks(options, tls);
+        var random = new Random(options.Seed);
+        var history = new NodeHistory(configuration.NodeId, options.Time);
+        var disk = new ReserveDisk(options.Disk, MetadataLog.PathIn(LogDirectory.FullPath(configuration.MetadataLogDir)));
+        var storage = new StorageContext(options.Time, new Random(random.Next()))
+        {
+            Disk = disk,
+            Logger = new HistoryLogging(options.Logging, history).CreateLogger<LogManager>(),
+            ProducerIdExpirationMs = () => current.Value.ProducerIdExpirationMs,
+            CachedBytes = configuration.LogCacheBytes >= 0 ? configuration.LogCacheBytes : WriteBehindQueue.Unlimited,
+            FollowerCachedBytes = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass) ? -1 : configuration.LogFollowerCacheBytes,
+            Threads = new(options.Threads, "disk", () => current.Value.NumIoThreads),
+            Background = options.Threads.Pool("disk background", () => current.Value.BackgroundThreads),
+        };
+        prepared ??= new LogDirectoryPreparation(configuration, storage, new Random(random.Next()), logger).Prepare(options.ClusterId);
+        return new(new(options, current, prepared.Identity, history, random), tls, links, disk, storage, prepared);
+    }
+
+    private static void Check(BrokerOptions options, ILogger logger)
+    {
+        var configuration = options.Configuration;
+        if (configuration.ExpectsOtherNodes && !configuration.ZooKeeper.IsMode && configuration.ControllerListenerNames.Count == 0)
+        {
+            throw new BrokerStartException("This node is part of a cluster, so controller.listener.names must name the listener by which the controllers are reached.");
+        }
+
+        _ = AuthorizerSettings.Of(configuration);
+        ConfigurationLog.WarnOfKeysWithoutEffect(logger, configuration);
+        if (OpenFileLimit.OfProcess < FewOpenFiles)
+        {
+            BrokerLog.FewOpenFiles(logger, OpenFileLimit.OfProcess, OpenFileLimit.Share);
+        }
+    }
+}

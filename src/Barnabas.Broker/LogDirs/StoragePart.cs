@@ -1,0 +1,112 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Requests;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+
+namespace Barnabas.Broker.LogDirs;
+
+/// <summary>The log directories and their logs, which are opened, and recovered if necessary, when the part is created.</summary>
+internal sealed class StoragePart : NodePart
+{
+    private readonly NodeContext _node;
+    private bool _isClosed;
+    private bool _isKilled;
+
+    public StoragePart(NodeContext node, StorageContext context)
+    {
+        (_node, Context) = (node, context);
+        Logs = OpenLogs(node.Configuration, context);
+    }
+
+    /// <summary>A directory has failed, and the node goes on with the others.</summary>
+    public event Action? DirectoryLost;
+
+    public StorageContext Context { get; }
+
+    public LogManager Logs { get; }
+
+    /// <summary>The replicas that this broker cannot serve, although their directory is online.</summary>
+    public WithdrawnReplicas Withdrawn { get; } = new();
+
+    /// <summary>The epoch that a clean stop leaves on the disk.</summary>
+    public long BrokerEpoch { get; set; } = -1;
+
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
+        [new DescribeLogDirsHandler(Logs, () => _node.Current.Value), .. site.IsOfController ? [new AssignReplicasToDirsHandler(site.Controller)] : Array.Empty<IApiHandler>()];
+
+    public override Task StopAsync()
+    {
+        _isClosed = true;
+        Logs.Shutdown(BrokerEpoch);
+        return Task.CompletedTask;
+    }
+
+    public override Task KillAsync()
+    {
+        _isKilled = true;
+        return Task.CompletedTask;
+    }
+
+    public override ValueTask DisposeAsync()
+    {
+        if (_isKilled)
+        {
+            Logs.Dispose();
+        }
+        else if (!_isClosed)
+        {
+            CloseAfterFailedStart();
+        }
+
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>This counts as a clean shutdown, so that the next start need not recover the logs again, and the controller does not take their records for lost.</summary>
+    private void CloseAfterFailedStart()
+    {
+        foreach (var log in Logs.Logs)
+        {
+            Logs.RestoreHighWatermark(log);
+        }
+
+        Logs.Shutdown(Logs.PreviousBrokerEpoch);
+    }
+
+    private LogManager OpenLogs(BrokerConfiguration configuration, StorageContext storage)
+    {
+        // The metadata, which is loaded later, says which topics are compacted. Until then any topic may be, so that a gap between offsets does not count as
+        // damage.
+        var config = configuration.TopicDefaults.Log with { CleanupPolicy = configuration.TopicDefaults.Log.CleanupPolicy | CleanupPolicy.Compact };
+        LogManager? logs = null;
+        logs = LogManager.Open(new()
+        {
+            LogDirectories = configuration.LogDirs,
+            Context = storage,
+            ConfigOf = _ => config,
+            RecoveryThreadsPerDirectory = configuration.NumRecoveryThreadsPerDataDir,
+            InitialTaskDelayMs = configuration.LogInitialTaskDelayMs,
+            RetentionCheckIntervalMs = configuration.LogRetentionCheckIntervalMs,
+            RecoveryCheckpointIntervalMs = configuration.LogFlushOffsetCheckpointIntervalMs,
+            StartOffsetCheckpointIntervalMs = configuration.LogFlushStartOffsetCheckpointIntervalMs,
+            ProducerExpirationCheckIntervalMs = configuration.ProducerIdExpirationCheckIntervalMs,
+            OnDirectoryFailure = directory =>
+            {
+                if (configuration.ZooKeeper is not { IsMode: true, IsMigrating: false } && directory.DirectoryPath == LogDirectory.FullPath(configuration.MetadataLogDir))
+                {
+                    _node.Fail(new IOException($"{directory.DirectoryPath}, which holds the metadata log, has failed."));
+                }
+                else if (logs?.Directories.Any(static other => other.IsOnline) == false)
+                {
+                    _node.Fail(new IOException($"{directory.DirectoryPath}, the last log directory that was online, has failed."));
+                }
+                else
+                {
+                    DirectoryLost?.Invoke();
+                }
+            },
+        });
+        return logs;
+    }
+}

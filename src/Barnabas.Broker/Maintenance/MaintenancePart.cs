@@ -1,0 +1,63 @@
+using Barnabas.Broker.LogDirs;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Replication;
+using Barnabas.Storage.Disk;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Maintenance;
+
+/// <summary>Background work on the logs: retention, checkpoints, compaction, and the replicas that are offline. It must not start before the logs have their topics' settings.</summary>
+internal sealed class MaintenancePart : NodePart
+{
+    private readonly NodeContext _node;
+    private readonly ReserveDisk _disk;
+    private readonly StoragePart _storage;
+    private readonly MetadataPart _metadata;
+    private readonly ReplicationPart _replication;
+    private readonly OfflineReplicas _offline;
+    private StorageLoop? _loop;
+    private CleanerLoop? _cleaner;
+
+    public MaintenancePart(NodeContext node, ReserveDisk disk, StoragePart storage, MetadataPart metadata, ReplicationPart replication)
+    {
+        (_node, _disk, _storage, _metadata, _replication) = (node, disk, storage, metadata, replication);
+        _offline = new(node.Options, replication.Partitions, storage.Withdrawn, storage.Logs, metadata.Source, node.Fail);
+    }
+
+    public override Task StartAsync(CancellationToken cancellation)
+    {
+        var logger = _node.Logging.CreateLogger<KafkaBroker>();
+        _loop = new(_storage.Logs, CheckAsync, _node.Configuration.ReplicaHighWatermarkCheckpointIntervalMs, _node.Threads, _node.Time, logger);
+        _loop.Start();
+        if (_node.Configuration.LogCleanerEnable)
+        {
+            _cleaner = new(_storage.Logs, _node.Current, _node.Threads, _node.Time, logger);
+            _cleaner.Start();
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await (_cleaner?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+        await (_loop?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+    }
+
+    private async Task CheckAsync()
+    {
+        if (!_node.Configuration.ZooKeeper.IsMode)
+        {
+            _storage.Context.Try("Reserving space for the metadata log", _disk.Replenish);
+        }
+
+        _replication.Handover.Check(_metadata.Image().Topics, _replication.Publisher.Waiting);
+        _replication.Directories.ReportAll();
+        await _offline.CheckAsync(_replication.Publisher.Waiting).ConfigureAwait(false);
+        if (_metadata.IsSubscriberBehind)
+        {
+            await _metadata.Source.PublishAgainAsync([]).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Parts;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Membership;
+
+/// <summary>
+/// Loads the metadata and follows it. The controller listeners come before it in the list: the voters have to reach each other to elect a leader, and they need this node
+/// until it has resigned.
+/// </summary>
+internal sealed class FollowingPart(NodeContext node, INodeMetadata metadata) : NodePart
+{
+    private bool _hasLeft;
+
+    public override async Task StartAsync(CancellationToken cancellation)
+    {
+        await metadata.StartAsync().WaitAsync(cancellation).ConfigureAwait(false);
+        _ = PassOnFailureAsync();
+    }
+
+    /// <summary>Performs the controlled shutdown, unless that has been done.</summary>
+    public async Task LeaveAsync()
+    {
+        try
+        {
+            await (_hasLeft ? Task.CompletedTask : metadata.LeaveAsync()).ConfigureAwait(false);
+        }
+        catch (ControllerUnavailableException failure)
+        {
+            BrokerLog.ShutdownIncomplete(node.Logging.CreateLogger<KafkaBroker>(), failure.Message);
+        }
+
+        _hasLeft = true;
+    }
+
+    public override async Task StopAsync()
+    {
+        await LeaveAsync().ConfigureAwait(false);
+        await metadata.ResignAsync().ConfigureAwait(false);
+    }
+
+    private async Task PassOnFailureAsync()
+    {
+        try
+        {
+            await metadata.Completion.ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            node.Fail(failure);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.History;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Monitoring;
+using Barnabas.Metadata.Images;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Parts;
+
+/// <summary>What all parts of a node share. Thread-safe, but for <see cref="NewRandom"/>, which belongs to the start.</summary>
+internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration current, BrokerIdentity identity, NodeHistory history, Random random)
+{
+    private readonly Completion _failed = new(options.Threads);
+    private volatile bool _isRunning;
+
+    public BrokerOptions Options => options;
+
+    /// <summary>The configuration with which the node started.</summary>
+    public BrokerConfiguration Configuration => options.Configuration;
+
+    /// <summary>The configuration with its dynamic changes.</summary>
+    public CurrentConfiguration Current => current;
+
+    public BrokerIdentity Identity => identity;
+
+    public int Id => identity.NodeId;
+
+    public NodeHistory History => history;
+
+    public Threads Threads => options.Threads;
+
+    public TimeProvider Time => options.Time;
+
+    public ILoggerFactory Logging => options.Logging;
+
+    public Instruments Instruments { get; } = new(
+        new(Instruments.MeterName, null, [new("cluster.id", identity.ClusterId), new("node.id", identity.NodeId)]), options.Configuration.Monitoring.MaxSeries);
+
+    /// <summary>True from the end of the start to the beginning of the stop.</summary>
+    public bool IsRunning
+    {
+        get => _isRunning;
+        set => _isRunning = value;
+    }
+
+    public Task Failed => _failed.Task;
+
+    /// <summary>Reports that the node cannot go on. Its owner stops it.</summary>
+    public void Fail(Exception reason) => _failed.Fail(reason);
+
+    public Random NewRandom() => new(random.Next());
+
+    /// <summary>Subscribes to what happens while the node runs, as opposed to what it catches up with at its start or from a snapshot.</summary>
+    public IMetadataPublisher OnNews(Action<MetadataChange> receive) => new NewsSubscriber(this, receive);
+
+    private sealed class NewsSubscriber(NodeContext node, Action<MetadataChange> receive) : IMetadataPublisher
+    {
+        public void OnMetadataChange(MetadataChange change)
+        {
+            // A snapshot comes as a change from nothing, in which every topic looks new.
+            if (node.IsRunning && !change.Delta.Image.IsEmpty)
+            {
+                receive(change);
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Requests;
+
+namespace Barnabas.Broker.Parts;
+
+/// <summary>
+/// One feature of a node, with its handlers, metadata subscribers, metrics and lifetime. Parts start in the order of their list and end in reverse, so a part may use those
+/// before it for as long as it lives.
+/// </summary>
+internal abstract class NodePart : IAsyncDisposable
+{
+    /// <summary>They receive each metadata change after the subscribers of earlier parts.</summary>
+    public virtual IEnumerable<IMetadataPublisher> Subscribers => [];
+
+    /// <summary>Called once for the broker's listeners, and once for the controller's, which keep only the APIs that Kafka's controllers have.</summary>
+    public virtual IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => [];
+
+    /// <summary>Called when all parts exist and are subscribed.</summary>
+    public virtual Task StartAsync(CancellationToken cancellation) => Task.CompletedTask;
+
+    /// <summary>Called when all parts have started.</summary>
+    public virtual void DeclareMetrics(Instruments instruments)
+    {
+    }
+
+    /// <summary>What only a clean stop does, such as finishing requests or handing over. The part is disposed right afterwards.</summary>
+    public virtual Task StopAsync() => Task.CompletedTask;
+
+    /// <summary>Breaks off what others would see of the node, as a crash does. Called on all parts before the first is disposed.</summary>
+    public virtual Task KillAsync() => Task.CompletedTask;
+
+    /// <summary>Called after a stop, a kill or a failed start, even if this part has not started.</summary>
+    public virtual ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}

@@ -1,0 +1,18 @@
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Requests;
+using Barnabas.Broker.Transactions;
+
+namespace Barnabas.Broker.Producing;
+
+/// <summary>Serves producers: their records and their ids.</summary>
+internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, TransactionsPart transactions) : NodePart
+{
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [new AllocateProducerIdsHandler(site.Controller)] :
+    [
+        new ProduceHandler(partitions) { Transactions = transactions.Gate, Hints = new(metadata.Image) },
+        new DescribeProducersHandler(partitions),
+        new InitProducerIdHandler(transactions.ProducerIds) { Transactions = transactions.Coordinator, LongestTimeoutMs = () => node.Current.Value.TransactionMaxTimeoutMs },
+    ];
+}

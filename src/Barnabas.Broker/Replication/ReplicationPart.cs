@@ -1,0 +1,211 @@
+using Barnabas.Broker.Fetching;
+using Barnabas.Broker.History;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.LogDirs;
+using Barnabas.Broker.Maintenance;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Images;
+using Barnabas.Network.Connecting;
+using Barnabas.Storage;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Replication;
+
+/// <summary>
+/// The replicas of this broker and what copies them: fetchers for those that it follows, the check of the followers of those that it leads, and moves between its directories.
+/// </summary>
+internal sealed partial class ReplicationPart : NodePart
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    private readonly ReplicaFetchers _fetchers;
+    private readonly IsrProposals _proposals;
+    private readonly FollowerReminders _reminders;
+    private readonly NodeContext _node;
+    private readonly MetadataPart _metadata;
+    private readonly StoragePart _storage;
+    private readonly ReplicaMetrics _metrics;
+    private readonly ILogger _logger;
+    private readonly ITimer _check;
+
+    public ReplicationPart(NodeContext node, NodeLinks links, StoragePart storage, MetadataPart metadata)
+    {
+        (_node, _metadata, _storage) = (node, metadata, storage);
+        _logger = new HistoryLogging(node.Logging, node.History).CreateLogger<ReplicationPart>();
+        if (node.Configuration.ReplicaSelectorClass is { Length: > 0 } selector && !RackAwareSelection.IsNamed(selector))
+        {
+            LogUnknownSelector(_logger, selector);
+        }
+
+        var (source, logs, withdrawn) = (metadata.Source, storage.Logs, storage.Withdrawn);
+        Partitions.IsElsewhere = (topic, id, index) => (topic is null ? source.Image.Topics.Find(id) : source.Image.Topics.Find(topic))?.Partition(index) is not null;
+        Traffic = new(node.Instruments, Partitions);
+        _metrics = new(node.Id, Partitions, metadata.Image);
+        Throttles = new(node.Current, node.Time);
+        _proposals = new(node.Id, Epoch, source.IsrController, node.Threads, node.Time, _logger);
+        _fetchers = new(FetcherOptions(links), node.Threads, node.Time, node.NewRandom(), _logger);
+        _reminders = new(Followers.Hurry, node.Time);
+        Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, source.ActiveController, _logger);
+        var disks = new FullDisks(logs, node.Options.Disk);
+        Handover = new(
+            node.Id,
+            Partitions,
+            disks,
+            withdrawn,
+            replicas =>
+            {
+                Directories.Report(replicas);
+                source.ReportLostDirectory();
+            },
+            _logger);
+        Publisher = new(ContextOfReplicas(disks), Partitions, withdrawn, logs, _fetchers, node.Current, source.RetainedLogs, _logger);
+        Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, node.Threads, node.Time, _logger);
+        _check = node.Time.CreateTimer(_ => CheckFollowers(), null, CheckInterval, CheckInterval);
+    }
+
+    public PartitionTable Partitions { get; } = new();
+
+    public TrafficMetrics Traffic { get; }
+
+    /// <summary>The followers that wait for records of this broker.</summary>
+    public FollowerPolls Followers { get; } = new();
+
+    /// <summary>The limits of what is copied.</summary>
+    public ReplicationThrottles Throttles { get; }
+
+    /// <summary>Gives the replicas of this broker their roles.</summary>
+    public PartitionPublisher Publisher { get; }
+
+    /// <summary>Tells the controller which log directory holds which replica.</summary>
+    public DirectoryReporter Directories { get; }
+
+    /// <summary>Leaves replicas that cannot be written to other brokers.</summary>
+    public ReplicaHandover Handover { get; }
+
+    /// <summary>The replicas that are on their way to another log directory of this broker.</summary>
+    public ReplicaMoves Moves { get; }
+
+    public override IEnumerable<IMetadataPublisher> Subscribers =>
+        [Throttles, _metadata.Hosting.Before(Publisher), _metadata.Hosting.Before(Directories), _metadata.Hosting.Before(Moves), _node.OnNews(Count)];
+
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
+        site.IsOfController ? [new AlterPartitionHandler(site.Controller)] : [new AlterReplicaLogDirsHandler(Moves)];
+
+    public override void DeclareMetrics(Instruments instruments)
+    {
+        if (_node.Configuration.IsBroker)
+        {
+            _metrics.Declare(instruments, _storage.Logs);
+        }
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        // A new role would start another fetcher.
+        _metadata.Hosting.Close();
+        await _check.DisposeAsync().ConfigureAwait(false);
+        _proposals.Dispose();
+        _reminders.Dispose();
+        await Moves.DisposeAsync().ConfigureAwait(false);
+        await _fetchers.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private long Epoch() => _metadata.Own.Epoch;
+
+    private ReplicaFetchersOptions FetcherOptions(NodeLinks links)
+    {
+        var configuration = _node.Configuration;
+        return new()
+        {
+            ListenerName = configuration.InterBrokerListenerName,
+            FetchersPerLeader = configuration.NumReplicaFetchers,
+            Throttle = Throttles.Follower,
+            Link = links.To(configuration.InterBrokerListenerName, $"broker-{_node.Id}-fetcher", _logger) with
+            {
+                // The fetchers log which leader they cannot follow.
+                FailureLevel = LogLevel.Debug,
+                Connection = new KafkaConnectionOptions
+                {
+                    HasOwnThread = true,
+                    Threads = _node.Threads,
+                    RequestTimeout = TimeSpan.FromMilliseconds(configuration.ReplicaSocketTimeoutMs),
+                    ReceiveBufferBytes = configuration.ReplicaSocketReceiveBufferBytes,
+                },
+            },
+            Plan = new()
+            {
+                BrokerId = _node.Id,
+                BrokerEpoch = Epoch,
+                IsWithdrawn = _storage.Withdrawn.Contains,
+                MaxWaitMs = configuration.ReplicaFetchWaitMaxMs,
+                MinBytes = configuration.ReplicaFetchMinBytes,
+                MaxBytes = configuration.ReplicaFetchResponseMaxBytes,
+                PartitionMaxBytes = configuration.ReplicaFetchMaxBytes,
+                BackoffMs = configuration.ReplicaFetchBackoffMs,
+            },
+        };
+    }
+
+    private ReplicationContext ContextOfReplicas(FullDisks disks) => new()
+    {
+        BrokerId = _node.Id,
+        Time = _node.Time,
+        MaxLagMs = _node.Configuration.ReplicaLagTimeMaxMs,
+        ActiveEpochOf = id => _metadata.Image().Cluster.Broker(id) is { Fenced: false, InControlledShutdown: false } broker && (id != _node.Id || broker.Epoch == Epoch())
+            ? broker.Epoch
+            : null,
+        BrokerEpochsMayFall = _node.Configuration.ZooKeeper.IsMigrating,
+        Propose = _proposals.Add,
+        Traffic = Traffic,
+        History = _node.History,
+        Hurry = Followers.Hurry,
+        Reminders = _reminders,
+        OnRefused = disks.OnRefused,
+        Throttle = Throttles.Leader,
+        ReplicaNear = RackAwareSelection.IsNamed(_node.Configuration.ReplicaSelectorClass)
+            ? (rack, followers) => RackAwareSelection.Choose(_metadata.Image().Cluster, rack, _node.Id, followers)
+            : null,
+    };
+
+    private void Count(MetadataChange change)
+    {
+        foreach (Guid deleted in change.Delta.Topics?.DeletedTopics.Keys ?? [])
+        {
+            Traffic.Forget(deleted);
+        }
+
+        foreach (var (old, now) in TopicEvents.ChangedPartitions(change))
+        {
+            _metrics.OnChanged(old, now);
+        }
+    }
+
+    private void CheckFollowers()
+    {
+        foreach (var topic in Partitions.Topics)
+        {
+            foreach (var partition in topic.Hosted)
+            {
+                try
+                {
+                    partition.CheckFollowers();
+                }
+                catch (Exception failure)
+                {
+                    LogCheckFailed(_logger, failure, partition.Id);
+                }
+            }
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The followers of {Partition} could not be checked; the broker tries again in a second")]
+    private static partial void LogCheckFailed(ILogger logger, Exception failure, TopicPartition partition);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "replica.selector.class is {Selector}, but only RackAwareReplicaSelector is built in: consumers read from leaders")]
+    private static partial void LogUnknownSelector(ILogger logger, string selector);
+}

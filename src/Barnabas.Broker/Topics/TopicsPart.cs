@@ -1,0 +1,23 @@
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Requests;
+
+namespace Barnabas.Broker.Topics;
+
+/// <summary>Describes, creates and deletes topics, and moves their replicas and leaders.</summary>
+internal sealed class TopicsPart(NodeContext node, MetadataPart metadata) : NodePart
+{
+    public AutoTopicCreation Creation { get; } = new(metadata.Source.ActiveController, () => node.Current.Value, node.Time);
+
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
+    [
+        new MetadataHandler(node.Identity, metadata.Image, () => node.Current.Value, Creation),
+        new DescribeTopicPartitionsHandler(metadata.Image, () => node.Current.Value),
+        new CreateTopicsHandler(site.Controller, node.Time),
+        new DeleteTopicsHandler(site.Controller, node.Time),
+        new CreatePartitionsHandler(site.Controller, node.Time),
+        new ElectLeadersHandler(site.Controller, node.Time),
+        new AlterPartitionReassignmentsHandler(site.Controller, node.Time),
+        new ListPartitionReassignmentsHandler(site.Controller, node.Time),
+    ];
+}

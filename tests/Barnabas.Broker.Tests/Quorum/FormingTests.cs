@@ -1,0 +1,175 @@
+using System.Collections.Concurrent;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Network.Serving;
+using Barnabas.Testing.Clusters;
+using Barnabas.Testing.Disks;
+using Barnabas.Testing.Time;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Tests.Quorum;
+
+/// <summary>Which nodes found a cluster, which join one, and what a node says when it can do neither.</summary>
+public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
+{
+    private const string ClusterId = "4L6g3nShT-eMCtK--X86sw";
+    private const string GiveUpSoon = "initial.broker.registration.timeout.ms=1000";
+
+    private readonly MemoryNetwork _network = new(TimeProvider.System);
+    private readonly ConcurrentStack<KafkaBroker> _nodes = new();
+    private readonly ConcurrentDictionary<int, MemoryDisk> _disks = new();
+    private readonly ConcurrentQueue<string> _warnings = new();
+
+    [Theory]
+    [InlineData("controller.quorum.voters=1@node-1:9093")]
+    [InlineData("controller.quorum.bootstrap.servers=node-1:9093")]
+    [InlineData("controller.quorum.voters=")]
+    public async Task Broker_joins_a_combined_node_that_formatted_itself(string quorum)
+    {
+        KafkaBroker first = await StartAsync(1, clusterId: null, quorum);
+        await first.StopAsync();
+        first = await StartAsync(1, clusterId: null, quorum);
+
+        KafkaBroker second = await StartAsync(2, first.ClusterId, "process.roles=broker", "listeners=PLAINTEXT://127.0.0.1:0,BROKERS://node-2:9092", "controller.quorum.voters=1@node-1:9093");
+
+        await QuorumSite.CreateTopicAsync(first, "orders", 2, 1);
+        await QuorumSite.UntilWrittenAsync(second, "orders");
+        Assert.Equal([1, 2], first.Image.Topics.Partition("orders", 0)!.Isr.Order());
+    }
+
+    [Theory]
+    [InlineData("node-1:9093,node-2:9093,node-3:9093")]
+    [InlineData("node-2:9093")]
+    [InlineData("node-1:9094")]
+    public async Task Node_whose_bootstrap_servers_name_others_founds_no_cluster(string servers)
+    {
+        string[] settings = [$"controller.quorum.bootstrap.servers={servers}", GiveUpSoon];
+        Assert.Contains("the configuration names other nodes", (await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync(1, clusterId: null, settings))).Message);
+
+        // With an id it is formatted to join that cluster, and a second start must not conclude anything else.
+        for (int start = 0; start < 2; start++)
+        {
+            string message = (await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync(1, ClusterId, settings))).Message;
+            Assert.Contains("found no active controller within initial.broker.registration.timeout.ms", message);
+            Assert.Contains("--standalone", message);
+        }
+    }
+
+    [Fact]
+    public async Task Only_voter_keeps_its_data_and_warns_when_its_bootstrap_servers_name_others()
+    {
+        KafkaBroker node = await StartAsync(1, clusterId: null);
+        await QuorumSite.CreateTopicAsync(node, "orders", 1);
+        await node.StopAsync();
+
+        node = await StartAsync(1, clusterId: null, "controller.quorum.bootstrap.servers=node-1:9093,node-2:9093");
+
+        Assert.NotNull(node.Image.Topics.Find("orders"));
+        Assert.Single(_warnings, static line => line.Contains("only voter of its own cluster"));
+    }
+
+    [Fact]
+    public async Task Voter_of_three_does_not_lead_alone_when_its_quorum_settings_are_gone()
+    {
+        const string voters = "controller.quorum.voters=1@node-1:9093,2@node-2:9093,3@node-3:9093";
+        foreach (KafkaBroker node in await Task.WhenAll(StartAsync(1, ClusterId, voters), StartAsync(2, ClusterId, voters)))
+        {
+            await node.KillAsync();
+        }
+
+        var withListener = await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync(1, ClusterId, GiveUpSoon));
+        Assert.Contains("controller.quorum.voters", withListener.Message);
+        var withoutListener = await Assert.ThrowsAsync<BrokerStartException>(
+            () => StartAsync(2, ClusterId, "controller.listener.names=", "listeners=PLAINTEXT://127.0.0.1:0,BROKERS://node-2:9092"));
+        Assert.Contains("voters 1, 2, 3; node 2 alone may not lead it", withoutListener.Message);
+    }
+
+    [Fact]
+    public async Task Broker_of_another_cluster_says_so_once_and_gives_up()
+    {
+        const string voters = "controller.quorum.voters=1@node-1:9093";
+        await StartAsync(1, clusterId: null, voters);
+
+        var failure = await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync(
+            2, ClusterId, voters, "process.roles=broker", "listeners=PLAINTEXT://127.0.0.1:0,BROKERS://node-2:9092", "initial.broker.registration.timeout.ms=3000"));
+
+        Assert.Contains("controller 1 at node-1:9093 belongs to another cluster", failure.Message);
+        Assert.Single(_warnings, static line => line.Contains("INCONSISTENT_CLUSTER_ID") && line.Contains(ClusterId));
+    }
+
+    [Fact]
+    public async Task Controller_without_a_majority_warns_once_and_goes_on_waiting()
+    {
+        ManualTime time = new();
+        using CancellationTokenSource stop = new();
+        BrokerOptions options = OptionsOf(
+            1, ClusterId, ["process.roles=controller", "listeners=CONTROLLERS://node-1:9093", "controller.quorum.voters=1@node-1:9093,2@node-2:9093", GiveUpSoon]);
+        Task start = KafkaBroker.StartAsync(options with { Time = time }, stop.Token);
+
+        await Wait.UntilAsync(() => Task.FromResult(_warnings.Any(IsWaiting)), () => time.AdvanceMs(250));
+        time.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.Contains("A majority of the nodes in controller.quorum.voters must be running", Assert.Single(_warnings, IsWaiting));
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
+
+        static bool IsWaiting(string line) => line.StartsWith("Node 1 is waiting for an active controller", StringComparison.Ordinal);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        while (_nodes.TryPop(out var node))
+        {
+            await node.KillAsync();
+        }
+    }
+
+    ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
+
+    void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+    void IDisposable.Dispose() => _warnings.Clear();
+
+    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
+
+    bool ILogger.IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        _warnings.Enqueue(formatter(state, exception));
+
+    private async Task<KafkaBroker> StartAsync(int id, string? clusterId, params string[] settings)
+    {
+        KafkaBroker node = await KafkaBroker.StartAsync(OptionsOf(id, clusterId, settings));
+        _nodes.Push(node);
+        return node;
+    }
+
+    private BrokerOptions OptionsOf(int id, string? clusterId, string[] settings)
+    {
+        Dictionary<string, string> properties = new()
+        {
+            ["node.id"] = $"{id}",
+            ["process.roles"] = "broker,controller",
+            ["listeners"] = $"PLAINTEXT://127.0.0.1:0,BROKERS://node-{id}:9092,CONTROLLERS://node-{id}:9093",
+            ["inter.broker.listener.name"] = "BROKERS",
+            ["controller.listener.names"] = "CONTROLLERS",
+            ["listener.security.protocol.map"] = "PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLERS:PLAINTEXT",
+            ["log.dirs"] = "/data",
+        };
+        foreach (string[] pair in settings.Select(static line => line.Split('=', 2)))
+        {
+            properties[pair[0]] = pair[1];
+        }
+
+        return new()
+        {
+            Configuration = BrokerConfiguration.Parse(properties.Where(static pair => pair.Value.Length > 0).ToDictionary()),
+            ClusterId = clusterId,
+            Logging = this,
+            Disk = _disks.GetOrAdd(id, static _ => new(TimeProvider.System)),
+            Dialer = _network.DialerOf($"node-{id}"),
+            Bind = (endpoint, sockets) => NodeProperties.IsBetweenNodes(endpoint.Name) ? _network.Bind(endpoint) : Acceptor.Bind(endpoint, sockets),
+        };
+    }
+}

@@ -1,0 +1,130 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Text.Json;
+using Barnabas.Broker;
+using Barnabas.Broker.Configuration;
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Consuming;
+using Barnabas.Tools.Tests.Running;
+
+namespace Barnabas.Tools.Tests.Clusters;
+
+/// <summary>The steps of "From one node to three" in docs/operations.md.</summary>
+public sealed class GrowingTests : IAsyncDisposable
+{
+    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(90);
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly int[] _clientPorts = [Ports.Next(), Ports.Next(), Ports.Next()];
+    private readonly int[] _controllerPorts = [Ports.Next(), Ports.Next(), Ports.Next()];
+    private readonly List<KafkaBroker> _nodes = [];
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("10d491a880-killed.tar.gz")]
+    [InlineData("f1a3dbf55f-clean.tar.gz")]
+    public async Task Single_node_grows_to_three_and_is_no_longer_needed(string? archive)
+    {
+        if (archive is not null)
+        {
+            await using var zipped = new GZipStream(File.OpenRead(Path.Combine(Repository.Data("released"), archive)), CompressionMode.Decompress);
+            await TarFile.ExtractToDirectoryAsync(zipped, _directory.Path, overwriteFiles: false);
+        }
+
+        KafkaBroker first = await StartAsync(Configure(1));
+        await RunAsync("topics", 1, "--create --topic grown --partitions 2");
+        (await OurTool.RunAsync("console-producer", $"--bootstrap-server {Address(1)} --topic grown", "a book\na pen\n")).Succeeded();
+        await RunAsync("consumer-groups", 1, "--group grown-readers --topic grown --reset-offsets --to-latest --execute");
+        string[] before = await ContentsAsync(1);
+        Assert.Contains(before, static line => line.EndsWith("a pen", StringComparison.Ordinal));
+        Assert.Contains("no controller listener", (await OurTool.RunAsync("features", $"--bootstrap-server {Address(1)} upgrade --feature kraft.version=1")).Failed().Out);
+        await first.StopAsync();
+
+        first = await StartAsync(Configure(1, InCluster(1)));
+        await RunAsync("features", 1, "upgrade --feature kraft.version=1");
+        foreach (int id in (int[])[2, 3])
+        {
+            string file = Configure(id, InCluster(id));
+            (await OurTool.RunAsync("storage", ["format", "--no-initial-controllers", "-t", first.ClusterId, "-c", file])).Succeeded();
+            await StartAsync(file);
+        }
+
+        await Poll.UntilAsync("three voters", Bound, async () =>
+            (await RunAsync("metadata-quorum", 1, "describe --replication")).Lines.Count(static line => line.Contains("Follower")) == 2);
+        string plan = Path.Combine(_directory.Path, "plan.json");
+        var partitions = (await PartitionsAsync(1)).Select(static id => new { topic = id.Topic, partition = id.Partition, replicas = Enumerable.Range(id.Partition, 3).Select(static n => (n % 3) + 1) });
+        await File.WriteAllTextAsync(plan, JsonSerializer.Serialize(new { version = 1, partitions }));
+        await RunAsync("reassign-partitions", 1, $"--execute --reassignment-json-file {plan}");
+        await Poll.UntilAsync("every partition on three nodes", Bound, async () => (await RunAsync("reassign-partitions", 1, "--list")).Out.StartsWith("No ", StringComparison.Ordinal));
+
+        await first.StopAsync();
+        Directory.Delete(Path.Combine(_directory.Path, "data"), recursive: true);
+        Assert.Equal(before, await ContentsAsync(2));
+        await RunAsync("topics", 3, "--create --topic later --replication-factor 2");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_nodes.Select(static node => node.KillAsync()));
+        _directory.Dispose();
+    }
+
+    private string Address(int id) => $"127.0.0.1:{_clientPorts[id - 1]}";
+
+    private string[] InCluster(int id) =>
+    [
+        $"listeners=PLAINTEXT://{Address(id)},CONTROLLER://127.0.0.1:{_controllerPorts[id - 1]}",
+        "controller.listener.names=CONTROLLER",
+        $"controller.quorum.bootstrap.servers={string.Join(',', _controllerPorts.Select(static port => $"127.0.0.1:{port}"))}",
+        "controller.quorum.auto.join.enable=true",
+    ];
+
+    /// <summary>Writes the README's configuration with other ports and directories, and returns its path.</summary>
+    private string Configure(int id, params string[] settings)
+    {
+        string file = Path.Combine(_directory.Path, $"server-{id}.properties");
+        string data = Path.Combine(_directory.Path, id == 1 ? "data" : $"data-{id}").Replace('\\', '/');
+        // The released data is older than any retention.
+        string[] own = [$"node.id={id}", $"listeners=PLAINTEXT://{Address(id)}", $"log.dirs={data}", "log.retention.ms=-1", "offsets.retention.minutes=5256000", "log.cleaner.backoff.ms=3600000"];
+        File.WriteAllLines(file, [Repository.Read("config/server.properties"), .. own, "offsets.topic.num.partitions=3", .. settings]);
+        return file;
+    }
+
+    private async Task<KafkaBroker> StartAsync(string file)
+    {
+        _nodes.Add(await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Load(file) }));
+        return _nodes[^1];
+    }
+
+    private async Task<ToolResult> RunAsync(string tool, int node, string arguments) => (await OurTool.RunAsync(tool, $"--bootstrap-server {Address(node)} {arguments}")).Succeeded();
+
+    private async Task<TopicPartition[]> PartitionsAsync(int node) =>
+        [.. (await RunAsync("get-offsets", node, "")).Lines.Select(static line => line.Split(':')).Select(static parts => new TopicPartition(parts[0], int.Parse(parts[1])))];
+
+    /// <summary>A line for each record and each committed offset.</summary>
+    private async Task<string[]> ContentsAsync(int node)
+    {
+        List<string> lines = [];
+        await using var admin = new AdminClient(new() { BootstrapServers = Address(node) });
+        foreach (var group in await admin.ListGroupsAsync())
+        {
+            lines.AddRange((await admin.ListConsumerGroupOffsetsAsync(group.GroupId)).Select(offset => $"{group.GroupId} {offset.Key} {offset.Value.Value?.Offset}"));
+        }
+
+        TopicPartition[] partitions = [.. (await PartitionsAsync(node)).Where(static id => !id.Topic.StartsWith("__", StringComparison.Ordinal))];
+        await using var consumer = new KafkaConsumer<string?, string?>(new() { BootstrapServers = Address(node) });
+        using CancellationTokenSource bound = new(Bound);
+        foreach (var (partition, end) in await consumer.EndOffsetsAsync(partitions))
+        {
+            consumer.Assign([partition]);
+            consumer.SeekToBeginning([partition]);
+            while (await consumer.PositionAsync(partition, bound.Token) < end)
+            {
+                lines.AddRange((await consumer.PollAsync(Bound, bound.Token)).Select(record => $"{partition} {record.Offset} {record.Key} {record.Value}"));
+            }
+        }
+
+        return [.. lines.Order(StringComparer.Ordinal)];
+    }
+}
