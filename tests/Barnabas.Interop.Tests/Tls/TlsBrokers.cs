@@ -27,20 +27,24 @@ public sealed class TlsBrokers : IAsyncDisposable
     /// <summary>The logs of those of our brokers that have started.</summary>
     public string OurLogs => string.Join('\n', _brokers.Where(static pair => pair.Key.Kind == BrokerKind.Barnabas).Select(static pair => pair.Value.Broker.Log));
 
+    public async Task MakeStoresAsync()
+    {
+        Assert.SkipUnless(Tool.OnPath("keytool") && Tool.OnPath("openssl"), "keytool or openssl is not installed (Debian: openjdk-17-jre-headless, openssl).");
+        if (!File.Exists(Properties))
+        {
+            (await Tool.RunAsync("sh", [Path.Combine(Repository.Root, "tests", "Barnabas.Interop.Tests", "Scripts", "make_stores.sh"), Stores])).Succeeded();
+        }
+    }
+
     /// <summary>Returns the address of the SSL listener.</summary>
     public async Task<string> AddressAsync(BrokerKind kind = BrokerKind.Barnabas, bool isExecutable = false)
     {
-        Assert.SkipUnless(Tool.OnPath("keytool") && Tool.OnPath("openssl"), "keytool or openssl is not installed (Debian: openjdk-17-jre-headless, openssl).");
         if (_brokers.TryGetValue((kind, isExecutable), out var running))
         {
             return running.Address;
         }
 
-        if (!File.Exists(Properties))
-        {
-            (await Tool.RunAsync("sh", [Path.Combine(Repository.Root, "tests", "Barnabas.Interop.Tests", "Scripts", "make_stores.sh"), Stores])).Succeeded();
-        }
-
+        await MakeStoresAsync();
         string address = $"127.0.0.1:{Ports.Next()}";
         var broker = new TargetBroker(
             kind,
