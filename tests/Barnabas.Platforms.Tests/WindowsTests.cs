@@ -4,6 +4,9 @@ namespace Barnabas.Platforms.Tests;
 
 public sealed class WindowsTests : PlatformTests, IClassFixture<Wine>
 {
+    /// <summary>Wine 8 lacks the PBKDF2 of Windows that .NET calls.</summary>
+    private const string NeedsPbkdf2 = "*.Scram_credentials_are_made_described_and_deleted";
+
     private readonly Wine _wine;
 
     public WindowsTests(Wine wine)
@@ -63,8 +66,8 @@ public sealed class WindowsTests : PlatformTests, IClassFixture<Wine>
         try
         {
             string tests = await _wine.PublishAsync(project, output.FullName);
-            var result = await Tool.RunAsync(
-                "env", ["--unset=BARNABAS_ALL", "--unset=BARNABAS_STORM", .. _wine.Command(tests), "-noColor", "-noLogo"], bound: TimeSpan.FromMinutes(25));
+            string[] command = ["--unset=BARNABAS_ALL", "--unset=BARNABAS_STORM", .. _wine.Command(tests), "-noColor", "-noLogo", "-method-", NeedsPbkdf2];
+            var result = await Tool.RunAsync("env", command, bound: TimeSpan.FromMinutes(25));
 
             TestContext.Current.TestOutputHelper?.WriteLine(result.Out);
             Assert.Matches(@"Total: [1-9]\d*, Errors: 0, Failed: 0,", result.Succeeded().Out);
