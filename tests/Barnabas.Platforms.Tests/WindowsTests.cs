@@ -44,7 +44,7 @@ public sealed class WindowsTests : PlatformTests, IClassFixture<Wine>
         await using var daemon = new BrokerProcess(BrokerKind.Barnabas, null, ("barnabas.http.listener", $"127.0.0.1:{httpPort}"));
         string configuration = Wine.PathOf(daemon.WriteConfiguration());
 
-        (await _wine.RunAsync(executable, ["server", "start", "--daemon", configuration])).Succeeded();
+        await _wine.DetachAsync([executable, "server", "start", "--daemon", configuration]);
         await Poll.UntilAsync("the daemon answers", Platform.Bound, () => BrokerProbe.AnswersAsync(daemon.Port));
         await WebConsole.AssertServesAsync(daemon, httpPort);
         (await _wine.RunAsync(executable, ["server", "stop", configuration])).Succeeded();

@@ -14,6 +14,9 @@ public sealed class Wine() : Platform("win-x64")
 
     public override string[] Command(string program) => [.. Environment, "wine", program];
 
+    /// <summary>Runs a program that leaves a process behind. Wine passes Linux's standard error on to every process, so a pipe would never close.</summary>
+    public Task DetachAsync(string[] command) => ShellAsync("wine \"$@\" >detached.log 2>&1 || { cat detached.log; exit 1; }", command);
+
     protected override async Task PrepareAsync()
     {
         Assert.SkipUnless(Tool.OnPath("wine") && Tool.OnPath("zip"), "Wine or zip is not installed (Debian: wine, wine64, zip).");
@@ -30,5 +33,6 @@ public sealed class Wine() : Platform("win-x64")
     /// <summary>Stops the processes of this prefix, and no others.</summary>
     protected override Task StopAsync() => _isBooted ? ShellAsync("wineserver --kill; wineserver --wait") : Task.CompletedTask;
 
-    private async Task ShellAsync(string script) => (await Tool.RunAsync(Environment[0], [.. Environment[1..], "sh", "-c", script], bound: Bound)).Succeeded();
+    private async Task ShellAsync(string script, params string[] arguments) =>
+        (await Tool.RunAsync(Environment[0], [.. Environment[1..], "sh", "-c", script, "sh", .. arguments], bound: Bound)).Succeeded();
 }
