@@ -3,7 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Clusters;
-using Barnabas.Protocol.Configuration;
+using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Replicas;
@@ -14,25 +14,24 @@ internal static class ReassignmentJson
     /// <summary>The name of a log directory that the broker chooses itself.</summary>
     private const string AnyDirectory = "any";
 
-    private static readonly JsonDocumentOptions Lenient = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <exception cref="ToolException">The file cannot be read, or is wrong.</exception>
-    public static ReassignmentPlan LoadPlan(string flag, string path) => Load(flag, path, """{"version":1, "partitions":[{"topic":"orders", "partition":0, "replicas":[1,2]}]}""", static root =>
+    public static ReassignmentPlan LoadPlan(string flag, string path) => JsonInput.Load(flag, path, """{"version":1, "partitions":[{"topic":"orders", "partition":0, "replicas":[1,2]}]}""", static root =>
     {
         List<(TopicPartition Partition, ImmutableArray<int> Replicas)> partitions = [];
         Dictionary<TopicPartitionReplica, string> directories = [];
         foreach (var element in Items(root, "partitions"))
         {
             var partition = PartitionOf(element);
-            ImmutableArray<int> replicas = [.. element.GetProperty("replicas").EnumerateArray().Select(static replica => replica.GetInt32())];
+            ImmutableArray<int> replicas = [.. element["replicas"].Items().Select(static replica => replica.Int32())];
             partitions.Add((partition, replicas));
-            if (!element.TryGetProperty("log_dirs", out var paths))
+            if (element.Find("log_dirs") is not { } paths)
             {
                 continue;
             }
 
-            string[] places = [.. paths.EnumerateArray().Select(static place => place.GetString()!)];
+            string[] places = [.. paths.Items().Select(static place => place.Text())];
             if (places.Length != replicas.Length)
             {
                 throw new ToolException(
@@ -49,12 +48,12 @@ internal static class ReassignmentJson
     });
 
     /// <exception cref="ToolException">The file cannot be read, or is wrong.</exception>
-    public static string[] LoadTopics(string flag, string path) => Load(flag, path, """{"version":1, "topics":[{"topic":"orders"}]}""", static root =>
+    public static string[] LoadTopics(string flag, string path) => JsonInput.Load(flag, path, """{"version":1, "topics":[{"topic":"orders"}]}""", static root =>
         Distinct([.. Items(root, "topics").Select(TopicOf)], "List of topics to reassign contains duplicate entries"));
 
     /// <exception cref="ToolException">The file cannot be read, or is wrong.</exception>
-    public static TopicPartition[] LoadPartitions(string flag, string path) => Load(flag, path, """{"partitions":[{"topic":"orders", "partition":0}]}""", static root =>
-        root.TryGetProperty("partitions", out _)
+    public static TopicPartition[] LoadPartitions(string flag, string path) => JsonInput.Load(flag, path, """{"partitions":[{"topic":"orders", "partition":0}]}""", static root =>
+        root.Find("partitions") is not null
             ? Distinct([.. Items(root, "partitions").Select(PartitionOf)], "Replica election data contains duplicate partitions")
             : throw new ToolException("Replica election data is missing \"partitions\" field"));
 
@@ -73,47 +72,22 @@ internal static class ReassignmentJson
         },
         Plain);
 
-    private static T Load<T>(string flag, string path, string form, Func<JsonElement, T> read)
-    {
-        try
-        {
-            using var document = JsonDocument.Parse(TextFile.Decode(File.ReadAllBytes(path)), Lenient);
-            return read(document.RootElement);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new ToolException($"{flag}: {path} cannot be read: {e.Message}", e);
-        }
-        catch (Exception e) when (e is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
-        {
-            throw new ToolException($"{flag}: {path} is not {form}: {e.Message}", e);
-        }
-    }
+    private static JsonInput[] Items(JsonInput root, string name) => root.Find(name)?.Items() ?? [];
 
-    private static JsonElement.ArrayEnumerator Items(JsonElement root, string name)
-    {
-        if (root.TryGetProperty("version", out var version) && version.GetInt32() != 1)
-        {
-            throw new ToolException($"Not supported version field value {version.GetInt32()}");
-        }
+    private static string TopicOf(JsonInput entry) => entry["topic"].Text();
 
-        return root.TryGetProperty(name, out var items) ? items.EnumerateArray() : default;
-    }
-
-    private static string TopicOf(JsonElement element) => element.GetProperty("topic").GetString() ?? throw new FormatException("A topic is null.");
-
-    private static TopicPartition PartitionOf(JsonElement element) => new(TopicOf(element), element.GetProperty("partition").GetInt32());
+    private static TopicPartition PartitionOf(JsonInput entry) => new(TopicOf(entry), entry["partition"].Int32());
 
     private static Dictionary<TopicPartition, ImmutableArray<int>> Checked(List<(TopicPartition Partition, ImmutableArray<int> Replicas)> partitions)
     {
         if (partitions.Count == 0)
         {
-            throw new ToolException("Partition reassignment list cannot be empty");
+            throw new ToolException("Partition reassignment list cannot be empty: the field \"partitions\" is missing or has no entries");
         }
 
-        if (partitions.Exists(static item => item.Replicas.IsEmpty))
+        if (partitions.FindIndex(static item => item.Replicas.IsEmpty) is >= 0 and var empty)
         {
-            throw new ToolException("Partition replica list cannot be empty");
+            throw new ToolException($"Partition replica list cannot be empty: {partitions[empty].Partition}");
         }
 
         Distinct([.. partitions.Select(static item => item.Partition)], "Partition reassignment contains duplicate topic partitions");
