@@ -101,7 +101,7 @@ internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<
 
         try
         {
-            MessageReader reader = new(request);
+            MessageReader reader = new(request) { MaxElements = ElementLimit.Ordinary };
             RequestHeader header = new();
             header.Decode(ref reader, HeaderVersions.OfRequest(key, version));
             return (header, request[reader.Position..]);

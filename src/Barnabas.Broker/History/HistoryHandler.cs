@@ -22,7 +22,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
 
     public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
-        if (HistoryQuery.Of(DescribeClusterRequest.Decode(body, context.ApiVersion)) is not { } query)
+        if (HistoryQuery.Of(RequestBody.Decode<DescribeClusterRequest>(body, context.ApiVersion)) is not { } query)
         {
             return describeCluster.HandleAsync(context, body);
         }

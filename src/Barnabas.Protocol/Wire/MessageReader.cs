@@ -23,11 +23,13 @@ public ref struct MessageReader
     private readonly ReadOnlyMemory<byte> _memory;
     private readonly ReadOnlySpan<byte> _span;
     private int _position;
+    private long _elements;
 
     public MessageReader(ReadOnlyMemory<byte> memory)
     {
         _memory = memory;
         _span = memory.Span;
+        MaxElements = long.MaxValue;
     }
 
     /// <summary>The number of bytes read so far.</summary>
@@ -37,6 +39,9 @@ public ref struct MessageReader
 
     /// <summary>Set for requests. Stored records and responses are read whole, because earlier releases wrote strings above the <see cref="StringLimit"/>.</summary>
     internal bool RefusesLongStrings { get; init; }
+
+    /// <summary>An <see cref="ElementLimit"/> for requests. Stored records and responses have none.</summary>
+    internal long MaxElements { get; init; }
 
     public bool ReadBoolean() => Take(1)[0] != 0;
 
@@ -119,12 +124,17 @@ public ref struct MessageReader
     /// <summary>Reads the length of an array whose elements have at least <paramref name="smallestElement"/> bytes each.</summary>
     public int ReadArrayLength(bool flexible, int smallestElement, string field)
     {
-        int length = ReadLength(flexible, smallestElement, field);
+        int length = ReadNullableArrayLength(flexible, smallestElement, field);
         return length >= 0 ? length : ThrowNull<int>(field);
     }
 
     /// <summary>Like <see cref="ReadArrayLength"/>, but a negative number stands for null.</summary>
-    public int ReadNullableArrayLength(bool flexible, int smallestElement, string field) => ReadLength(flexible, smallestElement, field);
+    public int ReadNullableArrayLength(bool flexible, int smallestElement, string field)
+    {
+        int length = ReadLength(flexible, smallestElement, field);
+        CountElements(Math.Max(length, 0), field);
+        return length;
+    }
 
     /// <summary>The initial capacity for a list of structures that claims to have <paramref name="count"/> elements.</summary>
     public static int InitialCapacity(int count) => Math.Min(count, LargestInitialCapacity);
@@ -244,6 +254,7 @@ public ref struct MessageReader
             ThrowBeyondEnd((uint)length, "tagged field");
         }
 
+        CountElements(1, "tagged field");
         return new(tag, TakeMemory(length));
     }
 
@@ -299,6 +310,14 @@ public ref struct MessageReader
 
         _position = start + count;
         return _span.Slice(start, count);
+    }
+
+    private void CountElements(int count, string field)
+    {
+        if ((_elements += count) > MaxElements)
+        {
+            ProtocolException.ThrowTooManyElements(field, _elements, MaxElements, _position);
+        }
     }
 
     private string TakeString(int length, string field)

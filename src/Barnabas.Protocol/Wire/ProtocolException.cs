@@ -47,6 +47,13 @@ public sealed class ProtocolException : Exception
         $"{field} has a value, but version {version} has no such field.",
         field);
 
+    [DoesNotReturn]
+    internal static void ThrowTooManyElements(string field, long count, long limit, int position) => throw new ProtocolException(
+        ProtocolFailure.LengthTooLarge,
+        $"{field} at byte {position} brings the request to {count} elements, but the limit is {limit}: split it into several requests.",
+        field,
+        position);
+
     internal static ProtocolException NullWhenEncoding(string field) => new(
         ProtocolFailure.NullForNonNullable,
         $"{field} is null, which this version has no form for.",

@@ -9,7 +9,7 @@ public enum ProtocolFailure
     /// <summary>A length or count is below -1, or -1 where null is not allowed.</summary>
     NegativeLength,
 
-    /// <summary>A string is longer than 32,767 bytes in UTF-8.</summary>
+    /// <summary>A string is longer than 32,767 bytes in UTF-8, or a request has too many elements.</summary>
     LengthTooLarge,
 
     /// <summary>The message is not defined in this version.</summary>

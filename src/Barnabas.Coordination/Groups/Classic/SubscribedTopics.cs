@@ -35,7 +35,7 @@ internal static class SubscribedTopics
     /// <summary>Reads a subscription. All versions, including future ones, start with the fields of version 0.</summary>
     private static List<string> Read(ReadOnlyMemory<byte> metadata)
     {
-        MessageReader reader = new(metadata);
+        MessageReader reader = new(metadata) { MaxElements = ElementLimit.Ordinary };
         _ = reader.ReadInt16();
         ConsumerProtocolSubscription subscription = new();
         subscription.Decode(ref reader, 0);

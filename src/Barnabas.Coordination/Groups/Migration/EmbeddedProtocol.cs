@@ -67,7 +67,7 @@ internal static class EmbeddedProtocol
         message = null;
         try
         {
-            MessageReader reader = new(bytes);
+            MessageReader reader = new(bytes) { MaxElements = ElementLimit.Ordinary };
             short version = reader.ReadInt16();
             if (version < T.LowestVersion)
             {
