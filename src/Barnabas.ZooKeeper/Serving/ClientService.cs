@@ -116,7 +116,7 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
             {
                 visitor.Deadline.CancelAfter(connection.Session.TimeoutMs);
                 await room.ConfigureAwait(false);
-                room = OnFrame(connection, await visitor.Channel.ReceiveAsync(options.MaxRequestBytes).ConfigureAwait(false));
+                room = OnFrame(connection, await visitor.Channel.ReceiveAsync(options.MaxRequestBytes, "jute.maxbuffer").ConfigureAwait(false));
             }
         }
         finally

@@ -67,12 +67,14 @@ internal sealed class FrameChannel(Transport transport, Threads threads) : IDisp
         }
     }
 
-    public async ValueTask<JuteReader> ReceiveAsync(int maxBytes)
+    /// <summary>Receives the next frame. <paramref name="setting"/> is the key that sets the limit, if there is one.</summary>
+    public async ValueTask<JuteReader> ReceiveAsync(int maxBytes, string? setting = null)
     {
         int length = await PeekLengthAsync().ConfigureAwait(false);
         if (length > maxBytes)
         {
-            throw new InvalidDataException($"A frame claims {length} bytes, and the limit is {maxBytes}: raise jute.maxbuffer, or check that the peer speaks ZooKeeper's protocol.");
+            string advice = setting is null ? "check that the peer speaks ZooKeeper's protocol, and that both sides use TLS or neither does" : $"send less, or raise {setting}";
+            throw new InvalidDataException($"A frame claims {length} bytes, and the limit is {maxBytes}: {advice}.");
         }
 
         byte[] pooled = await _reader.ReadBodyAsync(length).ConfigureAwait(false);
