@@ -47,6 +47,9 @@ public sealed record LogConfig
     /// <summary><c>max.message.bytes</c>: the largest size of a batch.</summary>
     public int MaxMessageBytes { get; init; } = 1_048_588;
 
+    /// <summary><c>max.decompressed.message.bytes</c>: the largest size of a produced record inside a compressed batch.</summary>
+    internal int MaxDecompressedMessageBytes { get; init; } = 2_147_483_639;
+
     /// <summary><c>preallocate</c></summary>
     public bool Preallocate { get; init; }
 

@@ -35,6 +35,9 @@ public readonly struct Record
     /// <summary>Milliseconds since the epoch, or -1 if the format has no timestamps. In a LogAppendTime batch, the append time.</summary>
     public long Timestamp { get; }
 
+    /// <summary>The encoded size, without the length that precedes the record.</summary>
+    internal int BodySize => _bytes.Length;
+
     public bool HasKey => _keyLength >= 0;
 
     public bool HasValue => _valueLength >= 0;

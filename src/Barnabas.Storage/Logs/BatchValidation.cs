@@ -63,8 +63,12 @@ internal static class BatchValidation
     /// <summary>Whether the records of a produced batch must be checked, because its header is not enough.</summary>
     public static bool ChecksRecords(in RecordBatchHeader header, LogConfig config, long now) =>
         config.IsCompacted
+        || LimitsRecordSize(header, config)
         || (config.MessageTimestampType == TimestampType.CreateTime
             && (IsMaxTimestampWrong(header) || IsOutOfRange(header.MaxTimestamp, config, now) || config.MessageTimestampBeforeMaxMs != long.MaxValue));
+
+    private static bool LimitsRecordSize(in RecordBatchHeader header, LogConfig config) =>
+        config.MaxDecompressedMessageBytes <= BatchOpener.MaxBytes && header.Attributes.Codec != CompressionCodec.None;
 
     /// <summary>
     /// Whether the largest timestamp in the header cannot be right. Go's client sarama sent -1 for years. If a producer claims LogAppendTime, which only a broker
@@ -75,6 +79,13 @@ internal static class BatchValidation
     private static bool TryAcceptRecords(Memory<byte> batch, LogConfig config, BatchOpener opener, long now, ref bool isMisnumbered, out AppendResult refusal)
     {
         refusal = default;
+        if (DeclaredSize.Of(batch.Span) is > BatchOpener.MaxBytes and ulong declared)
+        {
+            refusal = AppendResult.Failed(
+                ErrorCode.MessageTooLarge, $"The record batch takes {declared} bytes decompressed, which exceeds the limit of {BatchOpener.MaxBytes}: send smaller batches.");
+            return false;
+        }
+
         var header = new RecordBatchHeader(batch.Span);
         bool checksRecords = ChecksRecords(header, config, now);
         if (header.Attributes.IsLogAppendTime && config.MessageTimestampType == TimestampType.CreateTime)
@@ -118,10 +129,16 @@ internal static class BatchValidation
         bool checksTime = config.MessageTimestampType == TimestampType.CreateTime;
         bool timestampAtFault = false;
         int index = 0;
+        int maxSize = LimitsRecordSize(new(batch.Span), config) ? config.MaxDecompressedMessageBytes : int.MaxValue;
         maxTimestamp = NoTimestamp;
         using BatchOpener.OpenBatch records = opener.Open(batch);
         foreach (Record record in records)
         {
+            if (record.BodySize > maxSize)
+            {
+                throw new InvalidRecordsException($"Record {index} takes {record.BodySize} bytes decompressed, which exceeds max.decompressed.message.bytes ({maxSize}).");
+            }
+
             // The base offset of a produced batch is 0.
             isMisnumbered |= record.Offset != index;
             if (config.IsCompacted && !record.HasKey)
