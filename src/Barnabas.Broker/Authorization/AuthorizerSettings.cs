@@ -15,8 +15,6 @@ internal sealed record AuthorizerSettings(HashSet<string> SuperUsers, bool Allow
     /// <summary>The authorizer of ZooKeeper mode, which has the same rules.</summary>
     private const string AclAuthorizer = "kafka.security.authorizer.AclAuthorizer";
 
-    private const string PrincipalBuilderKey = "principal.builder.class";
-
     /// <summary>Returns null if no authorizer is configured.</summary>
     /// <exception cref="BrokerStartException">The node would not protect its data as its operator believes.</exception>
     public static AuthorizerSettings? Of(BrokerConfiguration configuration)
@@ -29,15 +27,6 @@ internal sealed record AuthorizerSettings(HashSet<string> SuperUsers, bool Allow
         if (authorizer is not (StandardAuthorizer or AclAuthorizer))
         {
             throw new BrokerStartException($"authorizer.class.name is {authorizer}, but Barnabas cannot load Java classes. For ACLs, set it to {StandardAuthorizer}.");
-        }
-
-        foreach (string key in configuration.Listeners.Select(static listener => ConfigTable.OfListener(listener.Name, PrincipalBuilderKey)).Prepend(PrincipalBuilderKey))
-        {
-            if (configuration.TextOf(key)?.Trim() is { Length: > 0 } builder && builder != ConfigTable.Broker[PrincipalBuilderKey].DefaultText)
-            {
-                throw new BrokerStartException(
-                    $"{key} is {builder}, which Barnabas cannot load, so ACLs would apply to other names. Remove the key; ssl.principal.mapping.rules can rename principals.");
-            }
         }
 
         string[] superUsers = JavaText.Items(configuration.TextOf("super.users"), ';');

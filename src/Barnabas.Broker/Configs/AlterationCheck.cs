@@ -43,6 +43,11 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         return nulls.Length > 0 ? new(ErrorCode.InvalidRequest, $"Null value not supported for : {string.Join(", ", nulls)}") : ApiError.None;
     }
 
+    private static ApiError CheckPlugins(ConfigAlteration alteration) => alteration.Changes
+        .Where(static change => change.Operation == ConfigOperation.Set)
+        .Select(static change => ProtectiveSettings.FaultOf(change.Name, change.Value!))
+        .FirstOrDefault(static fault => fault is not null) is { } refusal ? new(ErrorCode.InvalidRequest, refusal) : ApiError.None;
+
     private ApiError Check(RequestContext context, ConfigAlteration alteration)
     {
         var operation = IsOfController && alteration.Resource.Type == ConfigResourceType.BrokerLogger ? AclOperation.ClusterAction : AclOperation.AlterConfigs;
@@ -50,7 +55,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         return error.IsFailure ? error : alteration.Resource.Type switch
         {
             ConfigResourceType.Topic or ConfigResourceType.ClientMetrics or ConfigResourceType.Group => ApiError.None,
-            ConfigResourceType.Broker when IsOfController => ApiError.None,
+            ConfigResourceType.Broker when IsOfController => CheckPlugins(alteration),
             ConfigResourceType.Broker => CheckBroker(alteration),
             ConfigResourceType.BrokerLogger when !alteration.Replaces => CheckBrokerLogger(alteration),
             _ => new(ErrorCode.InvalidRequest, $"Unknown resource type {(sbyte)alteration.Resource.Type}"),
@@ -128,7 +133,10 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         var changed = isPerBroker
             ? current.WithDynamic(dynamic.Of(ConfigResource.ClusterDefault), values)
             : current.WithDynamic(values, dynamic.Of(ConfigResource.Broker(identity.NodeId)));
-        return changed.Errors.Except(current.Errors).FirstOrDefault() ?? DynamicBrokerRules.FaultOfThreads(current, changed) ?? (isPerBroker ? FaultOf?.Invoke(changed) : null);
+        return changed.Errors.Except(current.Errors).FirstOrDefault()
+            ?? DynamicBrokerRules.FaultOfThreads(current, changed)
+            ?? ProtectiveSettings.FaultOfListeners(current, changed)
+            ?? (isPerBroker ? FaultOf?.Invoke(changed) : null);
     }
 
     private ApiError CheckBrokerLogger(ConfigAlteration alteration)

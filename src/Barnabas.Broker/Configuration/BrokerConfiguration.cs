@@ -30,7 +30,8 @@ public sealed class BrokerConfiguration
         ConnectionRatesOfListeners = listeners.ConnectionRates;
         QuorumVoters = [.. List("controller.quorum.voters").Select(QuorumVoter.TryParse).OfType<QuorumVoter>()];
         TopicDefaults = new TopicConfiguration(this, layers, Nothing);
-        Errors = [.. layers.Errors, .. BrokerConfigurationRules.WithoutFollowing(layers, listeners.Errors.Concat(BrokerConfigurationRules.Check(this, layers)))];
+        var conflicts = BrokerConfigurationRules.WithoutFollowing(layers, listeners.Errors.Concat(BrokerConfigurationRules.Check(this, layers)));
+        Errors = [.. layers.Errors, .. conflicts.Select(SecretText.Redact)];
     }
 
     /// <summary>
@@ -42,8 +43,12 @@ public sealed class BrokerConfiguration
     public TopicConfiguration TopicDefaults { get; }
 
     /// <summary>Keys in the file that no table declares. They are kept and shown, but have no effect.</summary>
-    public IReadOnlyList<string> UnknownKeys =>
-        [.. _layers.File.Keys.Where(name => !ConfigProviders.Owns(name) && !ConfigTable.Broker.TryFindWithListenerPrefix(name, out _)).Order(StringComparer.Ordinal)];
+    /// <remarks>Do not log them: the lines of a private key become such keys if their backslashes are missing.</remarks>
+    public IReadOnlyList<string> UnknownKeys => [.. Unknown.All.Order(StringComparer.Ordinal)];
+
+    internal UndeclaredKeys Unknown => new(_layers.File);
+
+    internal string? FaultOfStoredValues() => ProtectiveSettings.FaultOfStored(this, _layers);
 
     /// <summary>Keys in the file that have a value other than the default, but no effect yet.</summary>
     public IReadOnlyList<string> KeysNotActedOn =>
@@ -321,7 +326,7 @@ public sealed class BrokerConfiguration
     public IEnumerable<ConfigEntry> Describe()
     {
         HashSet<string> names = [.. ConfigTable.Broker.Definitions.Where(definition => !definition.IsInternal && definition.Status != ConfigStatus.Only39).Select(definition => definition.Name)];
-        names.UnionWith(_layers.File.Keys);
+        names.UnionWith(_layers.File.Keys.Except(Unknown.PossibleSecrets));
         names.UnionWith(_layers.ClusterWide.Keys);
         names.UnionWith(_layers.PerBroker.Keys);
         return names.Select(name => Describe(name, _ => true));
@@ -331,7 +336,7 @@ public sealed class BrokerConfiguration
     public IEnumerable<ConfigEntry> DescribeClusterDefaults() =>
         _layers.ClusterWide.Select(pair => Describe(pair.Key, synonym => synonym.Source == ConfigSource.DynamicDefaultBroker) is var entry && entry.IsSensitive
             ? entry
-            : entry with { Value = pair.Value });
+            : entry with { Value = SecretText.Redact(pair.Value) });
 
     /// <summary>Returns the configuration of a broker in ZooKeeper mode whose id was generated.</summary>
     internal BrokerConfiguration WithNodeId(int id) =>
@@ -378,7 +383,7 @@ public sealed class BrokerConfiguration
             return synonyms.Count == 0 ? null : synonyms[0].Value;
         }
 
-        return _layers[name] is { } value ? ConfigValue.Format(value) : null;
+        return _layers[name] is { } value ? SecretText.Redact(ConfigValue.Format(value)) : null;
     }
 
     /// <summary>

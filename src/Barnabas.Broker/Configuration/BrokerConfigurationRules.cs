@@ -37,7 +37,7 @@ internal static class BrokerConfigurationRules
             yield return error;
         }
 
-        foreach (string error in GroupConfigurationRules.Check(configuration, layers))
+        foreach (string error in GroupConfigurationRules.Check(configuration, layers).Concat(ProtectiveSettings.Check(configuration, layers)))
         {
             yield return error;
         }

@@ -1,3 +1,5 @@
+using Barnabas.Network.Security;
+
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>
@@ -79,7 +81,7 @@ internal sealed class ConfigLayers
             {
                 if (layer.TryGetValue(synonym, out string? text))
                 {
-                    synonyms.Add(new(synonym, isSensitive ? null : text, source));
+                    synonyms.Add(new(synonym, isSensitive ? null : SecretText.Redact(text), source));
                 }
             }
         }

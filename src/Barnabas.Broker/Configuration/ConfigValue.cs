@@ -1,5 +1,6 @@
 using System.Globalization;
 using Barnabas.Broker.Configuration.Constraints;
+using Barnabas.Network.Security;
 using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Configuration;
@@ -49,9 +50,10 @@ public static class ConfigValue
         return trimmed.Length == 0 ? [] : trimmed.Split(',', StringSplitOptions.TrimEntries);
     }
 
-    internal static string InvalidMessage(string key, string value, string reason) => $"Invalid value {value} for configuration {key}: {reason}";
+    internal static string InvalidMessage(string key, string value, string reason) =>
+        $"Invalid value {SecretText.Redact(value)} for configuration {key}: {SecretText.Redact(reason)}";
 
-    private static string Shown(ConfigDefinition definition, string text) => definition.IsSensitive ? "[hidden]" : text;
+    private static string Shown(ConfigDefinition definition, string text) => definition.IsSensitive ? SecretText.Hidden : text;
 
     private static object? Parse(ConfigType type, string text) => type switch
     {

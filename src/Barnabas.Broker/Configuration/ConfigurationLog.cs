@@ -7,9 +7,9 @@ public static partial class ConfigurationLog
 {
     public static void WarnOfKeysWithoutEffect(ILogger logger, BrokerConfiguration configuration)
     {
-        if (configuration.UnknownKeys is { Count: > 0 } unknown)
+        if (configuration.UnknownKeys.Count > 0)
         {
-            UnknownKeys(logger, string.Join(", ", unknown));
+            UnknownKeys(logger, configuration.Unknown.ForLog());
         }
 
         if (configuration.KeysNotActedOn is { Count: > 0 } notActedOn)

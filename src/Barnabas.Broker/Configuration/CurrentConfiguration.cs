@@ -1,3 +1,4 @@
+using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Metadata.Images;
 
@@ -25,6 +26,15 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
             var configurations = change.Image.Configurations;
             _value = _value.WithDynamic(configurations.Of(ConfigResource.ClusterDefault), configurations.Of(ConfigResource.Broker(_value.NodeId)));
             Changed?.Invoke(_value);
+        }
+    }
+
+    /// <exception cref="BrokerStartException">A dynamic value asks for protection that this node cannot give.</exception>
+    internal void RequireProtection()
+    {
+        if (_value.FaultOfStoredValues() is { } fault)
+        {
+            throw new BrokerStartException(fault);
         }
     }
 }

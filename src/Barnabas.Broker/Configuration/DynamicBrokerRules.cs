@@ -59,6 +59,11 @@ public static class DynamicBrokerRules
                 return error;
             }
 
+            if (ProtectiveSettings.FaultOf(name, text) is { } fault)
+            {
+                return fault;
+            }
+
             if (NeverZero.Contains(definition.Name) && value is 0)
             {
                 return ConfigValue.InvalidMessage(name, text, "Value must be at least 1: nobody could connect any more to change it back");

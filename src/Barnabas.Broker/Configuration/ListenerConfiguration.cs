@@ -55,11 +55,11 @@ internal sealed class ListenerConfiguration
             string[] parts = pair.Split(':', StringSplitOptions.TrimEntries);
             if (parts is not [{ Length: > 0 } name, _] || ProtocolOf(parts[1]) is not { } protocol)
             {
-                _errors.Add($"Invalid value {map} for configuration {ProtocolMapKey}: '{pair}' must be a listener name, a colon, and PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
+                _errors.Add(ConfigValue.InvalidMessage(ProtocolMapKey, map, $"'{pair}' must be a listener name, a colon, and PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"));
             }
             else if (!protocols.TryAdd(name.ToUpperInvariant(), protocol))
             {
-                _errors.Add($"Invalid value {map} for configuration {ProtocolMapKey}: listener {name} occurs twice");
+                _errors.Add(ConfigValue.InvalidMessage(ProtocolMapKey, map, $"listener {name} occurs twice"));
             }
         }
 

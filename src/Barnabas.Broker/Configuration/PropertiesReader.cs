@@ -1,3 +1,4 @@
+using Barnabas.Network.Security;
 using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Java;
 
@@ -38,12 +39,13 @@ public static class PropertiesReader
     /// <exception cref="ConfigurationException">An argument has no key or no equals sign.</exception>
     public static void Override(Dictionary<string, string> properties, IEnumerable<string> overrides)
     {
-        foreach (string argument in overrides)
+        foreach ((int index, string argument) in overrides.Index())
         {
             int equals = argument.IndexOf('=');
             if (equals <= 0)
             {
-                throw new ConfigurationException($"Invalid override '{argument}': it must have the form key=value.");
+                bool isKey = UnknownKeys.MayShow(argument, "", ConfigTable.Broker.Definitions.Select(static definition => definition.Name));
+                throw new ConfigurationException($"Invalid override {(isKey ? $"'{argument}'" : $"number {index + 1}")}: it must have the form key=value.");
             }
 
             properties[argument[..equals].Trim()] = JavaText.Trim(argument[(equals + 1)..]);

@@ -72,6 +72,7 @@ public sealed class TopicConfiguration
         FlushMessages = (long)values["flush.messages"]!,
         FlushMs = (long)values["flush.ms"]!,
         MaxMessageBytes = (int)values["max.message.bytes"]!,
+        MaxDecompressedMessageBytes = (int)values["max.decompressed.message.bytes"]!,
         Preallocate = (bool)values["preallocate"]!,
         MessageTimestampType = Enum.Parse<TimestampType>((string)values["message.timestamp.type"]!),
         MessageTimestampBeforeMaxMs = (long)values["message.timestamp.before.max.ms"]!,

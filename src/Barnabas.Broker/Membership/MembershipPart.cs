@@ -24,7 +24,16 @@ internal sealed class MembershipPart(
     {
         SocketServer? server = clients.Server;
         var broker = server is null ? null : Registration.Of(node.Configuration, node.Identity, storage.Logs, server.Endpoints, metadata.Own.Incarnation);
-        await Task.WhenAny(metadata.Source.JoinAsync(broker, () => server?.Start(), cancellation), node.Failed).Unwrap().ConfigureAwait(false);
+        void Listen()
+        {
+            node.Current.RequireProtection();
+            server?.Start();
+        }
+
+        await Task.WhenAny(metadata.Source.JoinAsync(broker, Listen, cancellation), node.Failed).Unwrap().ConfigureAwait(false);
+
+        // In ZooKeeper mode, the dynamic values may arrive only after the broker listens.
+        node.Current.RequireProtection();
         if (server is not null && metadata.Source.Heartbeats is not null)
         {
             _isolation = new(

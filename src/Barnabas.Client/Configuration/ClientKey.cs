@@ -1,5 +1,6 @@
 using System.Globalization;
 using Barnabas.Client.Errors;
+using Barnabas.Network.Security;
 
 namespace Barnabas.Client.Configuration;
 
@@ -50,7 +51,7 @@ public sealed record ClientKey(string Name, ClientKeyType Type)
     }
 
     public ClientConfigurationException Refuse(string value, string allowed) =>
-        new($"{Name} is {(IsSecret ? "a secret that cannot be used" : $"'{value}'")}; allowed is {allowed}.");
+        new($"{Name} is {(IsSecret ? "a secret that cannot be used" : $"'{SecretText.Redact(value)}'")}; allowed is {allowed}.");
 
     private string TypeText => Type switch
     {

@@ -7,7 +7,7 @@ internal static partial class ConfigurationLog
     [LoggerMessage(1, LogLevel.Information, "{Client} of Barnabas {Version} starts with these settings:{Values}")]
     public static partial void Resolved(ILogger logger, ClientKind client, string version, string values);
 
-    [LoggerMessage(2, LogLevel.Warning, "Nobody knows these configuration keys: {Keys}")]
+    [LoggerMessage(2, LogLevel.Warning, "Unknown configuration keys, which have no effect: {Keys}")]
     public static partial void Unknown(ILogger logger, string keys);
 
     [LoggerMessage(3, LogLevel.Warning, "These configuration keys have no effect here: {Keys}")]

@@ -12,8 +12,6 @@ namespace Barnabas.Client.Configuration;
 internal sealed class OptionTable<TOptions>
     where TOptions : ClientOptions
 {
-    private const string Hidden = "[hidden]";
-
     private readonly ClientKind _client;
     private readonly TOptions _standard;
     private readonly Dictionary<string, OptionBinding<TOptions>> _bindings;
@@ -56,6 +54,10 @@ internal sealed class OptionTable<TOptions>
 
         // The protocol comes first, because the secrets that it does not call for may not be on this machine.
         List<Setting> given = [.. all.Where(static setting => !ConfigProviders.Owns(setting.Name)).Select(setting => Provided(setting, setting.Name == SecuritySettings.ProtocolKey))];
+
+        // These are set aside early: a line of a private key that happens to begin with "ssl" would be named as a TLS setting.
+        List<string> unknown = [.. given.Where(IsStrayLine).Select(static setting => setting.Given)];
+        given.RemoveAll(IsStrayLine);
         List<string> idle = SecuritySettings.RemoveUncalled(_client, given);
         given = given.ConvertAll(setting => Provided(setting, ClientKeys.Knows(_client, setting.Name)));
         new LibrdkafkaSasl(given).Translate();
@@ -63,7 +65,6 @@ internal sealed class OptionTable<TOptions>
         List<Setting> settings = librdkafka.Read();
         idle.AddRange(librdkafka.Idle);
         TOptions options = _standard;
-        List<string> unknown = [];
         foreach (Setting setting in settings)
         {
             if (ClientKeys.Find(_client, setting.Name) is not { } key)
@@ -89,7 +90,9 @@ internal sealed class OptionTable<TOptions>
             options = (TOptions)((ClientOptions)options with { Logging = logging });
         }
 
-        Warn(options.Logging.CreateLogger<TOptions>(), unknown, idle, librdkafka.WithoutCounterpart);
+        string? listed = unknown.Count == 0 ? null : UnknownKeys.List(
+            all.Select(static setting => KeyValuePair.Create(setting.Given, setting.Value)), unknown, ClientKeys.Of(_client).Select(static key => key.Name));
+        Warn(options.Logging.CreateLogger<TOptions>(), listed, idle, librdkafka.WithoutCounterpart);
         return options;
     }
 
@@ -129,7 +132,9 @@ internal sealed class OptionTable<TOptions>
         .OrderBy(static binding => binding.Key, StringComparer.Ordinal)
         .Select(binding => KeyValuePair.Create(
             binding.Key,
-            binding.Get(options) is not { } value ? "null" : ClientKeys.Find(_client, binding.Key)!.IsSecret ? Hidden : value));
+            binding.Get(options) is not { } value ? "null" : ClientKeys.Find(_client, binding.Key)!.IsSecret ? SecretText.Hidden : SecretText.Redact(value)));
+
+    private static bool IsStrayLine(Setting setting) => !setting.Value.AsSpan().ContainsAnyExcept('=') && !KeyNames.IsOfOthers(setting.Given);
 
     /// <summary>Sorts a setting that this client has no key for into one of the lists, or rejects it if it asks for TLS or SASL.</summary>
     private void Sort(Setting setting, List<string> unknown, List<string> idle)
@@ -159,9 +164,9 @@ internal sealed class OptionTable<TOptions>
         {
             case KeySupport.Refused:
             case var _ when JavaTlsOptions.NamesOtherProvider(key.Name, value):
-                throw NotProtected(key.Name, key.IsSecret ? "" : $" to '{value}'");
+                throw NotProtected(key.Name, key.IsSecret ? "" : $" to '{SecretText.Redact(value)}'");
             case KeySupport.SetInCode:
-                throw new ClientConfigurationException($"{key.Name} is '{value}', the name of a Java class: set the object in code instead.");
+                throw new ClientConfigurationException($"{key.Name} is '{SecretText.Redact(value)}', the name of a Java class: set the object in code instead.");
             default:
                 idle.Add(key.Name);
                 break;
@@ -171,11 +176,11 @@ internal sealed class OptionTable<TOptions>
     private static ClientConfigurationException NotProtected(string name, string value) =>
         new($"{name} is set{value}: this client does not support that key, and ignoring it could weaken the protection. Remove it.");
 
-    private static void Warn(ILogger logger, List<string> unknown, List<string> idle, List<(string Name, string Instead)> withoutCounterpart)
+    private static void Warn(ILogger logger, string? unknown, List<string> idle, List<(string Name, string Instead)> withoutCounterpart)
     {
-        if (unknown.Count > 0)
+        if (unknown is not null)
         {
-            ConfigurationLog.Unknown(logger, string.Join(", ", unknown));
+            ConfigurationLog.Unknown(logger, unknown);
         }
 
         if (idle.Count > 0)

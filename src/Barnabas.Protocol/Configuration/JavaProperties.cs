@@ -113,6 +113,6 @@ public static class JavaProperties
         ReadOnlySpan<char> four = digits[..Math.Min(4, digits.Length)];
         return four.Length == 4 && ushort.TryParse(four, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ushort unit)
             ? (char)unit
-            : throw new FormatException($"line {line} has '\\u{four}', which is no \\uXXXX escape; a backslash itself is written \\\\.");
+            : throw new FormatException($"line {line} has a \\u that is not followed by four hexadecimal digits; a backslash itself is written \\\\.");
     }
 }

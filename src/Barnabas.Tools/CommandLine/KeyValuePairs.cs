@@ -8,12 +8,13 @@ internal static class KeyValuePairs
     public static Dictionary<string, string> Parse(string flag, IEnumerable<string>? values)
     {
         Dictionary<string, string> pairs = new(StringComparer.Ordinal);
-        foreach (string value in values ?? [])
+        foreach ((int index, string value) in (values ?? []).Index())
         {
             int equals = value.IndexOf('=');
             if (equals <= 0)
             {
-                throw new UsageException($"{flag} is '{value}', which is not key=value.");
+                // The value may be a password that a space has separated from its key.
+                throw new UsageException($"Check value {index + 1} of {flag}, which is not key=value.");
             }
 
             pairs[value[..equals]] = value[(equals + 1)..];

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Network.Security;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Tools.Presenting;
@@ -11,8 +12,6 @@ namespace Barnabas.Tools.Dumping;
 /// <param name="undecoded">Shows the records that have no secret, if the user has not asked to decode them.</param>
 internal sealed class MetadataRecordTexts(Predicate<string> isPublicKey, IRecordTexts? undecoded = null) : IRecordTexts
 {
-    private const string Hidden = "[hidden]";
-
     private readonly RecordSchemas _schemas = RecordSchemas.Load("metadata");
 
     /// <summary>Whether a file belongs to the metadata log, as far as its path tells.</summary>
@@ -27,7 +26,13 @@ internal sealed class MetadataRecordTexts(Predicate<string> isPublicKey, IRecord
             {
                 foreach (string field in SecretsOf(name, data))
                 {
-                    data[field] = Hidden;
+                    data[field] = SecretText.Hidden;
+                    hasSecret = true;
+                }
+
+                if (name == "ConfigRecord" && (string?)data["value"] is { } value && SecretText.Redact(value) is var redacted && redacted != value)
+                {
+                    data["value"] = redacted;
                     hasSecret = true;
                 }
 

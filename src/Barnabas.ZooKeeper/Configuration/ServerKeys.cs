@@ -27,6 +27,9 @@ internal sealed class ServerKeys
 
     public IEnumerable<string> Unasked => _values.Keys.Except(_asked);
 
+    /// <summary>The keys that have been asked for, set or not.</summary>
+    public IReadOnlySet<string> Asked => _asked;
+
     /// <summary>Null if the key is missing or empty.</summary>
     public string? this[string key]
     {
@@ -54,7 +57,7 @@ internal sealed class ServerKeys
     {
         "true" or "yes" => true,
         "false" or "no" or null => false,
-        _ => throw new SettingException($"{key} is '{this[key]}': set it to true or false."),
+        _ => throw new SettingException($"{key} is '{SecretText.Redact(_values[key])}': set it to true or false."),
     };
 
     public int? Number(string key, int least, int most = int.MaxValue)
@@ -67,6 +70,6 @@ internal sealed class ServerKeys
         (string digits, NumberStyles style) = text is ['0', 'x', .. var hex] ? (hex, NumberStyles.HexNumber) : (text, NumberStyles.Integer);
         return int.TryParse(digits, style, CultureInfo.InvariantCulture, out int number) && number >= least && number <= most
             ? number
-            : throw new SettingException($"{key} is '{text}': set it to a number from {least} to {most}.");
+            : throw new SettingException($"{key} is '{SecretText.Redact(text)}': set it to a number from {least} to {most}.");
     }
 }

@@ -15,6 +15,9 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
     /// <summary>The starts of usual keys that ask for nothing that is missing here.</summary>
     private static readonly string[] Needless = ["initLimit", "autopurge.", "serverCnxnFactory", "standaloneEnabled", "extendedTypesEnabled", "peerType"];
 
+    /// <summary>Keys that protect the server against floods of connections, so they must not be ignored.</summary>
+    private static readonly string[] Throttles = ["connection_throttle_tokens", "netty.server.outstandingHandshake.limit"];
+
     /// <summary>Reads a file, and the system properties in <c>KAFKA_OPTS</c> and in the variables of Apache ZooKeeper's own scripts.</summary>
     /// <exception cref="FormatException">The message names the key and the remedy.</exception>
     public static ZooKeeperConfiguration Read(string path, Func<string, string?> environment)
@@ -45,7 +48,20 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
             SnapshotRecords = keys.Number("snapCount", 2) ?? options.SnapshotRecords,
             SweepIntervalMs = keys.Number("znode.container.checkIntervalMs", 1) ?? options.SweepIntervalMs,
         };
-        return new(options, [.. keys.Unasked.ToList().Where(key => keys[key] is not (null or "false") && !IsNeedless(key))]);
+        return new(options, IgnoredKeys(keys));
+    }
+
+    private static string[] IgnoredKeys(ServerKeys keys)
+    {
+        string[] known = [.. keys.Asked];
+        string[] ignored = [.. keys.Unasked.ToList().Where(key => keys[key] is not (null or "false") && !IsNeedless(key))];
+        if (Array.Find(ignored, key => Throttles.Contains(key) && keys[key] is not ("0" or "-1")) is { } throttle)
+        {
+            throw new SettingException($"{throttle} limits new connections, which Barnabas does not do: remove the key, and use maxClientCnxns and maxCnxns.");
+        }
+
+        string[] shown = Array.FindAll(ignored, key => UnknownKeys.MayShow(key, keys[key]!, known));
+        return shown.Length == ignored.Length ? shown : [.. shown, $"{ignored.Length - shown.Length} not shown because they may be parts of a secret"];
     }
 
     /// <summary>The type of a key store is seen from its content, and host names are looked at only when a connection is made.</summary>

@@ -103,7 +103,7 @@ public sealed class EarlierLongStringTests
     }
 
     /// <summary>Adds a batch to the only segment of a log.</summary>
-    private static void Append(string directory, IEnumerable<(byte[]? Key, byte[] Value)> records)
+    internal static void Append(string directory, IEnumerable<(byte[]? Key, byte[] Value)> records)
     {
         string segment = Directory.GetFiles(directory, "*.log").Single();
         ReadOnlySpan<byte> rest = File.ReadAllBytes(segment);

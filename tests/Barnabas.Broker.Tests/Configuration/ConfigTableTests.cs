@@ -14,6 +14,9 @@ public sealed class ConfigTableTests
     /// <summary>Apache Kafka's authorizer reads these itself.</summary>
     private static readonly string[] OfAuthorizer = ["super.users", "allow.everyone.if.no.acl.found"];
 
+    /// <summary>Keys of Apache Kafka 4.4.</summary>
+    private static readonly string[] OfLaterVersions = ["max.decompressed.message.bytes"];
+
     /// <summary>Apache Kafka's table has no keys that a file cannot set.</summary>
     private static readonly string[] OnlyDynamic =
         ["leader.replication.throttled.rate", "follower.replication.throttled.rate", "replica.alter.log.dirs.io.max.bytes.per.second"];
@@ -64,7 +67,7 @@ public sealed class ConfigTableTests
 
         // Keys of our own say so by their prefix, and are not described unless set.
         differences.AddRange(table.Definitions.Where(key => key.Name.StartsWith("barnabas.", StringComparison.Ordinal) && !key.IsInternal).Select(key => $"{key.Name} is not internal"));
-        differences.AddRange(table.Definitions.Where(key => !key.Name.StartsWith("barnabas.", StringComparison.Ordinal) && !newest.ContainsKey(key.Name) && !older.ContainsKey(key.Name) && !OnlyDynamic.Concat(OfAuthorizer).Contains(key.Name)).Select(key => $"{key.Name} is not Kafka's"));
+        differences.AddRange(table.Definitions.Where(key => !key.Name.StartsWith("barnabas.", StringComparison.Ordinal) && !newest.ContainsKey(key.Name) && !older.ContainsKey(key.Name) && !OnlyDynamic.Concat(OfAuthorizer).Concat(OfLaterVersions).Contains(key.Name)).Select(key => $"{key.Name} is not Kafka's"));
         Assert.Empty(differences);
     }
 

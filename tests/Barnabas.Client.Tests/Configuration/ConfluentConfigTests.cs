@@ -23,7 +23,7 @@ public sealed class ConfluentConfigTests
         {
             // Some value must show: another may be the default.
             var readings = values.Select(value => Read(With(config, property, value))).ToList();
-            Assert.All(readings, static reading => Assert.DoesNotContain(reading.Log, static line => line.StartsWith("Nobody knows", StringComparison.Ordinal)));
+            Assert.All(readings, static reading => Assert.DoesNotContain(reading.Log, static line => line.StartsWith("Unknown configuration", StringComparison.Ordinal)));
             if (readings.TrueForAll(static reading => reading is { Result: "", Log: [] }))
             {
                 silent.Add($"{config.Name}.{property.Name}");

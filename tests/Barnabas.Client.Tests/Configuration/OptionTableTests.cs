@@ -160,6 +160,14 @@ public sealed class OptionTableTests
     }
 
     [Fact]
+    public void Stray_lines_of_a_secret_are_counted_but_not_named()
+    {
+        AdminOptions.FromProperties(new Dictionary<string, string> { ["client.id"] = "a", ["SSLq83vEjRWeJA"] = "", ["MIIEvQ"] = "=", ["retrys"] = "1" }, _log);
+
+        Assert.StartsWith("Unknown configuration keys, which have no effect: retrys, 2 not shown because they may be parts of a secret (the first follows client.id;", Assert.Single(_log.Lines));
+    }
+
+    [Fact]
     public async Task Resolved_configuration_is_logged_at_start()
     {
         await using var admin = new AdminClient(new AdminOptions { BootstrapServers = "one:9092", ClientId = "me", Logging = _log });

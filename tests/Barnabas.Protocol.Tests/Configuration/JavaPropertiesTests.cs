@@ -49,7 +49,7 @@ public sealed class JavaPropertiesTests
         JavaProperties.Parse([.. "a=ü\n"u8, .. Encoding.Latin1.GetBytes("# für\nb=é")]));
 
     [Theory]
-    [InlineData("a=b\nlog.dirs=C:\\users\\data", "line 2 has '\\users', which is no \\uXXXX escape; a backslash itself is written \\\\.")]
-    [InlineData("a=\\u12", "line 1 has '\\u12', which is no \\uXXXX escape; a backslash itself is written \\\\.")]
+    [InlineData("a=b\nlog.dirs=C:\\users\\data", "line 2 has a \\u that is not followed by four hexadecimal digits; a backslash itself is written \\\\.")]
+    [InlineData("a=\\u12", "line 1 has a \\u that is not followed by four hexadecimal digits; a backslash itself is written \\\\.")]
     public void A_malformed_escape_is_named_with_its_line(string text, string message) => Assert.Equal(message, Assert.Throws<FormatException>(() => JavaProperties.Parse(text)).Message);
 }

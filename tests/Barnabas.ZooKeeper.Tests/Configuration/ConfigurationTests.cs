@@ -25,6 +25,10 @@ public sealed class ConfigurationTests : Lab
         Assert.Equal(["preAllocSize", "tickTiem"], read.Ignored);
     }
 
+    [Fact]
+    public void A_stray_line_of_a_secret_is_not_named() =>
+        Assert.Equal(["preAllocSize", "1 not shown because they may be parts of a secret"], ZooKeeperConfiguration.Read(Configure("q83vEjRWeJA==").Configuration, _ => null).Ignored);
+
     [Theory]
     [InlineData("dataDir=", "dataDir is not set")]
     [InlineData("clientPort=0", "clientPort is not set")]
@@ -32,6 +36,8 @@ public sealed class ConfigurationTests : Lab
     [InlineData("server.1=a", "write server.N=")]
     [InlineData("server.1=a:1:2\nserver.2=b:1:2", "write one of 1, 2")]
     [InlineData("server.1=a:1:2\nserver.2=a:1:2", "of its own")]
+    [InlineData("tickTime=2\\\nssl.keyStore.password=hunter2", "tickTime is '2ssl.keyStore.password=[hidden]'")]
+    [InlineData("connection_throttle_tokens=100", "limits new connections")]
     [InlineData("weight.1=2", "simple majorities")]
     [InlineData("secureClientPort=2182", "set ssl.keyStore.location")]
     [InlineData("secureClientPort=2182\nssl.ocsp=true", "revoked")]

@@ -31,7 +31,7 @@ internal static class QuotasConfigs
             .Doc("Samples kept for controller mutation quotas."),
         Int("controller.quota.window.size.seconds", Low).Default(1).AtLeast(1).ActedOn()
             .Doc("Length of a sample for controller mutation quotas."),
-        Class("client.quota.callback.class", Low)
-            .Doc("Class that computes client quotas."),
+        Class("client.quota.callback.class", Low).ActedOn()
+            .Doc("Java class that computes client quotas. A node does not start with one."),
     ];
 }

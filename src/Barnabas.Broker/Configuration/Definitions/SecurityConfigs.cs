@@ -16,10 +16,10 @@ internal static class SecurityConfigs
             .Doc("Principals that may do everything, separated by semicolons."),
         String("allow.everyone.if.no.acl.found", Medium).Default("false").Internal().ActedOn()
             .Doc("Whether everybody may use a resource that has no ACL at all."),
-        Class("principal.builder.class", Medium, PerBroker).Default("org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder")
-            .Doc("Class that determines the principal of a connection."),
-        String("security.providers", Low)
-            .Doc("Java security providers."),
+        Class("principal.builder.class", Medium, PerBroker).Default("org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder").ActedOn()
+            .Doc("Java class that determines the principal of a connection. A node starts only with the default."),
+        String("security.providers", Low).ActedOn()
+            .Doc("Java security providers. A node does not start with any."),
         Password("delegation.token.secret.key", Medium).ActedOn()
             .Doc("Secret that signs delegation tokens."),
         Password("delegation.token.master.key", Medium).WithZooKeeper()

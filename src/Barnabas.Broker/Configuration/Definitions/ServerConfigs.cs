@@ -38,10 +38,10 @@ internal static class ServerConfigs
             .Doc("Replication factor of a new topic that does not specify it."),
         Int("max.request.partition.size.limit", Medium).Default(2000).AtLeast(1).ActedOn()
             .Doc("Most partitions in one response to DescribeTopicPartitions."),
-        Class("create.topic.policy.class.name", Low)
-            .Doc("Class that may refuse to create a topic."),
-        Class("alter.config.policy.class.name", Low)
-            .Doc("Class that may refuse configuration changes."),
+        Class("create.topic.policy.class.name", Low).ActedOn()
+            .Doc("Java class that may refuse to create a topic. A node does not start with one."),
+        Class("alter.config.policy.class.name", Low).ActedOn()
+            .Doc("Java class that may refuse configuration changes. A node does not start with one."),
         Boolean("alter.config.policy.kraft.compatibility.enable", Low).Default(false).Only39()
             .Doc("Pass only the changed keys to the policy class, as ZooKeeper mode did."),
         List("config.providers", Low, ClusterWide).Default("").Distinct().ActedOn()

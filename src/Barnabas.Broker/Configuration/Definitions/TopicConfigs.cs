@@ -43,6 +43,9 @@ internal static class TopicConfigs
             .Doc("Age at which a segment that is in remote storage is deleted from the local disk; -2 follows retention.ms."),
         Long("max.compaction.lag.ms", Medium, ClusterWide).Default(long.MaxValue).AtLeast(1).From("log.cleaner.max.compaction.lag.ms").ActedOn()
             .Doc("Maximum age of a record before it must be compacted."),
+        Int("max.decompressed.message.bytes", Medium, ClusterWide).Default(2_147_483_639).Between(1, 2_147_483_639)
+            .From("max.decompressed.message.bytes").Internal().ActedOn()
+            .Doc("Largest record inside a compressed batch (Kafka 4.4). Setting it makes the broker decompress every produced batch."),
         Int("max.message.bytes", Medium, ClusterWide).Default(1_048_588).AtLeast(0).From("message.max.bytes").ActedOn()
             .Doc("Largest record batch accepted, after compression."),
         Boolean("message.downconversion.enable", Low, ClusterWide).Default(true).From("log.message.downconversion.enable").Only39()

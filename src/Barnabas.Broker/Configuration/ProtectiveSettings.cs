@@ -1,0 +1,88 @@
+using System.Collections.Immutable;
+using Barnabas.Network.Security;
+using Barnabas.Network.Serving;
+
+namespace Barnabas.Broker.Configuration;
+
+/// <summary>
+/// Refuses settings that protect something in Apache Kafka and cannot be applied here. With only a warning, the cluster would allow what its operator believes
+/// it forbids. Stateless.
+/// </summary>
+internal static class ProtectiveSettings
+{
+    private const string PrincipalBuilderKey = "principal.builder.class";
+    private const string ControlPlaneKey = "control.plane.listener.name";
+    private const string CipherKey = "password.encoder.cipher.algorithm";
+
+    /// <summary>The keys that name Java classes, and what to do without them.</summary>
+    private static readonly Dictionary<string, string> Plugins = new(StringComparer.Ordinal)
+    {
+        ["create.topic.policy.class.name"] = "so topics would be created unchecked. Remove the key; ACLs can limit who creates topics",
+        ["alter.config.policy.class.name"] = "so configurations would be changed unchecked. Remove the key; ACLs can limit who changes them",
+        ["client.quota.callback.class"] = "so its quotas would not apply. Remove the key, and set quotas with kafka-configs.sh",
+        ["security.providers"] = "so the system's cryptography would be used instead. Remove the key",
+        [PrincipalBuilderKey] = "so ACLs and quotas would apply to other names. Remove the key; ssl.principal.mapping.rules can rename principals",
+    };
+
+    public static IEnumerable<string> Check(BrokerConfiguration configuration, ConfigLayers layers)
+    {
+        foreach ((string key, string text) in layers.File.Concat(layers.ClusterWide).Concat(layers.PerBroker))
+        {
+            if (IsRead(key, configuration) && FaultOf(key, text) is { } fault)
+            {
+                yield return fault;
+            }
+        }
+
+        if (!configuration.ZooKeeper.IsMode)
+        {
+            yield break;
+        }
+
+        if (layers[ControlPlaneKey] is string name && configuration.OfListener(name.ToUpperInvariant()).Protocol is var asked
+            && configuration.OfListener(configuration.InterBrokerListenerName).Protocol is var used && ((asked.HasTls && !used.HasTls) || (asked.HasSasl && !used.HasSasl)))
+        {
+            yield return $"{ControlPlaneKey} is {name}, but the controller would use the less protected listener {configuration.InterBrokerListenerName}. "
+                + $"Remove the key, and consider inter.broker.listener.name={name}.";
+        }
+
+        if (configuration.ZooKeeper.PasswordSecret is not null && layers[CipherKey] is string cipher
+            && !cipher.Equals(ConfigTable.Broker[CipherKey].DefaultText, StringComparison.OrdinalIgnoreCase))
+        {
+            yield return $"{CipherKey} is {cipher}, but Barnabas reads and writes passwords only with {ConfigTable.Broker[CipherKey].DefaultText}. "
+                + "Remove the key, and set the dynamic passwords again.";
+        }
+    }
+
+    /// <summary>Returns null unless the setting names a Java class other than Apache Kafka's default.</summary>
+    public static string? FaultOf(string key, string text) =>
+        ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition) && Plugins.TryGetValue(definition.Name, out string? consequence)
+        && text.Trim() is { Length: > 0 } value && value != definition.DefaultText
+            ? $"{key} is {SecretText.Redact(value)}, but Barnabas cannot load Java classes, {consequence}."
+            : null;
+
+    /// <summary>
+    /// Says why a node must not start with the dynamic values that are already in the metadata; null if it may. Deleting such a value takes a running node, so
+    /// the file can overrule it by naming the default class under the same key.
+    /// </summary>
+    public static string? FaultOfStored(BrokerConfiguration configuration, ConfigLayers layers) => (
+        from pair in layers.PerBroker.Concat(layers.ClusterWide)
+        where IsRead(pair.Key, configuration) && !layers.File.ContainsKey(pair.Key)
+        let fault = FaultOf(pair.Key, pair.Value)
+        where fault is not null && pair.Key.EndsWith(PrincipalBuilderKey, StringComparison.Ordinal)
+        select $"{fault} It was set dynamically: start with --override {pair.Key}={ConfigTable.Broker[PrincipalBuilderKey].DefaultText}, "
+            + "and delete it with kafka-configs.sh.").FirstOrDefault();
+
+    /// <summary>Refuses a dynamic change that should close a listener, because the listener would stay open. Returns null for any other change.</summary>
+    public static string? FaultOfListeners(BrokerConfiguration current, BrokerConfiguration next)
+    {
+        var open = current.WithDynamic(ImmutableDictionary<string, string>.Empty, ImmutableDictionary<string, string>.Empty).Listeners;
+        return open.Intersect(current.Listeners).Except(next.Listeners).Select(static listener =>
+            $"A running broker cannot close or change the listener {listener.Name}: change listeners in server.properties, and restart the broker.").FirstOrDefault();
+    }
+
+    /// <summary>Files are often shared by nodes with different listeners, and Apache Kafka ignores the keys of a listener that a node does not have.</summary>
+    private static bool IsRead(string key, BrokerConfiguration configuration) => Plugins.ContainsKey(key)
+        || (key.EndsWith(PrincipalBuilderKey, StringComparison.Ordinal)
+            && configuration.Listeners.Any(listener => key.StartsWith(ConfigTable.OfListener(listener.Name, ""), StringComparison.Ordinal)));
+}
