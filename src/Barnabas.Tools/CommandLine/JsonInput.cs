@@ -14,7 +14,7 @@ internal readonly struct JsonInput(JsonElement element, string place)
 
     private static readonly JsonDocumentOptions Lenient = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
 
-    private string Place => place.Length == 0 ? "the top level" : place;
+    public string Place => place.Length == 0 ? "the top level" : place;
 
     private string Quoted => string.Join(' ', element.GetRawText().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)) is var text && text.Length > LongestQuote
         ? text[..LongestQuote] + "..."

@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Clusters;
+using Barnabas.Metadata;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
@@ -24,6 +25,11 @@ internal static class ReassignmentJson
         foreach (var element in Items(root, "partitions"))
         {
             var partition = PartitionOf(element);
+            if (TopicName.Fault(partition.Topic) is { } fault)
+            {
+                throw new FormatException($"{element["topic"].Place}: {fault}");
+            }
+
             ImmutableArray<int> replicas = [.. element["replicas"].Items().Select(static replica => replica.Int32())];
             partitions.Add((partition, replicas));
             if (element.Find("log_dirs") is not { } paths)

@@ -15,6 +15,7 @@ public sealed class PlanErrorTests : IDisposable
     [InlineData("plan", """{"partitions":[{"topic":"a","partition":0,"replicas":[1,"2"]}]}""", "partitions[0].replicas[1] must be an integer of 32 bits, but it is \"2\"")]
     [InlineData("plan", """{"partitions":[{"topic":"a","partition":0,"replicas":[1],"log_dirs":[null]}]}""", "partitions[0].log_dirs[0] must be a string, but it is null")]
     [InlineData("plan", """{"partitions":[{"topic":"a","partition":3,"replicas":[]}]}""", "cannot be empty: a-3")]
+    [InlineData("plan", """{"partitions":[{"topic":" a ","partition":0,"replicas":[1]}]}""", "partitions[0].topic: ")]
     [InlineData("plan", "[]", "the top level must be an object, but it is []")]
     [InlineData("plan", "{\n\"partitions\":[{} {}]}", "invalid JSON in line 2, column 18")]
     [InlineData("topics", """{"topics":[{"topic":"a"},"b"]}""", "topics[1] must be an object, but it is \"b\"")]
