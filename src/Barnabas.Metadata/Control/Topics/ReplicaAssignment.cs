@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Metadata.Control.Placement;
+using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
@@ -25,9 +26,14 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
             return new ApiError(ErrorCode.InvalidReplicationFactor, faultPrefix + TooManyReplicas(replicationFactor));
         }
 
-        IEnumerable<UsableBroker> brokers = image.Cluster.Brokers.Values
-            .Where(static broker => !broker.InControlledShutdown && broker.TakesNewReplicas)
-            .Select(static broker => new UsableBroker(broker.Id, broker.Rack, broker.Fenced));
+        // A broker stays marked as shutting down until it registers again, but once it is fenced it counts like any other that is down.
+        UsableBroker[] usable =
+        [
+            .. image.Cluster.Brokers.Values
+                .Where(static broker => (broker.Fenced || !broker.InControlledShutdown) && broker.TakesNewReplicas)
+                .Select(static broker => new UsableBroker(broker.Id, broker.Rack, broker.Fenced)),
+        ];
+        IEnumerable<UsableBroker> brokers = usable.Concat(Reserve(image).Take(replicationFactor - usable.Length));
         (IReadOnlyList<IReadOnlyList<int>> assignments, string? fault) = _placer.Place(brokers, count, replicationFactor);
         if (fault is not null)
         {
@@ -117,6 +123,24 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
 
     private string TooManyReplicas(int count) =>
         $"A partition can have {maxReplicationFactor} replica(s) at most, not {count}, because this cluster does not replicate partitions yet.";
+
+    /// <summary>
+    /// The brokers that get replicas only if there are too few others, so that a rolling restart never prevents a creation: those that are shutting down and, because
+    /// ZooKeeper forgets a broker that stops, those that only the assignments of other partitions still name.
+    /// </summary>
+    private static IEnumerable<UsableBroker> Reserve(MetadataImage image)
+    {
+        IEnumerable<UsableBroker> leaving = image.Cluster.Brokers.Values
+            .Where(static broker => broker is { InControlledShutdown: true, Fenced: false, TakesNewReplicas: true })
+            .Select(static broker => new UsableBroker(broker.Id, broker.Rack, true));
+        return image.Features.Migration != MigrationState.ZooKeeper ? leaving : leaving.Concat(image.Topics.ById.Values
+            .SelectMany(static topic => topic.Partitions)
+            .SelectMany(static partition => partition.Replicas.Except(partition.RemovingReplicas))
+            .Where(id => image.Cluster.Broker(id) is null)
+            .Distinct()
+            .Order()
+            .Select(static id => new UsableBroker(id, null, true)));
+    }
 
     private static ApiError Invalid(string message) => new(ErrorCode.InvalidReplicaAssignment, message);
 
