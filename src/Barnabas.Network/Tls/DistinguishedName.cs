@@ -9,7 +9,24 @@ namespace Barnabas.Network.Tls;
 /// </summary>
 internal static class DistinguishedName
 {
-    public static string Format(X500DistinguishedName name)
+    /// <summary>Returns null if the name is not well-formed. Not every system's TLS library has checked that.</summary>
+    public static string? Format(X500DistinguishedName name)
+    {
+        try
+        {
+            return string.Join(',', Parts(name));
+        }
+        catch (AsnContentException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The name for a message. Strangers choose it, so it must neither forge lines of the log nor fill it.</summary>
+    public static string Quote(X500DistinguishedName name) =>
+        Format(name) is { } text ? $"'{string.Concat(text.Take(300).Select(static letter => char.IsControl(letter) ? '?' : letter))}'" : "(a malformed name)";
+
+    private static Stack<string> Parts(X500DistinguishedName name)
     {
         Stack<string> parts = [];
         for (AsnReader all = new AsnReader(name.RawData, AsnEncodingRules.BER).ReadSequence(); all.HasData;)
@@ -23,11 +40,8 @@ internal static class DistinguishedName
             parts.Push(string.Join('+', attributes));
         }
 
-        return string.Join(',', parts);
+        return parts;
     }
-
-    /// <summary>The name for a message. Strangers choose it, so it must neither forge lines of the log nor fill it.</summary>
-    public static string Quote(X500DistinguishedName name) => $"'{string.Concat(Format(name).Take(300).Select(static letter => char.IsControl(letter) ? '?' : letter))}'";
 
     private static string Attribute(AsnReader attribute)
     {

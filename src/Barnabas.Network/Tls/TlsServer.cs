@@ -85,7 +85,8 @@ internal sealed class TlsServer
         }
 
         return _rules is null ? (KafkaPrincipal.Anonymous, null)
-            : _rules.Apply(DistinguishedName.Format(certificate.SubjectName), out string? failure) is { } name ? (KafkaPrincipal.User(name), null)
+            : DistinguishedName.Format(certificate.SubjectName) is not { } subject ? (null, "the subject of its certificate is malformed")
+            : _rules.Apply(subject, out string? failure) is { } name ? (KafkaPrincipal.User(name), null)
             : failure is not null ? (null, $"A rule of {_rules.Key} cannot be applied to the client's certificate {certificate.Label}: {failure}.")
             : (null, $"No rule of {_rules.Key} matches the client's certificate {certificate.Label}: add one, or DEFAULT at the end.");
     }

@@ -21,6 +21,6 @@ internal sealed class NameTarget() : FuzzTarget("names")
         string quoted = DistinguishedName.Quote(name);
         return quoted.Length > 400 || quoted.Any(char.IsControl)
             ? throw new InvalidOperationException($"The name {quoted} could forge lines of the log, or fill it.")
-            : Passes<TlsRefusalException>(() => DistinguishedName.Format(name));
+            : DistinguishedName.Format(name) is not null;
     }
 }
