@@ -107,7 +107,8 @@ public sealed class LogManager : IDisposable
 
         if (DirectoryNames.IsAnotherTopic(log.TopicId, topicId))
         {
-            throw new IOException($"{log.DirectoryPath} belongs to the topic with id {KafkaUuid.ToText(log.TopicId)}, not {KafkaUuid.ToText(topicId)}. Move it away.");
+            throw new IOException(
+                $"{log.DirectoryPath} belongs to the topic with id {KafkaUuid.ToText(log.TopicId)}, not {KafkaUuid.ToText(topicId)}. Move it away.");
         }
 
         log.UpdateConfig(config);

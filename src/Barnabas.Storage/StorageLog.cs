@@ -74,7 +74,10 @@ internal static partial class StorageLog
     [LoggerMessage(29, LogLevel.Error, "{Task} failed. The storage goes on with its other work")]
     public static partial void TaskFailed(ILogger logger, Exception exception, string task);
 
-    [LoggerMessage(31, LogLevel.Information, "{Directory} cannot be renamed yet, probably because a file in it is open. It is no longer used, and the rename is retried")]
+    [LoggerMessage(
+        31,
+        LogLevel.Information,
+        "{Directory} cannot be renamed yet, probably because a file in it is open. It is no longer used, and the rename is retried")]
     public static partial void RenameDeferred(ILogger logger, string directory);
 
     [LoggerMessage(32, LogLevel.Warning, "Work in {Directory} is put off: {Message}")]

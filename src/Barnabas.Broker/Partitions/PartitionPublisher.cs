@@ -223,7 +223,8 @@ internal sealed partial class PartitionPublisher(
             // An earlier release let topics whose names differ only in case share a directory. It is not a stray then.
             if (topics.Find(earlier.TopicId) is { } owner && owner.Name.Equals(id.Topic, StringComparison.OrdinalIgnoreCase))
             {
-                throw new IOException($"{earlier.DirectoryPath} holds the records of topic {owner.Name}. Stop the broker, and rename it to {owner.Name}-{id.Partition}.");
+                throw new IOException(
+                    $"{earlier.DirectoryPath} holds the records of topic {owner.Name}. Stop the broker, and rename it to {owner.Name}-{id.Partition}.");
             }
 
             if (!TrySetAside(earlier))

@@ -48,7 +48,8 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
         RetainedLogs = new(_brokerId, logs, logger);
         ControlReceiver? receiver = null;
         _loop = new(
-            options, node.Identity, logs, () => new(options, links, _loop!.Wake) { Local = receiver }, configuration.ZooKeeper.IsMigrating ? () => _quorum!.Image : null, random);
+            options, node.Identity, logs, () => new(options, links, _loop!.Wake) { Local = receiver },
+            configuration.ZooKeeper.IsMigrating ? () => _quorum!.Image : null, random);
         receiver = new(_brokerId, _loop, logs, RetainedLogs, withdrawn);
         _shutdown = new(_loop);
         _links = links.ToBrokers($"broker-{_brokerId}", logger);

@@ -13,7 +13,8 @@ internal static class DirectoryNames
     /// <c>aux-0</c> is not. A dot at the end of a topic name does no harm, because the partition number follows it.
     /// </summary>
     public static bool IsReserved(string topic) => topic.IndexOf('.') is 3 or 4
-        && topic[..topic.IndexOf('.')].ToUpperInvariant() is "CON" or "PRN" or "AUX" or "NUL" or ['C', 'O', 'M', >= '0' and <= '9'] or ['L', 'P', 'T', >= '0' and <= '9'];
+        && topic[..topic.IndexOf('.')].ToUpperInvariant()
+            is "CON" or "PRN" or "AUX" or "NUL" or ['C', 'O', 'M', >= '0' and <= '9'] or ['L', 'P', 'T', >= '0' and <= '9'];
 
     /// <summary>Says why a partition that has no log in a log directory cannot get one there. Returns null if it can.</summary>
     /// <exception cref="IOException">The disk failed.</exception>

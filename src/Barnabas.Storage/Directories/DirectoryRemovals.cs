@@ -3,8 +3,8 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Storage.Directories;
 
 /// <summary>
-/// Renames the directories of closed logs for deletion, or to set them aside. Windows refuses that while a file in the directory is open, for example for a fetch
-/// that is being sent. The directory then gets a marker file, so that no later start loads it, and the rename is retried. Thread-safe.
+/// Renames the directories of closed logs for deletion, or to set them aside. Windows refuses that while a file in the directory is open, for example
+/// for a fetch that is being sent. The directory then gets a marker file, so that no later start loads it, and the rename is retried. Thread-safe.
 /// </summary>
 internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext context)
 {
@@ -26,7 +26,8 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
     {
         // Close the log before the rename. Whoever then misses a file, such as a deletion that is due, finds a closed log and not a broken disk.
         log.CloseHandles();
-        var removal = new Removal(directory, log.TopicPartition, log.DirectoryPath, NewPath(directory, log.TopicPartition, ending), log.Config.FileDeleteDelayMs);
+        string target = NewPath(directory, log.TopicPartition, ending);
+        var removal = new Removal(directory, log.TopicPartition, log.DirectoryPath, target, log.Config.FileDeleteDelayMs);
         log.Relocation.RelocateTo(removal.Target);
         lock (_lock)
         {

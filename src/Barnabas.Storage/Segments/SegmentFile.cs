@@ -157,8 +157,8 @@ internal sealed class SegmentFile
     }
 
     /// <summary>
-    /// Renames the file to end with <c>.deleted</c>. It gets a number too if an earlier compaction has left a file of that name, which may still be open: Windows
-    /// does not replace an open file.
+    /// Renames the file to end with <c>.deleted</c>. It gets a number too if an earlier compaction has left a file of that name, which may still be open:
+    /// Windows does not replace an open file.
     /// </summary>
     public void MarkDeleted()
     {

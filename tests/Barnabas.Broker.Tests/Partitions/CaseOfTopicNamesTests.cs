@@ -111,5 +111,6 @@ public sealed class CaseOfTopicNamesTests
     }
 
     private static async Task DeleteAsync(KafkaBroker broker, string topic) => Assert.Equal(
-        ErrorCode.None, (await ZooKeeperSite.CallAsync(broker, new DeleteTopicsRequest { TopicNames = [topic], TimeoutMs = 30_000 }, 5)).Responses[0].ErrorCode);
+        ErrorCode.None,
+        (await ZooKeeperSite.CallAsync(broker, new DeleteTopicsRequest { TopicNames = [topic], TimeoutMs = 30_000 }, 5)).Responses[0].ErrorCode);
 }

@@ -138,7 +138,8 @@ internal sealed class PowerCutDisk : IDisk
     private object? Find(string path)
     {
         object? found = _root;
-        foreach (string name in path[Path.GetPathRoot(path.AsSpan()).Length..].Split([Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries))
+        string below = path[Path.GetPathRoot(path.AsSpan()).Length..];
+        foreach (string name in below.Split([Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries))
         {
             found = (found as Folder)?.Names.GetValueOrDefault(name);
         }

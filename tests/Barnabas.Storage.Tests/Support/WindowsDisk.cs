@@ -5,8 +5,8 @@ namespace Barnabas.Storage.Tests.Support;
 
 /// <summary>
 /// Puts the rules of Windows on top of any disk, and retries refusals as <see cref="FileDisk"/> does there, but in no real time. Names ignore case, and some
-/// are reserved. An open file can be renamed or deleted, but it cannot be replaced, it keeps its name taken until it is closed, and its directory can be neither
-/// renamed nor deleted. A file that another program holds cannot be renamed or deleted at all. Thread-safe.
+/// are reserved. An open file can be renamed or deleted, but it cannot be replaced, it keeps its name taken until it is closed, and its directory can be
+/// neither renamed nor deleted. A file that another program holds cannot be renamed or deleted at all. Thread-safe.
 /// </summary>
 internal sealed class WindowsDisk : IDisk
 {

@@ -27,7 +27,8 @@ internal sealed class ZnodeController
     private readonly Random _random;
     private readonly ILogger _logger;
 
-    public ZnodeController(BrokerOptions options, BrokerIdentity identity, LogManager logs, ZnodeStore store, Func<Couriers> couriers, Random random, ILogger logger)
+    public ZnodeController(
+        BrokerOptions options, BrokerIdentity identity, LogManager logs, ZnodeStore store, Func<Couriers> couriers, Random random, ILogger logger)
     {
         (_brokerId, _store, _couriers, _time, _random, _logger) = (identity.NodeId, store, couriers, options.Time, random, logger);
         _controller = new(
