@@ -35,10 +35,12 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
 
     public string JaasKey(string mechanism) => ConfigTable.OfListener(name, $"{mechanism.ToLowerInvariant()}.{PlainJaasKey}");
 
-    public JaasEntry? FindJaas(string mechanism) => JaasLookup.Find(mechanism, JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, Sections);
+    public JaasEntry? FindJaas(string mechanism) =>
+        JaasLookup.Find(mechanism, JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, Sections);
 
     /// <summary>All entries that the mechanism's key or the listener's section has, of whichever module.</summary>
-    public List<JaasEntry> AllJaas(string mechanism) => JaasLookup.FindAll(JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, Sections);
+    public List<JaasEntry> AllJaas(string mechanism) =>
+        JaasLookup.FindAll(JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, Sections);
 
     public SaslSettings SettingsOf(string mechanism, string mechanismKey = EnabledKey) => new()
     {

@@ -6,7 +6,8 @@ using Barnabas.Network.Sasl;
 namespace Barnabas.Broker.Authentication;
 
 /// <summary>
-/// Finds the settings with names or secrets that Java may read differently. It reads properties files as ISO-8859-1, so an unescaped <c>ä</c> in a UTF-8 file is
+/// Finds the settings with names or secrets that Java may read differently. It reads properties files as ISO-8859-1, so an unescaped <c>ä</c> in a UTF-8 file
+/// is
 /// <c>Ã¤</c> to Apache Kafka and its clients. Stateless.
 /// </summary>
 internal static class NonAsciiSettings

@@ -69,7 +69,8 @@ internal static class DistinguishedName
     private static Encoding? EncodingOf(Asn1Tag tag) => tag is not { TagClass: TagClass.Universal, IsConstructed: false } ? null : (UniversalTagNumber)tag.TagValue switch
     {
         UniversalTagNumber.UTF8String => Encoding.UTF8,
-        UniversalTagNumber.PrintableString or UniversalTagNumber.IA5String or UniversalTagNumber.GeneralString or UniversalTagNumber.T61String => Encoding.Latin1,
+        UniversalTagNumber.PrintableString or UniversalTagNumber.IA5String or UniversalTagNumber.GeneralString or UniversalTagNumber.T61String =>
+            Encoding.Latin1,
         UniversalTagNumber.BMPString => Encoding.BigEndianUnicode,
         _ => null,
     };

@@ -45,7 +45,8 @@ internal sealed partial class PrincipalRules
 
     /// <summary>Returns the user name; null if the subject gets none.</summary>
     /// <param name="subject">As <see cref="DistinguishedName"/> formats it.</param>
-    /// <param name="failure">Why a rule could not be evaluated. Later rules are not tried then, because they might name another user than Apache Kafka does.</param>
+    /// <param name="failure">Why a rule could not be evaluated. Later rules are not tried then, because they might name another user than Apache Kafka
+    /// does.</param>
     public string? Apply(string subject, out string? failure)
     {
         try
@@ -76,8 +77,8 @@ internal sealed partial class PrincipalRules
     }
 
     /// <summary>
-    /// In a pattern with groups, Kafka takes <c>$4</c> literally if there is no such group. It inserts each backslash at the offset in the original text, so a second
-    /// one lands too early. The names must be the same, so this does too.
+    /// In a pattern with groups, Kafka takes <c>$4</c> literally if there is no such group. It inserts each backslash at the offset in the original text, so a
+    /// second one lands too early. The names must be the same, so this does too.
     /// </summary>
     private static string EscapeMissingGroups(string replacement, int groups)
     {

@@ -10,10 +10,14 @@ internal sealed class CaptureGroup(string? name)
     /// <summary>The group is in an alternative or under a quantifier, so a match need not pass it exactly once.</summary>
     public bool IsOptional { get; set; }
 
-    /// <summary>The group has a fixed length and a quantifier of its own. Java sets such a group last, and so overwrites later rounds of an enclosing loop.</summary>
+    /// <summary>
+    /// The group has a fixed length and a quantifier of its own. Java sets such a group last, and so overwrites later rounds of an enclosing loop.
+    /// </summary>
     public bool IsFixedLoop { get; set; }
 
-    /// <summary>Java does not undo the capture when it backtracks: in a lookaround, an atomic group, a possessive loop, or inside a loop of fixed length.</summary>
+    /// <summary>
+    /// Java does not undo the capture when it backtracks: in a lookaround, an atomic group, a possessive loop, or inside a loop of fixed length.
+    /// </summary>
     public bool SurvivesBacktracking { get; set; }
 
     /// <summary>Throws if the group may have another value in .NET than in Java. That matters only if something refers to the group.</summary>

@@ -34,14 +34,18 @@ internal sealed class CodePointSet
 
     public static CodePointSet Union(params IEnumerable<CodePointSet> sets) => new(sets.SelectMany(static set => set._ranges));
 
-    public CodePointSet Complement() => new(_ranges.Select(static range => range.To + 1).Prepend(0).Zip(_ranges.Select(static range => range.From - 1).Append(Last)));
+    public CodePointSet Complement() =>
+        new(_ranges.Select(static range => range.To + 1).Prepend(0).Zip(_ranges.Select(static range => range.From - 1).Append(Last)));
 
     public CodePointSet Intersect(CodePointSet other) => Union(Complement(), other.Complement()).Complement();
 
     /// <summary>Adds the other case of each ASCII letter. Without the flag <c>u</c>, Java ignores the case of no other letter.</summary>
-    public CodePointSet WithAsciiCases() => new([.. _ranges, .. Within('A', 'Z').Concat(Within('a', 'z')).Select(static range => (range.From ^ 0x20, range.To ^ 0x20))]);
+    public CodePointSet WithAsciiCases() =>
+        new([.. _ranges, .. Within('A', 'Z').Concat(Within('a', 'z')).Select(static range => (range.From ^ 0x20, range.To ^ 0x20))]);
 
-    /// <summary>A .NET pattern that matches one member and can take a quantifier. .NET matches UTF-16 code units, so it needs two classes for a surrogate pair.</summary>
+    /// <summary>
+    /// A .NET pattern that matches one member and can take a quantifier. .NET matches UTF-16 code units, so it needs two classes for a surrogate pair.
+    /// </summary>
     public string ToPattern()
     {
         if (_ranges is [var (only, same)] && only == same && only < 0xD800)
@@ -80,5 +84,6 @@ internal sealed class CodePointSet
 
     private static string Range(int from, int to) => from == to ? Unit(from) : $"{Unit(from)}-{Unit(to)}";
 
-    private static string Unit(int unit) => char.IsAsciiLetterOrDigit((char)unit) ? ((char)unit).ToString() : string.Create(CultureInfo.InvariantCulture, $@"\u{unit:X4}");
+    private static string Unit(int unit) =>
+        char.IsAsciiLetterOrDigit((char)unit) ? ((char)unit).ToString() : string.Create(CultureInfo.InvariantCulture, $@"\u{unit:X4}");
 }

@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace Barnabas.Protocol.Java;
 
 /// <summary>
-/// <c>String.toUpperCase</c> and <c>toLowerCase</c> in English. Java applies Unicode's full case mapping, in which <c>ß</c> becomes <c>SS</c>, whereas .NET maps
-/// one character to one. Stateless.
+/// <c>String.toUpperCase</c> and <c>toLowerCase</c> in English. Java applies Unicode's full case mapping, in which <c>ß</c> becomes <c>SS</c>, whereas .NET
+/// maps one character to one. Stateless.
 /// </summary>
 internal static partial class JavaCase
 {
@@ -37,13 +37,15 @@ internal static partial class JavaCase
         (text.Contains('Σ') ? Word().Replace(text, WithFinalSigma) : text).Replace("\u0130", "i\u0307", StringComparison.Ordinal).ToLowerInvariant();
 
     /// <summary>A sigma has another form if it is the last letter of a word, but not the only one.</summary>
-    private static string WithFinalSigma(Match word) => word.Value.LastIndexOf('Σ') is var sigma and > 0 && HasCase(word.Value[..sigma]) && !HasCase(word.Value[(sigma + 1)..])
+    private static string WithFinalSigma(Match word) =>
+        word.Value.LastIndexOf('Σ') is var sigma and > 0 && HasCase(word.Value[..sigma]) && !HasCase(word.Value[(sigma + 1)..])
         ? $"{word.ValueSpan[..sigma]}ς{word.ValueSpan[(sigma + 1)..]}"
         : word.Value;
 
     private static bool HasCase(string text) => text.EnumerateRunes().Any(static rune => Rune.GetUnicodeCategory(rune) <= UnicodeCategory.TitlecaseLetter);
 
     /// <summary>A word as Java finds it: letters and numbers, with some punctuation between two letters or two digits.</summary>
-    [GeneratedRegex("""(?>[\p{L}\p{M}\p{N}\p{Cf}-[\u3005\u3041-\u30FE\u4E00-\u9FA5]]|(?<=[\p{L}\p{M}])[\p{Pd}\p{Pc}"'.](?=\p{L})|(?<=\p{N})["',.](?=\p{N}))+""")]
+    [GeneratedRegex(
+        """(?>[\p{L}\p{M}\p{N}\p{Cf}-[\u3005\u3041-\u30FE\u4E00-\u9FA5]]|(?<=[\p{L}\p{M}])[\p{Pd}\p{Pc}"'.](?=\p{L})|(?<=\p{N})["',.](?=\p{N}))+""")]
     private static partial Regex Word();
 }

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Barnabas.Protocol.Java;
 
 /// <summary>
-/// A regular expression with the meaning that it has in Java 17. It gives Java's result or throws; it never gives another result. Unicode's categories come from
-/// .NET's tables, which know more recent characters. Thread-safe.
+/// A regular expression with the meaning that it has in Java 17. It gives Java's result or throws; it never gives another result. Unicode's categories come
+/// from .NET's tables, which know more recent characters. Thread-safe.
 /// </summary>
 internal sealed class JavaPattern
 {
@@ -25,7 +25,9 @@ internal sealed class JavaPattern
     /// <summary>Group 1 comes first.</summary>
     public IReadOnlyList<CaptureGroup> Groups { get; }
 
-    /// <summary>The translation that matches a whole text, for APIs that take a <see cref="Regex"/>. It is exact for text without surrogates, such as topic names.</summary>
+    /// <summary>
+    /// The translation that matches a whole text, for APIs that take a <see cref="Regex"/>. It is exact for text without surrogates, such as topic names.
+    /// </summary>
     public Regex Whole { get; }
 
     /// <summary><c>Matcher.matches</c>: whether the whole text matches.</summary>
@@ -75,7 +77,8 @@ internal sealed class JavaPattern
     {
         if (text.ContainsAnyInRange('\uD800', '\uDFFF'))
         {
-            throw new JavaMatchException(@"the name has a character above U+FFFF, which needs a pattern that matches the whole name without \b or a lookbehind");
+            throw new JavaMatchException(
+                @"the name has a character above U+FFFF, which needs a pattern that matches the whole name without \b or a lookbehind");
         }
     }
 }

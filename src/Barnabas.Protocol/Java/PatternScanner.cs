@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Barnabas.Protocol.Java;
 
-/// <summary>A cursor in one of Java's regular expressions, which also reads everything that stands for a single character: literals, escapes and classes. Used once.</summary>
+/// <summary>
+/// A cursor in one of Java's regular expressions, which also reads everything that stands for a single character: literals, escapes and classes. Used once.
+/// </summary>
 internal sealed class PatternScanner(string pattern)
 {
     private const int DeepestNesting = 50;
@@ -51,7 +53,8 @@ internal sealed class PatternScanner(string pattern)
     }
 
     /// <summary>Reads a literal, an escape or a class, and returns the characters that it matches.</summary>
-    public CodePointSet ReadSet(bool ignoresCase) => Skip("[") ? ReadClass(ignoresCase) : ReadNamedClass(ignoresCase) ?? ReadRange(ignoresCase, isInClass: false);
+    public CodePointSet ReadSet(bool ignoresCase) =>
+        Skip("[") ? ReadClass(ignoresCase) : ReadNamedClass(ignoresCase) ?? ReadRange(ignoresCase, isInClass: false);
 
     private CodePointSet ReadClass(bool ignoresCase)
     {
@@ -130,7 +133,8 @@ internal sealed class PatternScanner(string pattern)
         return Rune.IsValid(value) ? value : throw Unsupported($"U+{value:X4}, half of a surrogate pair or no character at all");
     }
 
-    private int ReadLiteral() => Rest is [var high, var low, ..] && char.IsSurrogatePair(high, low) ? char.ConvertToUtf32(_text, (_position += 2) - 2) : _text[_position++];
+    private int ReadLiteral() =>
+        Rest is [var high, var low, ..] && char.IsSurrogatePair(high, low) ? char.ConvertToUtf32(_text, (_position += 2) - 2) : _text[_position++];
 
     private int ReadEscape() => (Rest.IsEmpty ? throw Invalid("a backslash at its end") : ReadLiteral()) switch
     {
@@ -155,9 +159,12 @@ internal sealed class PatternScanner(string pattern)
         ? int.Parse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
         : throw Invalid(@"\x or \u with too few hexadecimal digits");
 
-    public CodePointSet Counted(CodePointSet set) => (_ranges += set.RangeCount) <= MostRanges ? set : throw Invalid($"more than {MostRanges} characters and ranges");
+    public CodePointSet Counted(CodePointSet set) =>
+        (_ranges += set.RangeCount) <= MostRanges ? set : throw Invalid($"more than {MostRanges} characters and ranges");
 
-    /// <summary>Replaces the text between <c>\Q</c> and <c>\E</c> with escapes. Java does that before parsing too, so a quantifier applies to the last character.</summary>
+    /// <summary>
+    /// Replaces the text between <c>\Q</c> and <c>\E</c> with escapes. Java does that before parsing too, so a quantifier applies to the last character.
+    /// </summary>
     private static string WithoutQuotes(string pattern)
     {
         StringBuilder result = new();

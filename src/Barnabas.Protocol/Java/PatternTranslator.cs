@@ -18,7 +18,8 @@ internal sealed class PatternTranslator
     private const string WordAfter = @"(?=[_\p{L}\p{Nd}]|(?<=[\p{L}\p{Nd}]\p{Mn}*)\p{Mn})";
 
     /// <summary>
-    /// Always matches. .NET's optimizer merges nested loops and looks past the end of an atomic group, which can change the result; it does neither across this.
+    /// Always matches. .NET's optimizer merges nested loops and looks past the end of an atomic group, which can change the result; it does neither across
+    /// this.
     /// </summary>
     private const string Barrier = @"(?!\z.)";
 
@@ -106,7 +107,8 @@ internal sealed class PatternTranslator
             return ReadBackReference();
         }
 
-        CodePointSet set = _scanner.Skip(".") ? _scanner.Counted(CodePointSet.Of(Has('s') ? "" : Has('d') ? "\n" : LineEnds).Complement()) : _scanner.ReadSet(Has('i'));
+        CodePointSet set =
+            _scanner.Skip(".") ? _scanner.Counted(CodePointSet.Of(Has('s') ? "" : Has('d') ? "\n" : LineEnds).Complement()) : _scanner.ReadSet(Has('i'));
         return new(set.ToPattern(), CanBeEmpty: false, IsFixed: true);
     }
 

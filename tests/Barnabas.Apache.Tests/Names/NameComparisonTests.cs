@@ -8,7 +8,9 @@ using Barnabas.Protocol.Tests.Java;
 
 namespace Barnabas.Apache.Tests.Names;
 
-/// <summary>Patterns, mapping rules and subjects, evaluated by Java with Apache Kafka's classes and by us. We may refuse, but must never give another result.</summary>
+/// <summary>
+/// Patterns, mapping rules and subjects, evaluated by Java with Apache Kafka's classes and by us. We may refuse, but must never give another result.
+/// </summary>
 public sealed class NameComparisonTests
 {
     private const string NoName = "!";
@@ -28,7 +30,8 @@ public sealed class NameComparisonTests
 
     private static async Task CheckTableAsync(ApacheProgram java)
     {
-        foreach (var (pattern, replacement, text, matches, replaced) in ((IEnumerable<TheoryDataRow<string, string, string, bool, string>>)PatternCases.All).Select(row => row.Data))
+        foreach (var (pattern, replacement, text, matches, replaced) in
+            ((IEnumerable<TheoryDataRow<string, string, string, bool, string>>)PatternCases.All).Select(row => row.Data))
         {
             string theirs = Assert.Single(await AskAsync(java, "pattern", pattern, replacement, [text]));
             Assert.True(theirs.StartsWith(matches ? "true " : "false ", StringComparison.Ordinal) && theirs.EndsWith($" {replaced}", StringComparison.Ordinal), $"{pattern}: {theirs}");
@@ -64,7 +67,8 @@ public sealed class NameComparisonTests
         string Pattern() => random.Pick(random.Pattern(), "(.*)", "(?<n>a+)(.*)", "a", "[ab]");
         string Replacement() => random.Several(0, 2, () => random.Pick(Replacements));
         string Case() => random.Pick("", "", "", "L", "U", "L", "U", "l");
-        string TlsRule() => random.Pick("DEFAULT", "", $"RULE:{Pattern()}/{Replacement()}/{Case()}", $"RULE:{Pattern()}/{Replacement()}/") + random.Pick(",", " , ", ",\n", "");
+        string TlsRule() =>
+            random.Pick("DEFAULT", "", $"RULE:{Pattern()}/{Replacement()}/{Case()}", $"RULE:{Pattern()}/{Replacement()}/") + random.Pick(",", " , ", ",\n", "");
         string Principal() => $"c{random.Text()}{random.Pick("", "", "/host")}@{random.Pick("HOME", "OTHER")}";
 
         // The prefix keeps the name from becoming empty, which only Apache Kafka accepts.
@@ -84,12 +88,15 @@ public sealed class NameComparisonTests
     /// <summary>A common name of four bytes, in each of ASN.1's string types.</summary>
     private static async Task CompareSubjectsAsync(ApacheProgram java)
     {
-        string[] subjects = [.. from tag in "0c 12 13 14 16 1a 1b 1c 1e".Split(' ') from value in "006100e4 61c3bc20 232c003d".Split(' ') select $"300f310d300b0603550403{tag}04{value}"];
-        Assert.Equal(await AskAsync(java, "subject", "", "", subjects), subjects.Select(subject => DistinguishedName.Format(new(Convert.FromHexString(subject)))));
+        string[] subjects = [.. from tag in
+            "0c 12 13 14 16 1a 1b 1c 1e".Split(' ') from value in "006100e4 61c3bc20 232c003d".Split(' ') select $"300f310d300b0603550403{tag}04{value}"];
+        Assert.Equal(
+            await AskAsync(java, "subject", "", "", subjects), subjects.Select(subject => DistinguishedName.Format(new(Convert.FromHexString(subject)))));
     }
 
     private static async Task CompareAsync(
-        ApacheProgram java, string kind, int rounds, Func<(string, string)> nextSettings, Func<string> nextName, Func<string, string, Func<string, string>> compile)
+        ApacheProgram java, string kind, int rounds, Func<(string, string)> nextSettings, Func<string> nextName,
+            Func<string, string, Func<string, string>> compile)
     {
         int compared = 0;
         for (int round = 0; round < rounds; round++)
@@ -131,7 +138,8 @@ public sealed class NameComparisonTests
 
     private static async Task<string[]> AskAsync(ApacheProgram java, string kind, string first, string second, string[] names)
     {
-        string answer = await java.AskAsync(string.Concat(new[] { kind, first, second }.Concat(names).Select(field => $"{Convert.ToBase64String(Encoding.UTF8.GetBytes(field))},")));
+        string answer = await java.AskAsync(
+            string.Concat(new[] { kind, first, second }.Concat(names).Select(field => $"{Convert.ToBase64String(Encoding.UTF8.GetBytes(field))},")));
         return [.. answer.Split(',').SkipLast(1).Select(field => Encoding.UTF8.GetString(Convert.FromBase64String(field)))];
     }
 }

@@ -60,7 +60,8 @@ public sealed class TokenValidationTests : IDisposable
     [InlineData(",'use':'sig','key_ops':['sign','verify']", "User:admin")]
     [InlineData(",'use':'enc'", "is not for signatures")]
     [InlineData(",'key_ops':['encrypt']", "is not for verifying")]
-    public async Task A_key_must_be_meant_for_verifying(string purpose, string verdict) => Assert.Contains(verdict, await VerdictAsync(Header, Claims, purpose));
+    public async Task A_key_must_be_meant_for_verifying(string purpose, string verdict) =>
+        Assert.Contains(verdict, await VerdictAsync(Header, Claims, purpose));
 
     [Fact]
     public async Task A_weak_key_is_refused()
@@ -79,7 +80,8 @@ public sealed class TokenValidationTests : IDisposable
     [InlineData("'sub':['admin'],'scope':['a','b']", "the token's sub claim is not a string")]
     public async Task An_unsigned_token_is_read_as_in_Kafka(string claims, string verdict)
     {
-        UnsignedTokenValidator validator = new(JaasParser.ParseProperty("Module required unsecuredValidatorRequiredScope=\"a b\";", "key"), TimeProvider.System);
+        UnsignedTokenValidator validator =
+            new(JaasParser.ParseProperty("Module required unsecuredValidatorRequiredScope=\"a b\";", "key"), TimeProvider.System);
 
         Assert.Equal(verdict, Describe(await validator.ValidateAsync($"{Encode("'alg':'none'")}.{Encode($"{Times},{claims}")}.")));
     }

@@ -2,7 +2,9 @@ using static Barnabas.Interop.Tests.Sasl.KeyDistributionCenter;
 
 namespace Barnabas.Interop.Tests.Sasl;
 
-/// <summary>The default realm decides about the rule DEFAULT and about principals without a realm. It holds for a whole process, so each test starts its own broker.</summary>
+/// <summary>
+/// The default realm decides about the rule DEFAULT and about principals without a realm. It holds for a whole process, so each test starts its own broker.
+/// </summary>
 public sealed class DefaultRealmTests
 {
     [Fact]
@@ -47,7 +49,8 @@ public sealed class DefaultRealmTests
         await broker.StartAsync();
 
         string file = Path.Combine(broker.Directory, "alice.properties");
-        File.WriteAllLines(file, ["security.protocol=SASL_PLAINTEXT", "sasl.kerberos.service.name=kafka", $"sasl.jaas.config={Entry(kdc.UserKeytab, "alice")}"]);
+        File.WriteAllLines(
+            file, ["security.protocol=SASL_PLAINTEXT", "sasl.kerberos.service.name=kafka", $"sasl.jaas.config={Entry(kdc.UserKeytab, "alice")}"]);
         string[] arguments = ["topics", "--list", "--bootstrap-server", $"localhost:{port}", "--command-config", file];
         return (await Tool.RunAsync(BrokerProcess.Executable(), arguments, environment: kdc.Environment), broker.Log);
     }

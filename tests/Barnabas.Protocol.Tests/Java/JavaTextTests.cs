@@ -22,5 +22,6 @@ public sealed class JavaTextTests
     [InlineData("Straße", "straße", "STRASSE")]
     [InlineData("İı", "i\u0307ı", "İI")]
     [InlineData("ΣΟΦΟΣ Σ", "σοφος σ", "ΣΟΦΟΣ Σ")]
-    public void Case_follows_the_full_mapping(string text, string lower, string upper) => Assert.Equal((lower, upper), (JavaCase.ToLower(text), JavaCase.ToUpper(text)));
+    public void Case_follows_the_full_mapping(string text, string lower, string upper) =>
+        Assert.Equal((lower, upper), (JavaCase.ToLower(text), JavaCase.ToUpper(text)));
 }

@@ -6,7 +6,8 @@ namespace Barnabas.Broker.Authentication.Kerberos;
 
 /// <summary>
 /// Maps a Kerberos principal, <c>name[/host]@REALM</c>, to a user by the first rule that applies. A rule is <c>DEFAULT</c> or
-/// <c>RULE:[parts:format](filter)s/pattern/replacement/g/L</c>, where everything after the brackets is optional. Patterns, replacements and case are Java's. Immutable.
+/// <c>RULE:[parts:format](filter)s/pattern/replacement/g/L</c>, where everything after the brackets is optional. Patterns, replacements and case are Java's.
+/// Immutable.
 /// </summary>
 /// <param name="rules">The items of <see cref="RulesKey"/>.</param>
 /// <param name="defaultRealm">The only realm to which <c>DEFAULT</c> applies.</param>
@@ -15,7 +16,8 @@ internal sealed partial class KerberosNames(IEnumerable<string> rules, string de
     public const string RulesKey = "sasl.kerberos.principal.to.local.rules";
 
     /// <summary>Each takes the realm followed by the parts of the name, and returns null if it does not apply.</summary>
-    private readonly Func<string[], string?>[] _rules = [.. rules.Select(rule => rule == "DEFAULT" ? parts => parts[0] == defaultRealm ? parts[1] : null : Parse(rule))];
+    private readonly Func<string[], string?>[] _rules =
+        [.. rules.Select(rule => rule == "DEFAULT" ? parts => parts[0] == defaultRealm ? parts[1] : null : Parse(rule))];
 
     /// <summary>Returns null if no rule applies, or if the result is not a simple name.</summary>
     /// <exception cref="JavaMatchException">A rule could not be evaluated.</exception>
@@ -70,9 +72,11 @@ internal sealed partial class KerberosNames(IEnumerable<string> rules, string de
         };
     }
 
-    private static int Number(Group digits) => JavaText.TryParse(digits.Value, out int number) ? number : throw new FormatException("it has a '[' or '$' without a valid number");
+    private static int Number(Group digits) =>
+        JavaText.TryParse(digits.Value, out int number) ? number : throw new FormatException("it has a '[' or '$' without a valid number");
 
-    [GeneratedRegex(@"\ARULE:\[(?<count>[0-9]*):(?<format>[^\]]*)\](?:\((?<filter>[^)]*)\))?(?:s/(?<pattern>[^/]*)/(?<replacement>[^/]*)/(?<all>g)?)?/?(?<case>[LU])?\z")]
+    [GeneratedRegex(
+        @"\ARULE:\[(?<count>[0-9]*):(?<format>[^\]]*)\](?:\((?<filter>[^)]*)\))?(?:s/(?<pattern>[^/]*)/(?<replacement>[^/]*)/(?<all>g)?)?/?(?<case>[LU])?\z")]
     private static partial Regex Rule();
 
     [GeneratedRegex(@"\$([0-9]*)")]

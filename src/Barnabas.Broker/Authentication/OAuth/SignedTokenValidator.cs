@@ -39,14 +39,16 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
 
         if (header["alg"] is not { } algorithm || !Algorithms.Contains(algorithm))
         {
-            return LoginStep.Refused.Openly($"the token's algorithm is {TokenForm.Quote(header["alg"])}, but the broker verifies only {string.Join(", ", Algorithms)}");
+            return LoginStep.Refused.Openly(
+                $"the token's algorithm is {TokenForm.Quote(header["alg"])}, but the broker verifies only {string.Join(", ", Algorithms)}");
         }
 
         string? id = header["kid"];
         SigningKey[] named = Array.FindAll(await keys.GetAsync(id).ConfigureAwait(false), key => id is null || key.Id == id);
         SecurityKey[] usable = [.. named.Where(key => key.FaultFor(algorithm) is null).SelectMany(static key => key.Forms)];
         return usable.Length > 0 ? await VerifyAsync(token, claims, usable).ConfigureAwait(false)
-            : named is [var key, ..] ? LoginStep.Refused.Openly($"the key {TokenForm.Quote(key.Id)} at the broker's {SigningKeys.UrlKey} {key.FaultFor(algorithm)}")
+            : named is [var key, ..] ? LoginStep.Refused.Openly(
+                $"the key {TokenForm.Quote(key.Id)} at the broker's {SigningKeys.UrlKey} {key.FaultFor(algorithm)}")
             : LoginStep.Refused.Openly($"the token is not signed by a key at the broker's {SigningKeys.UrlKey}, which has no key {TokenForm.Quote(id)}");
     }
 

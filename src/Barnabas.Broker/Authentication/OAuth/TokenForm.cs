@@ -23,7 +23,8 @@ internal static class TokenForm
         : null;
 
     /// <summary>A part of a token, for a message. Strangers choose it, so it must neither forge lines of the log nor fill it.</summary>
-    public static string Quote(string? text) => $"'{string.Concat((text ?? "").Take(LongestQuote).Select(static letter => letter is >= ' ' and <= '~' ? letter : '?'))}'";
+    public static string Quote(string? text) =>
+        $"'{string.Concat((text ?? "").Take(LongestQuote).Select(static letter => letter is >= ' ' and <= '~' ? letter : '?'))}'";
 
     private static string? OtherThan(JsonValueKind expected, JsonClaims part, params string[] names) =>
         Array.Find(names, name => part.KindOf(name) is not (JsonValueKind.Undefined or JsonValueKind.Null) and var kind && kind != expected);

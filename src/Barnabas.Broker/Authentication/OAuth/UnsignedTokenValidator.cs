@@ -10,7 +10,8 @@ internal sealed class UnsignedTokenValidator(JaasEntry jaas, TimeProvider time)
 {
     private const string SkewOption = "unsecuredValidatorAllowableClockSkewMs";
 
-    private readonly ClaimRules _rules = new(Option(jaas, "unsecuredValidatorPrincipalClaimName") ?? "sub", SkewOf(jaas), $"{SkewOption} in the broker's JAAS entry");
+    private readonly ClaimRules _rules =
+        new(Option(jaas, "unsecuredValidatorPrincipalClaimName") ?? "sub", SkewOf(jaas), $"{SkewOption} in the broker's JAAS entry");
     private readonly string _scopeClaim = Option(jaas, "unsecuredValidatorScopeClaimName") ?? "scope";
     private readonly string[] _requiredScopes = JavaText.Items(jaas["unsecuredValidatorRequiredScope"], ' ');
 

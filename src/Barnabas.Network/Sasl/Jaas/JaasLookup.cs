@@ -32,7 +32,9 @@ internal static class JaasLookup
             ?? throw new SettingException($"{first.Source} names {first.Module}, but the mechanism is {mechanism}: use {module}, or set the mechanism that you mean.");
     }
 
-    /// <summary>Returns the entry in the text, else those of the first section that the file has, else none. The parameters are those of <see cref="Find"/>.</summary>
+    /// <summary>
+    /// Returns the entry in the text, else those of the first section that the file has, else none. The parameters are those of <see cref="Find"/>.
+    /// </summary>
     /// <exception cref="SettingException">The text or file is malformed, or names a module that is ruled out.</exception>
     public static List<JaasEntry> FindAll(string key, string? text, SystemProperties properties, params string[] sections)
     {

@@ -27,7 +27,9 @@ internal sealed class JaasScanner(string text, string source)
         _ => null,
     };
 
-    /// <summary>Like <see cref="TakeText"/>, for the name or value of an option. Java would make a no-break space after a word a part of that name or secret.</summary>
+    /// <summary>
+    /// Like <see cref="TakeText"/>, for the name or value of an option. Java would make a no-break space after a word a part of that name or secret.
+    /// </summary>
     public string? TakeOptionText()
     {
         bool isWord = Peek() is { } first && StartsWord(first);

@@ -44,7 +44,8 @@ internal static class KerberosSetup
     }
 
     /// <summary>The realm that <c>KAFKA_OPTS</c> or else krb5.conf names as the default; null if there is none. Call <see cref="Prepare"/> first.</summary>
-    public static string? DefaultRealm(SaslSettings settings) => settings.Properties[RealmProperty] ?? (OperatingSystem.IsLinux() ? MitKerberos.DefaultRealm() : null);
+    public static string? DefaultRealm(SaslSettings settings) =>
+        settings.Properties[RealmProperty] ?? (OperatingSystem.IsLinux() ? MitKerberos.DefaultRealm() : null);
 
     private static void RequireReadable(string path, string setting)
     {
