@@ -40,7 +40,8 @@ internal static class ProtectiveSettings
         }
 
         if (layers[ControlPlaneKey] is string name && configuration.OfListener(name.ToUpperInvariant()).Protocol is var asked
-            && configuration.OfListener(configuration.InterBrokerListenerName).Protocol is var used && ((asked.HasTls && !used.HasTls) || (asked.HasSasl && !used.HasSasl)))
+            && configuration.OfListener(configuration.InterBrokerListenerName).Protocol is var used
+                && ((asked.HasTls && !used.HasTls) || (asked.HasSasl && !used.HasSasl)))
         {
             yield return $"{ControlPlaneKey} is {name}, but the controller would use the less protected listener {configuration.InterBrokerListenerName}. "
                 + $"Remove the key, and consider inter.broker.listener.name={name}.";

@@ -11,7 +11,8 @@ internal static partial class SecretText
     /// Hides the credentials in a URL, and the rest of the text from where a secret begins. A stray backslash or a lost line break makes the next setting part of
     /// a value.
     /// </summary>
-    public static string Redact(string text) => text.AsSpan().ContainsAny("@=") || text.Contains("-----", StringComparison.Ordinal) ? Secret().Replace(text, Hidden) : text;
+    public static string Redact(string text) =>
+        text.AsSpan().ContainsAny("@=") || text.Contains("-----", StringComparison.Ordinal) ? Secret().Replace(text, Hidden) : text;
 
     [GeneratedRegex(
         """

@@ -59,6 +59,7 @@ internal static partial class UnknownKeys
     }
 
     /// <summary>Matches <c>my.own_key</c>, <c>MY_KEY</c> and <c>preAllocSize</c>, but practically never Base64.</summary>
-    [GeneratedRegex(@"\A([A-Za-z][A-Za-z0-9_-]{0,39}(\.[A-Za-z0-9_-]{0,40})+|[A-Z]+(_[A-Z0-9]+)+|[a-z]+([_-][a-z0-9]+)+|[A-Z]?[a-z]{2,}([A-Z][a-z]+)+)\z", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"\A([A-Za-z][A-Za-z0-9_-]{0,39}(\.[A-Za-z0-9_-]{0,40})+|[A-Z]+(_[A-Z0-9]+)+|[a-z]+([_-][a-z0-9]+)+|[A-Z]?[a-z]{2,}([A-Z][a-z]+)+)\z",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex SeveralWords();
 }

@@ -26,7 +26,8 @@ internal static class DeclaredSize
 
     /// <summary>RFC 1952: the last four bytes. An impossible value means that other bytes follow the stream, which decoders ignore.</summary>
     private static ulong OfGzip(ReadOnlySpan<byte> body) =>
-        body.Length >= sizeof(uint) && BinaryPrimitives.ReadUInt32LittleEndian(body[^sizeof(uint)..]) is var size && size <= (long)body.Length * LargestDeflateRatio ? size : 0;
+        body.Length >= sizeof(uint)
+            && BinaryPrimitives.ReadUInt32LittleEndian(body[^sizeof(uint)..]) is var size && size <= (long)body.Length * LargestDeflateRatio ? size : 0;
 
     /// <summary>RFC 8878: the descriptor after the magic number says where the size is and how wide.</summary>
     private static ulong OfZstd(ReadOnlySpan<byte> body)

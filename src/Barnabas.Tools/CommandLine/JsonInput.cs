@@ -16,7 +16,8 @@ internal readonly struct JsonInput(JsonElement element, string place)
 
     public string Place => place.Length == 0 ? "the top level" : place;
 
-    private string Quoted => string.Join(' ', element.GetRawText().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)) is var text && text.Length > LongestQuote
+    private string Quoted =>
+        string.Join(' ', element.GetRawText().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)) is var text && text.Length > LongestQuote
         ? text[..LongestQuote] + "..."
         : text;
 

@@ -20,8 +20,10 @@ public sealed class HiddenSecretTests
 
             ConfigurationLog.WarnOfKeysWithoutEffect(log, configuration);
 
-            Assert.Matches(@"effect: listners, log.retension.hours, \d+ not shown because they may be parts of a secret \(the first follows ssl.keystore.key;", Assert.Single(log.Texts));
-            Assert.Equal(["listners", "log.retension.hours"], configuration.Describe().Where(static entry => entry.Type == ConfigType.Unknown).Select(static entry => entry.Name));
+            Assert.Matches(@"effect: listners, log.retension.hours, \d+ not shown because they may be parts of a secret \(the first follows ssl.keystore.key;",
+                Assert.Single(log.Texts));
+            Assert.Equal(["listners", "log.retension.hours"],
+                configuration.Describe().Where(static entry => entry.Type == ConfigType.Unknown).Select(static entry => entry.Name));
         }
     }
 

@@ -16,7 +16,8 @@ public sealed class HttpPortTests : IAsyncLifetime
     private readonly List<Socket> _sockets = [];
     private HttpPort _port = null!;
 
-    public async ValueTask InitializeAsync() => _port = await HttpPort.OpenAsync(HttpAddress.Parse("127.0.0.1:0"), null, ServeAsync, _time, NullLoggerFactory.Instance);
+    public async ValueTask InitializeAsync() =>
+        _port = await HttpPort.OpenAsync(HttpAddress.Parse("127.0.0.1:0"), null, ServeAsync, _time, NullLoggerFactory.Instance);
 
     public async ValueTask DisposeAsync()
     {

@@ -88,7 +88,9 @@ internal abstract class PatternNode(long size)
         }
     }
 
-    /// <summary>The required copies, then the optional ones, each after a fork to the end. Without an upper limit, a fork leads back to the last copy.</summary>
+    /// <summary>
+    /// The required copies, then the optional ones, each after a fork to the end. Without an upper limit, a fork leads back to the last copy.
+    /// </summary>
     private sealed class Repetition(PatternNode part, int from, int to)
         : PatternNode((from * part.Size) + (OptionalCopies(from, to) * (part.Size + 1)) + (to < 0 ? 1 : 0))
     {
