@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Runtime.Versioning;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Barnabas.Network.Security;
@@ -31,6 +32,7 @@ public sealed class TlsOfferTests : IDisposable
     }
 
     [Fact]
+    [UnsupportedOSPlatform("windows")]
     public void Signal_and_suites_that_java_disables_are_skipped()
     {
         string list = $"{Old}, TLS_EMPTY_RENEGOTIATION_INFO_SCSV,SSL_RSA_WITH_3DES_EDE_CBC_SHA,TLS_RSA_WITH_NULL_SHA256,TLS_DH_anon_WITH_AES_128_GCM_SHA256";
