@@ -25,7 +25,7 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
     /// <exception cref="TimeoutException">The state was not reached. The message contains the last one seen.</exception>
     public async Task<T> UntilAsync<T>(Func<CancellationToken, Task<(bool IsThere, T Seen)>> look, Func<T, string> show, TimeSpan? bound, string what)
     {
-        TimeSpan patience = bound ?? DefaultBound;
+        TimeSpan timeout = bound ?? DefaultBound;
         using var end = new CancellationTokenSource(DefaultBound, TimeProvider.System);
         string last = "nothing";
         try
@@ -43,7 +43,7 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
                 if (isFirst)
                 {
                     // However short the limit is, the state has been checked once.
-                    end.CancelAfter(patience);
+                    end.CancelAfter(timeout);
                 }
 
                 await Task.WhenAny(next, Task.Delay(Period, TimeProvider.System, end.Token)).ConfigureAwait(false);
@@ -52,7 +52,7 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
         }
         catch (OperationCanceledException e) when (end.IsCancellationRequested)
         {
-            throw new TimeoutException($"After {patience}, still not: {what}. Seen last: {last}.", e);
+            throw new TimeoutException($"Timed out after {timeout.TotalSeconds:0.###} s waiting until {what}. Seen last: {last}.", e);
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
         },
         static found => found is null ? "no such group" : $"{found.State}, members {string.Join(", ", found.Members.Select(Show))}",
         bound,
-        $"group {group} settled{(members is { } count ? $" with {count} members" : "")}");
+        $"group {group} has settled{(members is { } count ? $" with {count} members" : "")}");
 
     public async Task<ImmutableDictionary<TopicPartition, long>> ConsumedAsync(string group, string topic, TimeSpan? bound) => (await UntilAsync<ImmutableDictionary<TopicPartition, long>?>(
         async cancellation =>

@@ -106,7 +106,7 @@ public sealed class ClusterHookTests
         await using var kafka = await KafkaCluster.StartAsync();
         Assert.Null(await kafka.GroupSettledAsync("nobody", 0));
         var late = await Assert.ThrowsAsync<TimeoutException>(() => kafka.GroupSettledAsync("nobody", 2, TimeSpan.FromMilliseconds(200)));
-        Assert.Contains("group nobody settled with 2 members", late.Message);
+        Assert.Contains("group nobody has settled with 2 members", late.Message);
         Assert.Contains("no such group", late.Message);
     }
 
