@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Monitoring;
@@ -66,7 +67,7 @@ public sealed class KafkaBroker : IAsyncDisposable
     public static async Task<KafkaBroker> StartAsync(BrokerOptions options, CancellationToken cancellation = default)
     {
         options = options with { Logging = LoggerLevels.Of(options.Logging) };
-        var logger = options.Logging.CreateLogger<KafkaBroker>();
+        var logger = options.Logging.CreateLogger(BrokerLog.Name);
         BrokerLog.Starting(logger, BuildVersion.Current, RuntimeInformation.FrameworkDescription, RuntimeInformation.RuntimeIdentifier);
         long began = options.Time.GetTimestamp();
         var parts = await BrokerParts.StartAsync(options, cancellation).ConfigureAwait(false);

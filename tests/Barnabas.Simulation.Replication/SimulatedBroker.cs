@@ -1,7 +1,5 @@
-using Barnabas.Broker.Membership;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
-using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 

@@ -1,5 +1,4 @@
-using Barnabas.Broker.Cluster;
-using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;

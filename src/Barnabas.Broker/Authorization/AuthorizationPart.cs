@@ -1,4 +1,4 @@
-using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
 using Microsoft.Extensions.Logging;

@@ -9,23 +9,17 @@ namespace Barnabas.Broker.Authorization;
 /// <param name="settings">Super users and the default.</param>
 /// <param name="image">Returns the metadata, or null until it is loaded.</param>
 /// <param name="audit">The logger named <see cref="AuditLog.Name"/>.</param>
-internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage?> image, ILogger audit)
+internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage?> image, ILogger audit) : IAuthorizer
 {
     /// <summary>For each request. A small one can name very many resources, and must not fill the log.</summary>
     private const int LoggedRefusals = 100;
 
     private bool _hasWarned;
 
-    /// <summary>For requests that give topics by id, whereas ACLs know them by name.</summary>
     public TopicsImage Topics => image()?.Topics ?? TopicsImage.Empty;
 
     public bool IsSuperUser(ClientConnection client) => settings.SuperUsers.Contains(client.PrincipalText);
 
-    /// <param name="context">The request.</param>
-    /// <param name="right">What it needs.</param>
-    /// <param name="name">The resource.</param>
-    /// <param name="isProbe">Whether the request succeeds either way, so that a refusal is not worth an operator's attention.</param>
-    /// <exception cref="ConnectionRefusedException">The ACLs are not loaded yet. An authorization error would make the client give up instead of trying again.</exception>
     public bool Allows(RequestContext context, Right right, string name, bool isProbe)
     {
         var client = context.Connection;
@@ -47,7 +41,7 @@ internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage
         return isAllowed;
     }
 
-    /// <summary>Whether there is or could be a topic that the client may write to. The empty name stands for topics without ACLs of their own.</summary>
+    /// <summary>The empty name stands for topics without ACLs of their own.</summary>
     public bool AllowsWritingSomeTopic(RequestContext context) =>
         Allows(context, Right.WriteTopic, "", isProbe: true) || AclQuery.WritesSomeTopic(image()!.Acls.Index, context.Connection.PrincipalText, context.Connection.Host);
 

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Authorization;
@@ -10,7 +11,7 @@ namespace Barnabas.Broker.Authorization;
 /// <param name="EarlyListeners">early.start.listeners</param>
 internal sealed record AuthorizerSettings(HashSet<string> SuperUsers, bool AllowsWithoutAcl, HashSet<string> EarlyListeners)
 {
-    public const string StandardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+    public const string StandardAuthorizer = IAuthorizer.StandardName;
 
     /// <summary>The authorizer of ZooKeeper mode, which has the same rules.</summary>
     private const string AclAuthorizer = "kafka.security.authorizer.AclAuthorizer";

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Monitoring;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Raft.Consensus;

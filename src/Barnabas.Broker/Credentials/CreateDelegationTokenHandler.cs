@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
-using Barnabas.Broker.Authorization;
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Security;

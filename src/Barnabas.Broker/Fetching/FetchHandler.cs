@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using Barnabas.Broker.Authorization;
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Listeners;
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Messages;

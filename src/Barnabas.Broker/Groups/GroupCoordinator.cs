@@ -1,6 +1,5 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Coordinators;
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Runtime;

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Metrics;
+using Barnabas.Broker.Peers;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Groups;

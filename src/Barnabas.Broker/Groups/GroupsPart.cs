@@ -1,8 +1,9 @@
 using Barnabas.Broker.History;
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
 using Microsoft.Extensions.Logging;
 
@@ -48,7 +49,7 @@ internal sealed class GroupsPart : NodePart
     {
         if (_node.Configuration.IsBroker)
         {
-            new GroupMetrics(Coordinator, _lag, _node.Time, _node.Logging.CreateLogger<NodeMonitor>()).Declare(instruments);
+            new GroupMetrics(Coordinator, _lag, _node.Time, _node.Logging.CreateLogger<GroupMetrics>()).Declare(instruments);
         }
     }
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Barnabas.Broker.Replication;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
@@ -45,18 +44,6 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
         if (producerId >= 0)
         {
             Of(HistoryKind.Producer).Add($"{producerId}", -1, Now(text) with { Topic = id.Topic, Partition = id.Partition }, $"{id} {error}");
-        }
-    }
-
-    /// <summary>Notes how far behind the followers are that a leader has just proposed to remove from the ISR.</summary>
-    public void OnProposed(TopicPartition id, LeaderState leader, long maxLagMs)
-    {
-        foreach (var follower in leader.Leaving)
-        {
-            string trouble = follower.End == Follower.Unknown ? "has not fetched from this leader"
-                : follower.CaughtUpMs == Follower.Never ? "has never caught up with this leader"
-                : $"is {(time.MonotonicMs - follower.CaughtUpMs) / 1000} s behind, at offset {follower.End} of {leader.End}";
-            Add(id, $"asks to shrink the ISR because follower {follower.BrokerId} {trouble} (replica.lag.time.max.ms is {maxLagMs})", $"follower {follower.BrokerId}");
         }
     }
 

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;

@@ -3,9 +3,9 @@ using System.Runtime.ExceptionServices;
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
-using Barnabas.Broker.Configs;
-using Barnabas.Broker.Coordinators;
 using Barnabas.Broker.Credentials;
+using Barnabas.Broker.Discovery;
+using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Listeners;
@@ -13,6 +13,7 @@ using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Membership;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Modes;
 using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
@@ -31,7 +32,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Lifecycle;
 
-/// <summary>The list of a node's parts. To add a feature, add its <see cref="NodePart"/> after the parts that it uses. Owned by its <see cref="KafkaBroker"/>.</summary>
+/// <summary>The list of a node's parts. To add a feature, add its <see cref="NodePart"/> after the parts that it uses.</summary>
 internal sealed class BrokerParts
 {
     private readonly ListenersPart _controllers;
@@ -49,7 +50,7 @@ internal sealed class BrokerParts
         var quotas = parts.Add(new QuotasPart(node, metadata.Image));
         var topics = parts.Add(new TopicsPart(node, metadata));
         var replication = parts.Add(new ReplicationPart(node, links, storage, metadata));
-        var cluster = parts.Add(new ClusterPart(node, links, metadata));
+        var cluster = parts.Add(new DiscoveryPart(node, links, metadata));
         var requests = new RequestMetrics(node.Instruments, replication.Traffic, node.Time);
         _controllers = parts.Add(new ListenersPart(node, isOfController: true, tls, authentication.Sasl, () => Dispatcher(Handlers!.Controller, null)));
         var following = parts.Add(new FollowingPart(node, metadata.Source));

@@ -1,9 +1,12 @@
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.History;
-using Barnabas.Broker.Listeners;
+using Barnabas.Broker.Hosting;
+using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Peers;
 using Barnabas.Broker.Replication;
+using Barnabas.Broker.Tls;
 using Barnabas.Broker.ZooKeeperMode.Membership;
 using Barnabas.Raft.Log;
 using Barnabas.Storage;
@@ -23,7 +26,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
 
     public static async Task<NodeSetup> RunAsync(BrokerOptions options, CancellationToken cancellation)
     {
-        var logger = options.Logging.CreateLogger<KafkaBroker>();
+        var logger = options.Logging.CreateLogger(BrokerLog.Name);
         Check(options, logger);
         PreparedNode? prepared = null;
         if (options.Configuration.ZooKeeper.IsMode)

@@ -1,8 +1,9 @@
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
+using Barnabas.Broker.Tls;
 using Barnabas.Network.Serving;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
@@ -27,7 +28,7 @@ internal sealed class MaintenancePart : NodePart
 
     public override Task StartAsync(CancellationToken cancellation)
     {
-        var logger = _node.Logging.CreateLogger<KafkaBroker>();
+        var logger = _node.Logging.CreateLogger(BrokerLog.Name);
         _loop = new(_storage.Logs, CheckAsync, _node.Configuration.ReplicaHighWatermarkCheckpointIntervalMs, _node.Threads, _node.Time, logger);
         _loop.Start();
         if (_node.Configuration.LogCleanerEnable)

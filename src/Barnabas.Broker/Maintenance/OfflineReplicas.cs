@@ -1,5 +1,7 @@
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Replication;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker.Maintenance;

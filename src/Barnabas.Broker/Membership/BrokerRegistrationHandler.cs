@@ -1,4 +1,5 @@
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Cluster;
-using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Hosting;
+using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Microsoft.Extensions.Logging;
 
@@ -28,7 +29,7 @@ internal sealed class FollowingPart(NodeContext node, INodeMetadata metadata) : 
         }
         catch (ControllerUnavailableException failure)
         {
-            BrokerLog.ShutdownIncomplete(node.Logging.CreateLogger<KafkaBroker>(), failure.Message);
+            BrokerLog.ShutdownIncomplete(node.Logging.CreateLogger(BrokerLog.Name), failure.Message);
         }
 
         _hasLeft = true;

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Metadata;

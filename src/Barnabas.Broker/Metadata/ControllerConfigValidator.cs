@@ -1,7 +1,5 @@
 using System.ComponentModel;
-using Barnabas.Broker.Configs;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.ZooKeeperMode.Store;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Configs;

@@ -1,8 +1,7 @@
 using Barnabas.Broker.Cluster;
-using Barnabas.Broker.Quorum;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Requests;
-using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Topics;
 using Barnabas.Metadata.Features;

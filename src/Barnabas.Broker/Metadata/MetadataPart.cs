@@ -1,8 +1,8 @@
-using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.LogDirs;
-using Barnabas.Broker.Membership;
-using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Microsoft.Extensions.Logging;
@@ -21,7 +21,7 @@ internal sealed class MetadataPart : NodePart
     public MetadataPart(NodeContext node, StoragePart storage, INodeMetadata source, Guid incarnation)
     {
         (_node, _storage, Source) = (node, storage, source);
-        _logger = node.Logging.CreateLogger<KafkaBroker>();
+        _logger = node.Logging.CreateLogger(BrokerLog.Name);
         _metrics = new(node.Id, source);
         Image = () => source.Image;
         Own = new(node.Id, incarnation, node.Fail);

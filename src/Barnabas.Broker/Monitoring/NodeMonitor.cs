@@ -1,7 +1,8 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.History;
-using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Listeners;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 
 namespace Barnabas.Broker.Monitoring;

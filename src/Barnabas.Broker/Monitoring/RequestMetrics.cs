@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using Barnabas.Broker.Metrics;
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -7,7 +9,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Monitoring;
 
 /// <summary>Kafka's RequestMetrics. No label holds text that a client chose. Thread-safe.</summary>
-internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics traffic, TimeProvider time)
+internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics traffic, TimeProvider time) : IRequestObserver
 {
     private const string Prefix = "kafka.network.requestmetrics.";
 
@@ -21,7 +23,6 @@ internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics tra
         tags: null,
         new() { HistogramBucketBoundaries = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000, 30_000] });
 
-    /// <summary>Returns the timestamp for <see cref="OnAnswered"/>, or null if nobody listens.</summary>
     public long? Begin() => _requests.Enabled || _time.Enabled || _errors.Enabled || _throttled.Enabled || traffic.CountsFetches ? time.GetTimestamp() : null;
 
     public void OnAnswered(RequestContext context, IResponse? response, long began)

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
@@ -304,7 +303,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
                     proposal = leading.Propose(_highWatermark, context.Time.MonotonicMs, context.MaxLagMs, context.ActiveEpochOf, selfEpoch);
                     if (proposal is not null)
                     {
-                        context.History?.OnProposed(partition.Id, leading, context.MaxLagMs);
+                        context.History?.OnProposed(partition.Id, leading, context.Time.MonotonicMs, context.MaxLagMs);
                     }
                 }
             }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Broker.Replication;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker.Partitions;

@@ -3,7 +3,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.History;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Metrics;
 using Barnabas.Metadata.Images;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;

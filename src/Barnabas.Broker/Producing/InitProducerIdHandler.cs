@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Transactions;
 using Barnabas.Coordination.Transactions;

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
-using Barnabas.Broker.Authorization;
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Transactions;

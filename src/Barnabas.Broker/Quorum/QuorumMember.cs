@@ -1,5 +1,7 @@
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
 using Barnabas.Network.Connecting;
 using Barnabas.Raft.Consensus;

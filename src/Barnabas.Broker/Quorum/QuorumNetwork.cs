@@ -1,3 +1,4 @@
+using Barnabas.Broker.Peers;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;

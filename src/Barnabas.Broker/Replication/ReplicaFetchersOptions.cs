@@ -1,3 +1,4 @@
+using Barnabas.Broker.Partitions;
 using Barnabas.Network.Brokers;
 
 namespace Barnabas.Broker.Replication;

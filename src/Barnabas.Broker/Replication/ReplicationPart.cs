@@ -1,12 +1,11 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.History;
-using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Connecting;

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Quotas;
 using Barnabas.Metadata.Images;
 

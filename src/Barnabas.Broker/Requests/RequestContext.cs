@@ -29,7 +29,7 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
     internal bool IsForwarded { get; init; }
 
     /// <summary>Decides what the client may do; null if it may do everything. Set before the handler sees the request.</summary>
-    internal Authorizer? Authorizer { get; set; }
+    internal IAuthorizer? Authorizer { get; set; }
 
     /// <summary>How many rights the authorizer has refused this request.</summary>
     internal int RefusalCount { get; set; }

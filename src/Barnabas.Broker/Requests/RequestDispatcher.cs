@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Text;
-using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Quotas;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
@@ -28,7 +27,7 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
     /// <summary>The limits of clients; null on listeners that have none.</summary>
     internal ClientQuotas? Quotas { get; init; }
 
-    internal RequestMetrics? Metrics { get; init; }
+    internal IRequestObserver? Metrics { get; init; }
 
     public void Process(InboundRequest request)
     {

@@ -1,5 +1,4 @@
-using Barnabas.Broker.Authorization;
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;
 using Barnabas.Protocol.Messages;

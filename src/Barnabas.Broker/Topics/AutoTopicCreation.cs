@@ -1,7 +1,7 @@
 using System.ComponentModel;
-using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Errors;

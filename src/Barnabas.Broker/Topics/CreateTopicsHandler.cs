@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Control;

@@ -1,7 +1,6 @@
 using System.ComponentModel;
-using Barnabas.Broker.Authorization;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;

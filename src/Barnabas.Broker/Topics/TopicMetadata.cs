@@ -1,4 +1,5 @@
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Listeners;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Transactions;

@@ -1,4 +1,4 @@
-using Barnabas.Broker.Coordinators;
+using Barnabas.Broker.Peers;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;

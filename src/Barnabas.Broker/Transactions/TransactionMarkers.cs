@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Barnabas.Broker.Coordinators;
+using Barnabas.Broker.Peers;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Metadata.Images;

@@ -1,13 +1,12 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Barnabas.Broker.Coordinators;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.History;
-using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Monitoring;
+using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Peers;
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Transactions;
@@ -78,7 +77,7 @@ internal sealed class TransactionsPart : NodePart
     {
         if (_node.Configuration.IsBroker)
         {
-            Census<long[]> openForMs = new([], SampleOpenAsync, _node.Time, _node.Logging.CreateLogger<NodeMonitor>());
+            Census<long[]> openForMs = new([], SampleOpenAsync, _node.Time, _node.Logging.CreateLogger<TransactionMetrics>());
             instruments.BeforeCollecting(openForMs.RefreshAsync);
             instruments.Gauge("barnabas.transactions.open", "Transactions that have begun and are not complete.", () => openForMs.Latest.Length);
             instruments.Gauge("barnabas.transactions.oldest.seconds", "Age of the oldest open transaction.", () => openForMs.Latest.DefaultIfEmpty().Max() / 1000);

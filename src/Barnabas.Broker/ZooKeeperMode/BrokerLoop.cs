@@ -232,7 +232,7 @@ internal sealed class BrokerLoop
         return !state.Equals(before);
     }
 
-    /// <summary>Adds what no record says: the controller, and the incarnation that opens the <see cref="Broker.Membership.RegistrationGate"/>.</summary>
+    /// <summary>Adds what no record says: the controller, and the incarnation that opens the <see cref="Broker.Metadata.RegistrationGate"/>.</summary>
     private MetadataImage AsSeenHere(MetadataImage image)
     {
         var brokers = image.Cluster.Brokers;

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Peers;
 using Barnabas.Broker.ZooKeeperMode.Controlling;
 using Barnabas.Broker.ZooKeeperMode.Store;
 using Barnabas.Metadata.Control;

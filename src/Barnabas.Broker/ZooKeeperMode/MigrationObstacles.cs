@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.ZooKeeperMode.Store;
 using Barnabas.Metadata.Control.Features;
 using Barnabas.Metadata.Features;

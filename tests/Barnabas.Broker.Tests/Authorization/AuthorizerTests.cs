@@ -3,7 +3,7 @@ using System.Net;
 using System.Reflection;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.History;
+using Barnabas.Broker.Discovery;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Metadata.Control;

@@ -1,5 +1,5 @@
 using System.Net;
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Apis;

@@ -1,7 +1,8 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configs;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Membership;
-using Barnabas.Broker.Producing;
+using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Broker.Topics;

@@ -1,4 +1,4 @@
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 
 namespace Barnabas.Broker.Tests.Cluster;
 

@@ -1,11 +1,12 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configs;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Membership;
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Partitions;
-using Barnabas.Broker.Producing;
+using Barnabas.Broker.Publishing;
+using Barnabas.Broker.Replication;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Features;

@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Listeners;
+using Barnabas.Broker.Tls;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Errors;

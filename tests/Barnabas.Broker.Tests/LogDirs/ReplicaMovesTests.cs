@@ -1,6 +1,6 @@
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;

@@ -1,7 +1,8 @@
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Membership;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Metadata.Images;

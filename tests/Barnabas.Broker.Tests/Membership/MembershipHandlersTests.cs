@@ -1,7 +1,7 @@
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Membership;
-using Barnabas.Broker.Partitions;
-using Barnabas.Broker.Producing;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Protocol.Errors;

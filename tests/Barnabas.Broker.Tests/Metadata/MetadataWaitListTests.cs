@@ -1,5 +1,5 @@
-using Barnabas.Broker.Cluster;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Controllers;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Protocol.Messages;
 using Barnabas.Threading;

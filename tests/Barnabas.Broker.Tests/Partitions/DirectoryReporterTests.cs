@@ -1,4 +1,4 @@
-using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Storage;

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Protocol.Errors;

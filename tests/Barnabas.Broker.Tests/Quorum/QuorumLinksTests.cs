@@ -1,4 +1,4 @@
-using Barnabas.Broker.Quorum;
+using Barnabas.Broker.Peers;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;

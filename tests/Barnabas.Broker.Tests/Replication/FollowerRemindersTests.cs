@@ -1,5 +1,4 @@
 using Barnabas.Broker.Partitions;
-using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;

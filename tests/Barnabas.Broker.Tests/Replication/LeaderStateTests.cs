@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Barnabas.Broker.Replication;
+using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 

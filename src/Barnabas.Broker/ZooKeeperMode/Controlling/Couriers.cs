@@ -1,5 +1,5 @@
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Broker.Quorum;
+using Barnabas.Broker.Peers;
 using Barnabas.Broker.ZooKeeperMode.Membership;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.ZooKeeperMode.Store;
 using Barnabas.Metadata.Znodes;

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage.Disk;
 using Barnabas.Threading;

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.LogDirs;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;

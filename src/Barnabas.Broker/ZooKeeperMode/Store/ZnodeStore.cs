@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;

@@ -1,0 +1,15 @@
+using Barnabas.Broker.Groups;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Requests;
+using Barnabas.Broker.Topics;
+using Barnabas.Broker.Transactions;
+
+namespace Barnabas.Broker.Discovery;
+
+/// <summary>Tells clients which broker coordinates a group or a transactional id.</summary>
+internal sealed class CoordinatorLookupPart(MetadataPart metadata, TopicsPart topics, GroupsPart groups, TransactionsPart transactions) : NodePart
+{
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
+        [new FindCoordinatorHandler(groups.Coordinator, transactions.Coordinator, metadata.Image, topics.Creation)];
+}

@@ -1,0 +1,58 @@
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
+using Barnabas.Broker.History;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Peers;
+using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Images;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Discovery;
+
+/// <summary>What a client asks first: the APIs, the nodes and the recent history of the cluster. On a controller, also the requests that brokers forward.</summary>
+internal sealed class DiscoveryPart : NodePart
+{
+    private readonly NodeContext _node;
+    private readonly MetadataPart _metadata;
+    private readonly PeerLinks _links;
+
+    public DiscoveryPart(NodeContext node, NodeLinks links, MetadataPart metadata)
+    {
+        (_node, _metadata) = (node, metadata);
+        string listener = node.Configuration.InterBrokerListenerName;
+        var link = links.To(listener, $"broker-{node.Id}-monitor", node.Logging.CreateLogger<PeerQuestions>());
+        _links = new(listener, link with { Connection = new() { Threads = node.Threads } }, new Random(node.Options.Seed));
+        Peers = new(node.Id, _links, metadata.Image, node.Time);
+    }
+
+    /// <summary>Asks the other brokers on behalf of an observer.</summary>
+    public PeerQuestions Peers { get; }
+
+    public override IEnumerable<IMetadataPublisher> Subscribers => _node.Configuration.IsBroker ? [_node.OnNews(Remember)] : [];
+
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site)
+    {
+        yield return new ApiVersionsHandler(site.Table, _metadata.Image) { KRaftVersion = () => _metadata.Source.Quorum.KRaftVersion };
+        if (site.IsOfController)
+        {
+            yield return new DescribeClusterHandler(_node.Identity, _metadata.Image, ClusterEndpointType.Controller);
+            yield return new EnvelopeHandler(site.Table);
+        }
+        else
+        {
+            yield return new HistoryHandler(new DescribeClusterHandler(_node.Identity, _metadata.Image, ClusterEndpointType.Broker), _node.History, Peers);
+        }
+    }
+
+    public override ValueTask DisposeAsync() => _links.DisposeAsync();
+
+    private void Remember(MetadataChange change)
+    {
+        foreach (var decision in TopicEvents.Of(change))
+        {
+            _node.History.Add(decision);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using Barnabas.Broker.History;
+using Barnabas.Broker.Peers;
+using Barnabas.Broker.Requests;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.Discovery;
+
+/// <summary>Answers DescribeCluster requests that carry a <see cref="HistoryQuery"/> with the events of all brokers, and passes on the others. Thread-safe.</summary>
+internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory history, PeerQuestions peers) : IApiHandler
+{
+    private const int MostEvents = 500;
+
+    public ApiKey Key => describeCluster.Key;
+
+    public short LowestVersion => describeCluster.LowestVersion;
+
+    public short HighestVersion => describeCluster.HighestVersion;
+
+    public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
+    {
+        if (HistoryQuery.Of(RequestBody.Decode<DescribeClusterRequest>(body, context.ApiVersion)) is not { } query)
+        {
+            return describeCluster.HandleAsync(context, body);
+        }
+
+        return RefusalOf(context, query) is not ErrorCode.None and var refusal ? new(new HistoryReport(refusal, [], []).ToResponse()) : AnswerAsync(context, query);
+    }
+
+    /// <summary>A producer id is no resource, so its events are filtered by their topics instead.</summary>
+    private static ErrorCode RefusalOf(RequestContext context, HistoryQuery query) => query.Kind switch
+    {
+        _ when !Enum.IsDefined(query.Kind) => ErrorCode.InvalidRequest,
+        _ when query.IsLocal => context.May(Right.ClusterAction) ? ErrorCode.None : ErrorCode.ClusterAuthorizationFailed,
+        HistoryKind.Topic when !context.May(Right.DescribeTopic, query.Name) => ErrorCode.TopicAuthorizationFailed,
+        HistoryKind.Group when !context.May(Right.DescribeGroup, query.Name) => ErrorCode.GroupAuthorizationFailed,
+        HistoryKind.Transaction when !context.May(Right.DescribeTransactionalId, query.Name) => ErrorCode.TransactionalIdAuthorizationFailed,
+        _ => ErrorCode.None,
+    };
+
+    /// <summary>Every broker reports the controller's decisions, which count once.</summary>
+    private static List<HistoryEvent> Newest(IEnumerable<HistoryEvent> events)
+    {
+        HashSet<HistoryEvent> decisions = [];
+        return [.. events.Where(happened => happened.MetadataOffset < 0 || decisions.Add(happened with { TimeMs = 0 })).OrderBy(static happened => happened.TimeMs).TakeLast(MostEvents)];
+    }
+
+    private async ValueTask<IResponse?> AnswerAsync(RequestContext context, HistoryQuery query)
+    {
+        // A topic may have tens of thousands of events, so they are sorted off the network thread.
+        var events = await context.RunAside(() => Newest(history.Find(query))).ConfigureAwait(false);
+        List<int> unknown = [];
+        var request = (query with { IsLocal = true }).ToRequest();
+        foreach (var (id, answer) in query.IsLocal ? [] : peers.Others.Select(id => (id, peers.AskAsync(id, request, HistoryReport.Of))).ToList())
+        {
+            if (await answer.ConfigureAwait(false) is { Error: ErrorCode.None } report)
+            {
+                events.AddRange(report.Events);
+            }
+            else
+            {
+                unknown.Add(id);
+            }
+        }
+
+        if (query is { Kind: HistoryKind.Producer, IsLocal: false })
+        {
+            events.RemoveAll(happened => !context.Has(Right.DescribeTopic, happened.Topic!));
+        }
+
+        return new HistoryReport(ErrorCode.None, Newest(events), unknown).ToResponse();
+    }
+}

@@ -1,0 +1,149 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Loggers;
+using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Control;
+using Barnabas.Metadata.Control.Configs;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.DynamicConfigs;
+
+/// <summary>
+/// Checks alter requests before they go to the controller: the client's rights, their form, and the values for a broker, which only that broker can check. Thread-safe.
+/// </summary>
+internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImage> image, Func<BrokerConfiguration> configuration, LoggerConfigs loggers)
+{
+    /// <summary>Whether this is the controller's check, which leaves it to each broker whether a value suits it.</summary>
+    public bool IsOfController { get; set; }
+
+    /// <inheritdoc cref="CurrentConfiguration.FaultOf"/>
+    public Func<BrokerConfiguration, string?>? FaultOf { get; set; }
+
+    /// <summary>Returns an error for each alteration, or <see cref="ApiError.None"/> if the controller should get it.</summary>
+    public ApiError[] Check(RequestContext context, IReadOnlyList<ConfigAlteration> alterations)
+    {
+        var times = alterations.CountBy(static alteration => alteration.Resource).ToDictionary();
+        return [.. alterations.Select(alteration => times[alteration.Resource] > 1
+            ? new(ErrorCode.InvalidRequest, "Each resource must appear at most once.")
+            : Check(context, alteration))];
+    }
+
+    private static ApiError CheckForm(ConfigAlteration alteration)
+    {
+        if (alteration.Changes.DistinctBy(static change => change.Name, StringComparer.Ordinal).Count() < alteration.Changes.Count)
+        {
+            return new(ErrorCode.InvalidRequest, "Error due to duplicate config keys");
+        }
+
+        string[] nulls = [.. alteration.Changes.Where(static change => change.Value is null && change.Operation != ConfigOperation.Delete).Select(static change => change.Name)];
+        return nulls.Length > 0 ? new(ErrorCode.InvalidRequest, $"Null value not supported for : {string.Join(", ", nulls)}") : ApiError.None;
+    }
+
+    private static ApiError CheckPlugins(ConfigAlteration alteration) => alteration.Changes
+        .Where(static change => change.Operation == ConfigOperation.Set)
+        .Select(static change => ProtectiveSettings.FaultOf(change.Name, change.Value!))
+        .FirstOrDefault(static fault => fault is not null) is { } refusal ? new(ErrorCode.InvalidRequest, refusal) : ApiError.None;
+
+    private ApiError Check(RequestContext context, ConfigAlteration alteration)
+    {
+        var operation = IsOfController && alteration.Resource.Type == ConfigResourceType.BrokerLogger ? AclOperation.ClusterAction : AclOperation.AlterConfigs;
+        var error = ConfigRights.Check(context, operation, alteration.Resource) is { IsFailure: true } refusal ? refusal : CheckForm(alteration);
+        return error.IsFailure ? error : alteration.Resource.Type switch
+        {
+            ConfigResourceType.Topic or ConfigResourceType.ClientMetrics or ConfigResourceType.Group => ApiError.None,
+            ConfigResourceType.Broker when IsOfController => CheckPlugins(alteration),
+            ConfigResourceType.Broker => CheckBroker(alteration),
+            ConfigResourceType.BrokerLogger when !alteration.Replaces => CheckBrokerLogger(alteration),
+            _ => new(ErrorCode.InvalidRequest, $"Unknown resource type {(sbyte)alteration.Resource.Type}"),
+        };
+    }
+
+    private ApiError CheckBroker(ConfigAlteration alteration)
+    {
+        string name = alteration.Resource.Name;
+        bool isPerBroker = name.Length > 0;
+        if (isPerBroker)
+        {
+            if (!int.TryParse(name, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int id))
+            {
+                return new(ErrorCode.InvalidRequest, $"Node id must be an integer, but it is: {name}");
+            }
+
+            if (id != identity.NodeId)
+            {
+                return new(ErrorCode.InvalidRequest, $"Unexpected broker id, expected {identity.NodeId}, but received {name}");
+            }
+        }
+
+        var dynamic = image().Configurations;
+        var values = alteration.Replaces ? ConfigurationsImage.NoValues : dynamic.Of(alteration.Resource);
+        foreach (var change in alteration.Changes)
+        {
+            var error = Apply(change with { Name = StringLimit.Resolve(change.Name, values.Keys) }, ref values);
+            if (error.IsFailure)
+            {
+                return error;
+            }
+        }
+
+        string? fault = DynamicBrokerRules.Validate(values, isPerBroker) ?? FaultOfWhole(dynamic, values, isPerBroker);
+        return fault is null ? ApiError.None : new(ErrorCode.InvalidRequest, fault);
+    }
+
+    private static ApiError Apply(ConfigChange change, ref ImmutableSortedDictionary<string, string> values)
+    {
+        switch (change.Operation)
+        {
+            case ConfigOperation.Set:
+                values = values.SetItem(change.Name, change.Value!);
+                return ApiError.None;
+            case ConfigOperation.Delete:
+                values = values.Remove(change.Name);
+                return ApiError.None;
+            case ConfigOperation.Append or ConfigOperation.Subtract:
+                if (!ConfigTable.Broker.TryFindWithListenerPrefix(change.Name, out var definition))
+                {
+                    return new(ErrorCode.InvalidConfig, $"Unknown config name: {change.Name}");
+                }
+
+                bool isAppend = change.Operation == ConfigOperation.Append;
+                if (definition.Type != ConfigType.List)
+                {
+                    return new(ErrorCode.InvalidConfig, $"Config value {(isAppend ? "append" : "subtract")} is not allowed for config key: {change.Name}");
+                }
+
+                string? before = values.GetValueOrDefault(change.Name);
+                values = values.SetItem(change.Name, isAppend
+                    ? ConfigListEdit.Append(definition, before, change.Value!)
+                    : ConfigListEdit.Subtract(definition, before, change.Value!));
+                return ApiError.None;
+            default:
+                return new(ErrorCode.InvalidRequest, $"Unknown operations type {(sbyte)change.Operation}");
+        }
+    }
+
+    /// <summary>Finds conflicts between keys.</summary>
+    private string? FaultOfWhole(ConfigurationsImage dynamic, IReadOnlyDictionary<string, string> values, bool isPerBroker)
+    {
+        var current = configuration();
+        var changed = isPerBroker
+            ? current.WithDynamic(dynamic.Of(ConfigResource.ClusterDefault), values)
+            : current.WithDynamic(values, dynamic.Of(ConfigResource.Broker(identity.NodeId)));
+        return changed.Errors.Except(current.Errors).FirstOrDefault()
+            ?? DynamicBrokerRules.FaultOfThreads(current, changed)
+            ?? ProtectiveSettings.FaultOfListeners(current, changed)
+            ?? (isPerBroker ? FaultOf?.Invoke(changed) : null);
+    }
+
+    private ApiError CheckBrokerLogger(ConfigAlteration alteration)
+    {
+        string name = alteration.Resource.Name;
+        return name != identity.NodeId.ToString(CultureInfo.InvariantCulture)
+            ? new(ErrorCode.InvalidRequest, $"Unexpected node id. Expected {identity.NodeId}, but received {name}")
+            : loggers.Check(alteration.Changes);
+    }
+}

@@ -1,0 +1,32 @@
+using Barnabas.Broker.Configs;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Loggers;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Images;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.DynamicConfigs;
+
+/// <summary>Dynamic configuration: keeps the node's own settings current, and describes and alters those of all resources.</summary>
+internal sealed class ConfigsPart(NodeContext node, Func<MetadataImage> image) : NodePart
+{
+    private readonly LoggerConfigs _loggers = new(LoggerLevels.Of(node.Logging));
+
+    public override IEnumerable<IMetadataPublisher> Subscribers => [node.Current, new LongSettingWarnings(node.Logging.CreateLogger<LongSettingWarnings>())];
+
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
+    [
+        new DescribeConfigsHandler(node.Identity, image, Current, _loggers),
+        new ListConfigResourcesHandler(image),
+        new AlterConfigsHandler(node.Identity, site.Controller, image, Current, _loggers, node.Time) { IsOfController = site.IsOfController, FaultOf = node.Current.FaultOf },
+        new IncrementalAlterConfigsHandler(node.Identity, site.Controller, image, Current, _loggers, node.Time)
+        {
+            IsOfController = site.IsOfController,
+            FaultOf = node.Current.FaultOf,
+        },
+    ];
+
+    private BrokerConfiguration Current() => node.Current.Value;
+}

@@ -1,0 +1,21 @@
+using Barnabas.Coordination.Groups;
+using Barnabas.Coordination.Groups.Classic;
+using Barnabas.Coordination.Groups.Consumers;
+
+namespace Barnabas.Broker.Groups;
+
+/// <summary>A copy of what the metrics need of a group, for use outside its coordinator. Immutable.</summary>
+internal sealed record GroupSample(string Id, string Protocol, string State, int Members, int Epoch)
+{
+    /// <summary>Runs on the shard's loop.</summary>
+    public static GroupSample Of(Group group)
+    {
+        var (members, epoch) = group switch
+        {
+            ClassicGroup classic => (classic.Members.Count, classic.Generation),
+            ConsumerGroup consumers => (consumers.Members.Count, consumers.Epoch),
+            _ => (0, 0),
+        };
+        return new(group.Id, group.TypeName, group.StateName, members, epoch);
+    }
+}

@@ -1,0 +1,82 @@
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Listeners;
+using Barnabas.Metadata.Features;
+using Barnabas.Network.Serving;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.Membership;
+
+/// <summary>Creates the requests that register this node's broker and controller: incarnation, addresses, features and directories. Stateless.</summary>
+internal static class Registration
+{
+    /// <summary>
+    /// Creates the controller's registration (KIP-919), from which DescribeQuorum knows where it listens. Null if there is no controller listener.
+    /// </summary>
+    public static ControllerRegistrationRequest? OfController(BrokerConfiguration configuration, BrokerIdentity identity, Random random)
+    {
+        ListenerEndpoint[] listeners = [.. configuration.Listeners.Where(listener => configuration.ControllerListenerNames.Contains(listener.Name))];
+        return listeners.Length == 0 ? null : new()
+        {
+            ControllerId = identity.NodeId,
+            IncarnationId = KafkaUuid.Create(random),
+            ZkMigrationReady = configuration.ZooKeeper.IsMigrating,
+            Listeners =
+            [
+                .. listeners.Select(static listener => new ControllerRegistrationRequest.Listener
+                {
+                    Name = listener.Name,
+                    Host = listener.Host.Length > 0 ? listener.Host : System.Net.Dns.GetHostName(),
+                    Port = (ushort)listener.Port,
+                    SecurityProtocol = (short)listener.SecurityProtocol,
+                }),
+            ],
+            Features =
+            [
+                .. SupportedFeatures.All.Select(static feature => new ControllerRegistrationRequest.Feature
+                {
+                    Name = feature.Key,
+                    MinSupportedVersion = feature.Value.Min,
+                    MaxSupportedVersion = feature.Value.Max,
+                }),
+            ],
+        };
+    }
+
+    public static BrokerRegistrationRequest Of(
+        BrokerConfiguration configuration, BrokerIdentity identity, LogManager logs, IReadOnlyList<ListenerEndpoint> bound, Guid incarnation) => new()
+        {
+            BrokerId = identity.NodeId,
+            ClusterId = identity.ClusterId,
+            IncarnationId = incarnation,
+            IsMigratingZkBroker = configuration.ZooKeeper.IsMigrating,
+            Rack = configuration.BrokerRack,
+            PreviousBrokerEpoch = logs.PreviousBrokerEpoch,
+            Listeners =
+            [
+                .. ListenerEndpoints.Advertised(configuration, bound).Select(static listener => new BrokerRegistrationRequest.Listener
+                {
+                    Name = listener.Name,
+                    Host = listener.Host,
+                    Port = (ushort)listener.Port,
+                    SecurityProtocol = (short)listener.SecurityProtocol,
+                }),
+            ],
+            Features =
+            [
+                .. FeaturesOf(configuration.ZooKeeper).Select(static feature => new BrokerRegistrationRequest.Feature
+                {
+                    Name = feature.Key,
+                    MinSupportedVersion = feature.Value.Min,
+                    MaxSupportedVersion = feature.Value.Max,
+                }),
+            ],
+            LogDirs = [.. logs.Directories.Where(static directory => directory.IsOnline).Select(static directory => directory.Meta?.DirectoryId).OfType<Guid>()],
+        };
+
+    /// <summary>A broker in ZooKeeper mode offers only the version that it speaks with the others, so that the quorum cannot leave them behind.</summary>
+    private static IEnumerable<KeyValuePair<string, VersionRange>> FeaturesOf(ZooKeeperSettings zooKeeper) => SupportedFeatures.All.Select(feature =>
+        feature.Key == FeatureName.MetadataVersion && zooKeeper is { IsMigrating: true, ProtocolVersion.Level: var level } ? new(feature.Key, new(level, level)) : feature);
+}

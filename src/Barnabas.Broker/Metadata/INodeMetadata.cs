@@ -1,0 +1,88 @@
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Publishing;
+using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Messages;
+using Barnabas.Raft.Quorum;
+
+namespace Barnabas.Broker.Metadata;
+
+/// <summary>
+/// Where a node's metadata comes from, and how the node joins and leaves its cluster: through a KRaft quorum or through ZooKeeper. The properties are thread-safe;
+/// the rest is called only while the node starts and stops.
+/// </summary>
+internal interface INodeMetadata : IAsyncDisposable
+{
+    /// <summary>The latest published metadata.</summary>
+    MetadataImage Image { get; }
+
+    /// <summary>What this broker has applied. Subscribe it last.</summary>
+    MetadataWaitList Applied { get; }
+
+    /// <summary>Whether the metadata is recent enough to judge by its ACLs. The first images of a node that was away may lack a DENY, or have a revoked ALLOW.</summary>
+    bool IsLoaded { get; }
+
+    /// <summary>In ZooKeeper mode it has no voters, and the controller is its leader.</summary>
+    QuorumDescription Quorum { get; }
+
+    /// <summary>Decides what clients ask for.</summary>
+    IClusterController ActiveController { get; }
+
+    /// <summary>The controller of this node, which decides only while it is the active one. Null in ZooKeeper mode, which has no controller listeners.</summary>
+    IClusterController? LocalController { get; }
+
+    /// <summary>Decides on the ISRs that this broker proposes.</summary>
+    IClusterController IsrController { get; }
+
+    /// <summary>The APIs that the listeners of a broker have only in this mode.</summary>
+    IReadOnlyList<IApiHandler> BrokerHandlers { get; }
+
+    /// <summary>The quorum's APIs on the controller listeners.</summary>
+    IReadOnlyList<IApiHandler> ControllerHandlers { get; }
+
+    /// <summary>How many heartbeats a controller has accepted. Null in ZooKeeper mode, which has none.</summary>
+    long? Heartbeats { get; }
+
+    /// <summary>The metadata records that ZooKeeper lacks during a migration.</summary>
+    long MigrationLag { get; }
+
+    /// <summary>Null if the metadata alone says which logs to delete.</summary>
+    RetainedLogs? RetainedLogs { get; }
+
+    /// <summary>The epoch that a clean stop leaves on the disk; -1 for none.</summary>
+    long BrokerEpoch { get; }
+
+    /// <summary>Fails if the node cannot follow the metadata any more, and must stop.</summary>
+    Task Completion { get; }
+
+    /// <summary>Adds a subscriber. Call it only before the start.</summary>
+    void Subscribe(IMetadataPublisher publisher);
+
+    /// <summary>Loads the metadata and publishes the first image.</summary>
+    Task StartAsync();
+
+    /// <summary>Registers the node. When this returns, its broker leads and follows its partitions.</summary>
+    /// <param name="broker">Null for a node that is only a controller.</param>
+    /// <param name="listen">Called when the broker's listeners have to begin answering.</param>
+    /// <param name="cancellation">Ends the wait for other nodes.</param>
+    Task JoinAsync(BrokerRegistrationRequest? broker, Action listen, CancellationToken cancellation);
+
+    /// <inheritdoc cref="ControllerLoop.PublishAgainAsync"/>
+    Task PublishAgainAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions);
+
+    /// <summary>Tells the controller that a log directory has failed, or that other replicas are withdrawn than before. Thread-safe.</summary>
+    void ReportLostDirectory();
+
+    /// <summary>Hands over what this broker leads.</summary>
+    /// <exception cref="ControllerUnavailableException">The hand-over is incomplete.</exception>
+    Task LeaveAsync();
+
+    /// <summary>Leaves the control to another node before this one stops.</summary>
+    Task ResignAsync();
+
+    /// <summary>Makes the disposal look like a crash to the other nodes.</summary>
+    void Abandon();
+}

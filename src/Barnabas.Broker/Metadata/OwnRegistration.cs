@@ -1,0 +1,47 @@
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Metadata.Images;
+
+namespace Barnabas.Broker.Metadata;
+
+/// <summary>
+/// The registration of this very process, as opposed to whichever process the metadata has under its node id. A process that was cut off and replaced must not
+/// use its successor's epoch, or its fetches would confirm records that the successor lacks (KIP-903). Subscribe it first; <see cref="Epoch"/> is thread-safe.
+/// </summary>
+/// <param name="brokerId">This broker.</param>
+/// <param name="incarnation">The incarnation id with which this process registers.</param>
+/// <param name="stop">Stops the node, because another process has taken its id.</param>
+internal sealed class OwnRegistration(int brokerId, Guid incarnation, Action<BrokerStartException> stop) : IMetadataPublisher
+{
+    public const long NoEpoch = -1;
+
+    private long _epoch = NoEpoch;
+
+    public Guid Incarnation => incarnation;
+
+    /// <summary>The broker epoch of the latest registration of this process; <see cref="NoEpoch"/> until the metadata shows the first.</summary>
+    public long Epoch => Volatile.Read(ref _epoch);
+
+    /// <summary>Whether another process has registered with the same id since. This is final.</summary>
+    public bool IsReplaced { get; private set; }
+
+    public void OnMetadataChange(MetadataChange change)
+    {
+        // A registration in ZooKeeper has no incarnation id until a controller admits the broker. There, BrokerPresence guards the id.
+        if (IsReplaced || change.Image.Cluster.Broker(brokerId) is not { } registered || registered.IncarnationId == Guid.Empty)
+        {
+            return;
+        }
+
+        if (registered.IncarnationId == incarnation)
+        {
+            Volatile.Write(ref _epoch, registered.Epoch);
+        }
+        else if (Epoch != NoEpoch)
+        {
+            IsReplaced = true;
+            string addresses = string.Join(", ", registered.Endpoints.Select(static endpoint => $"{endpoint.Host}:{endpoint.Port}"));
+            stop(new($"Another process has registered with node.id {brokerId} (broker epoch {registered.Epoch}, at {addresses}) and has replaced this one. "
+                + "Start this one again only after the other has stopped, or with another node.id and empty log directories."));
+        }
+    }
+}

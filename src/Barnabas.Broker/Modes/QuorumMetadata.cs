@@ -1,0 +1,276 @@
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
+using Barnabas.Broker.Hosting;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Membership;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Peers;
+using Barnabas.Broker.Publishing;
+using Barnabas.Broker.Quorum;
+using Barnabas.Broker.Requests;
+using Barnabas.Broker.ZooKeeperMode;
+using Barnabas.Metadata.Control;
+using Barnabas.Metadata.Features;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Messages;
+using Barnabas.Raft;
+using Barnabas.Raft.Log;
+using Barnabas.Raft.Quorum;
+using Barnabas.Raft.Wire;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Modes;
+
+/// <summary>A KRaft node's metadata loop, its way to the active controller, and its broker's membership.</summary>
+internal sealed class QuorumMetadata : INodeMetadata
+{
+    private readonly QuorumMember _member;
+    private readonly DeadBrokerWatch? _watch;
+    private readonly ControllerRegistrationRequest? _registration;
+    private readonly BrokerOptions _options;
+    private readonly LogManager _logs;
+    private readonly ILogger _logger;
+    private volatile BrokerMembership? _membership;
+    private volatile bool _isLoaded;
+
+    /// <summary><paramref name="incarnation"/> is that of the node's broker, if the node may also be a controller.</summary>
+    public QuorumMetadata(BrokerOptions options, NodeLinks links, PreparedNode node, LogManager logs, StorageContext storage, Random random, Guid? incarnation = null)
+    {
+        var configuration = options.Configuration;
+        var (identity, _, bootstrap, voters) = node;
+        (_options, _logs, _logger) = (options, logs, options.Logging.CreateLogger(BrokerLog.Name));
+        var log = new MetadataLogOptions
+        {
+            LogDirectory = LogDirectory.FullPath(configuration.MetadataLogDir),
+            Storage = storage,
+            SegmentBytes = configuration.MetadataLogSegmentBytes,
+            SegmentMs = configuration.MetadataLogSegmentMs,
+            RetentionBytes = configuration.MetadataMaxRetentionBytes,
+            RetentionMs = configuration.MetadataMaxRetentionMs,
+        };
+        _member = new(options, links, node, log, action => Loop!.Post(action), new Random(random.Next()));
+        var controller = new Controller(
+            ControllerConfiguration.Of(configuration, identity, logs) with { QuorumNodeIds = voters, LocalIncarnation = incarnation },
+            new ControllerConfigValidator(configuration) { Logger = options.Logging.CreateLogger<Controller>() },
+            random);
+        _registration = Registration.OfController(configuration, identity, random);
+        Loop = new(
+            new()
+            {
+                Threads = options.Threads,
+                Bootstrap = bootstrap,
+                Registration = _registration,
+                MaxBytesBetweenSnapshots = configuration.MetadataLogMaxRecordBytesBetweenSnapshots,
+                MaxSnapshotIntervalMs = configuration.MetadataLogMaxSnapshotIntervalMs,
+            },
+            _member.Quorum,
+            controller,
+            options.Time,
+            options.Logging.CreateLogger<ControllerLoop>());
+        if (configuration.IsController)
+        {
+            _watch = new DeadBrokerWatch(
+                identity.NodeId,
+                configuration.InterBrokerListenerName,
+                links.Dialer,
+                TryFenceAsync,
+                options.Threads,
+                options.Time,
+                options.Logging.CreateLogger<DeadBrokerWatch>());
+            Loop.Subscribe(new GuardedPublisher(_watch, _logger));
+        }
+
+        if (configuration.IsController && configuration.ZooKeeper.IsMigrating)
+        {
+            Migration = new(options, links, identity, Loop);
+            Loop.Subscribe(Migration);
+        }
+
+        Applied = new MetadataWaitList(options.Threads, options.Time);
+        IQuorumPeer peer = _member.Quorum;
+        LocalController = new LocalController(Loop)
+        {
+            QuorumUpgrade = new QuorumUpgrade(peer, () => Loop.Quorum.KRaftVersion, isReachable: _registration is not null),
+            Mutations = new(() => Loop.Image, configuration.ControllerQuotaWindowsMs, options.Time),
+        };
+        var self = new LocalReplica(identity.ClusterId, identity.NodeId);
+        ActiveController = new NearestController(
+            LocalController, new RemoteController(_member.Controllers, Applied, options.Time), () => _member.Quorum.Leader.IsLeader(identity.NodeId));
+        BrokerHandlers =
+        [
+            new AddRaftVoterHandler(self, peer) { Leader = Controllers },
+            new RemoveRaftVoterHandler(self, peer) { Leader = Controllers },
+            new DescribeQuorumHandler(() => Loop.Quorum, () => Loop.Image) { Leader = Controllers },
+            .. ClusterChangesBy(ActiveController),
+        ];
+    }
+
+    public MetadataImage Image => Loop.Image;
+
+    public QuorumDescription Quorum => Loop.Quorum;
+
+    /// <summary>Null unless this controller takes part in a migration from ZooKeeper.</summary>
+    private MigrationDriver? Migration { get; }
+
+    public IClusterController LocalController { get; }
+
+    /// <summary>The active controller, wherever it is.</summary>
+    public IClusterController ActiveController { get; }
+
+    public IClusterController IsrController => ActiveController;
+
+    /// <summary>The connections to the active controller.</summary>
+    public IControllerChannel Controllers => _member.Controllers;
+
+    public MetadataWaitList Applied { get; }
+
+    public bool IsLoaded
+    {
+        get
+        {
+            if (!_isLoaded && !Applied.Image.IsEmpty && _member.HasCaughtUp)
+            {
+                _isLoaded = true;
+            }
+
+            return _isLoaded;
+        }
+    }
+
+    public IReadOnlyList<IApiHandler> ControllerHandlers =>
+    [
+        .. _member.Handlers,
+        new DescribeQuorumHandler(() => Loop.Quorum, () => Loop.Image),
+        .. ClusterChangesBy(LocalController),
+    ];
+
+    public IReadOnlyList<IApiHandler> BrokerHandlers { get; }
+
+    public long MigrationLag => Migration?.Lag ?? 0;
+
+    public RetainedLogs? RetainedLogs => null;
+
+    public long BrokerEpoch => _membership?.BrokerEpoch ?? -1;
+
+    public long? Heartbeats => _membership?.Heartbeats ?? 0;
+
+    public Task Completion => Migration is null ? Loop.Completion : Task.WhenAny(Loop.Completion, Migration.Completion).Unwrap();
+
+    private ControllerLoop Loop { get; }
+
+    public void Subscribe(IMetadataPublisher publisher) => Loop.Subscribe(publisher);
+
+    public Task StartAsync() => new LeaderWait(_options.Configuration, _member, Loop.Post, _options.Threads, _options.Time, _logger).UntilAsync(Loop.StartAsync());
+
+    public async Task JoinAsync(BrokerRegistrationRequest? broker, Action listen, CancellationToken cancellation)
+    {
+        await RegisterControllerAsync().ConfigureAwait(false);
+        Migration?.Start();
+        if (broker is not null)
+        {
+            RequireMigration();
+            var limits = MembershipOptions.Of(_options.Configuration);
+            _membership = new(ActiveController, broker, () => Applied.Image.Provenance.LastOffset, limits, _options.Threads, _options.Time, _logger)
+            {
+                IsIdRegistered = () => Applied.Image.Cluster.Broker(broker.BrokerId) is not null,
+                IsOnlyController = () => _member.IsOnlyVoter,
+                LostDirectories = () => _logs.Directories.Where(static directory => !directory.IsOnline).Select(static directory => directory.Meta?.DirectoryId).OfType<Guid>(),
+            };
+            await _membership.RegisterAsync().WaitAsync(cancellation).ConfigureAwait(false);
+            await _membership.UnfenceAsync().ConfigureAwait(false);
+        }
+
+        listen();
+    }
+
+    public Task PublishAgainAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions) => Loop.PublishAgainAsync(partitions);
+
+    public void ReportLostDirectory() => _membership?.ReportLostDirectory();
+
+    public async Task LeaveAsync()
+    {
+        if (_membership is { } membership && !await TryAwaitAsync(membership.LeaveAsync()).ConfigureAwait(false))
+        {
+            membership.Dispose();
+            BrokerLog.LastToStop(_logger);
+        }
+    }
+
+    public async Task ResignAsync()
+    {
+        await (Migration?.DrainAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        await _member.ResignAsync().ConfigureAwait(false);
+    }
+
+    public void Abandon() => _membership?.Dispose();
+
+    public async ValueTask DisposeAsync()
+    {
+        _membership?.Dispose();
+        await Loop.DisposeAsync().ConfigureAwait(false);
+        await (Migration?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+        _watch?.Dispose();
+        await _member.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private IApiHandler[] ClusterChangesBy(IClusterController controller) => [new UpdateFeaturesHandler(controller, _options.Time), new UnregisterBrokerHandler(controller)];
+
+    /// <summary>A quorum that merely has the id of a cluster on ZooKeeper knows none of its topics.</summary>
+    private void RequireMigration()
+    {
+        if (Image is { IsEmpty: false, Features.Migration: MigrationState.None } && _logs.Directories.FirstOrDefault(static directory => directory.Meta?.IsOfZooKeeperMode == true) is { } old)
+        {
+            throw new BrokerStartException($"{old.DirectoryPath} belongs to a cluster on ZooKeeper, but the controllers were started without zookeeper.metadata.migration.enable.");
+        }
+    }
+
+    private async Task<bool> TryFenceAsync(int brokerId, long epoch)
+    {
+        try
+        {
+            return await Loop.SubmitAsync((controller, _) => controller.FenceEndedBroker(brokerId, epoch)).ConfigureAwait(false);
+        }
+        catch (RaftStorageException)
+        {
+            // Another node is the active controller, and watches too.
+            return false;
+        }
+    }
+
+    /// <summary>Tells the cluster where this controller listens. The active controller has registered itself.</summary>
+    /// <exception cref="ControllerUnavailableException">There was no active controller for as long as a broker would wait for one.</exception>
+    private async Task RegisterControllerAsync()
+    {
+        long began = _options.Time.GetTimestamp();
+        while (_registration is { } registration && !_member.Quorum.Leader.IsLeader(registration.ControllerId))
+        {
+            try
+            {
+                await ActiveController.RegisterControllerAsync(registration).ConfigureAwait(false);
+                return;
+            }
+            catch (ControllerUnavailableException) when (_options.Time.GetElapsedTime(began) < MembershipOptions.Of(_options.Configuration).JoinLimit)
+            {
+                // This has taken some seconds. Perhaps another controller is elected now, or this one.
+            }
+        }
+    }
+
+    /// <summary>Waits for something that needs a controller. Returns false as soon as it is clear that there will be none, because all other voters have ended.</summary>
+    private async Task<bool> TryAwaitAsync(Task work)
+    {
+        using var over = new CancellationTokenSource();
+        Task vacant = _member.WhenVacantAsync(over.Token);
+        if (await Task.WhenAny(work, vacant).ConfigureAwait(false) != work)
+        {
+            return false;
+        }
+
+        await _options.Threads.CancelAsync(over).ConfigureAwait(false);
+        await work.ConfigureAwait(false);
+        return true;
+    }
+}

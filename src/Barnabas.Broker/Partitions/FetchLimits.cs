@@ -1,0 +1,25 @@
+using System.ComponentModel;
+using Barnabas.Broker.Partitions;
+
+namespace Barnabas.Broker.Fetching;
+
+/// <summary>
+/// The limits of one fetch: the largest and the smallest size of the response, the isolation level, whether the first batch is sent even if it is larger than
+/// the limits (so that a consumer cannot get stuck), and the replica id (-1 for a consumer, -2 for a debugging consumer, which reads to the end of the log).
+/// Immutable.
+/// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
+public readonly record struct FetchLimits(int MaxBytes, int MinBytes, IsolationLevel Isolation, bool AtLeastOneBatch, int ReplicaId)
+{
+    /// <summary>The registration in which a follower fetches; -1 if it does not say.</summary>
+    internal long ReplicaEpoch { get; init; } = -1;
+
+    /// <summary>Where the consumer is; empty if it does not say.</summary>
+    internal string? Rack { get; init; }
+
+    /// <summary>Whether the consumer knows that it may read from a replica that does not lead (KIP-392).</summary>
+    internal bool MayReadFollowers { get; init; }
+
+    /// <summary>Says which partitions the fetcher may not read; null if it may read all.</summary>
+    internal FetchRights? Rights { get; init; }
+}

@@ -1,0 +1,234 @@
+using System.Collections.Immutable;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.Partitions;
+
+/// <summary>
+/// The leader's view of a partition: what the followers have, what is committed, and who is in sync. A pure machine, which lives for one leader epoch. Owned by the
+/// partition, which calls it under its lock.
+/// </summary>
+/// <param name="brokerId">This broker.</param>
+/// <param name="leaderEpoch">The epoch.</param>
+/// <param name="epochStart">Where it begins in the log. Nobody joins the ISR below it.</param>
+internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart)
+{
+    private Follower[] _followers = [];
+    private ImmutableArray<int> _isr = [];
+
+    /// <summary>Members of the ISR that is proposed and may be valid already.</summary>
+    private ImmutableArray<int> _proposedIsr = [];
+
+    private IsrChange? _pending;
+    private int _partitionEpoch = -1;
+
+    /// <summary>The ISR that the controller has confirmed.</summary>
+    public ImmutableArray<int> Isr => _isr;
+
+    /// <summary>The end of this broker's log, as far as its records are as durable as configured.</summary>
+    public long End { get; private set; }
+
+    /// <summary><c>min.insync.replicas</c>, limited to the number of replicas. Nothing more is committed while the ISR is smaller.</summary>
+    public int MinInSync { get; set; } = 1;
+
+    /// <inheritdoc cref="ReplicationContext.BrokerEpochsMayFall"/>
+    public bool BrokerEpochsMayFall { get; init; }
+
+    public bool HasEnoughInSync => _isr.Length >= MinInSync;
+
+    public IEnumerable<int> Followers => _followers.Select(static follower => follower.BrokerId);
+
+    /// <summary>Whether other brokers have replicas too, so that a record takes a while to be committed.</summary>
+    public bool IsReplicated => _followers.Length > 0;
+
+    /// <summary>
+    /// Applies a change in the metadata, unless the controller has told this leader of it or of a later one already. The proposal that may be on its way stands until
+    /// then: the controller may accept it at any time.
+    /// </summary>
+    public void Apply(PartitionRegistration partition, long nowMs)
+    {
+        if (partition.PartitionEpoch < _partitionEpoch)
+        {
+            return;
+        }
+
+        if (partition.PartitionEpoch > _partitionEpoch)
+        {
+            _partitionEpoch = partition.PartitionEpoch;
+            Confirm(partition.Isr);
+        }
+
+        // ZooKeeper has the replicas in another znode, so they can change within an epoch.
+        _followers =
+        [
+            .. partition.Replicas.Where(replica => replica != brokerId).Select(
+                replica => Array.Find(_followers, follower => follower.BrokerId == replica) ?? new Follower(replica, _isr.Contains(replica) ? nowMs : Follower.Never)),
+        ];
+        foreach (var follower in _followers)
+        {
+            follower.IsWithdrawn = partition.DirectoryOf(follower.BrokerId) == KafkaUuid.LostDirectory;
+        }
+    }
+
+    public void OnAppended(long end) => End = Math.Max(End, end);
+
+    /// <summary>Returns false if the fetch comes from a broker that has no replica, or from an earlier life of one.</summary>
+    public bool OnFetch(FollowerFetch fetch, long leaderEnd, long nowMs)
+    {
+        if (Array.Find(_followers, follower => follower.BrokerId == fetch.BrokerId) is not { } follower
+            || (fetch.BrokerEpoch != Follower.Unknown && fetch.BrokerEpoch < follower.BrokerEpoch && !BrokerEpochsMayFall))
+        {
+            return false;
+        }
+
+        follower.OnFetch(fetch, leaderEnd, nowMs);
+        return true;
+    }
+
+    /// <summary>
+    /// Returns the offset below which every record is on all in-sync replicas, or -1 if that cannot be said now. While a change of the ISR is pending, the larger ISR
+    /// counts, and so does a follower that is about to join.
+    /// </summary>
+    /// <param name="nowMs">The time.</param>
+    /// <param name="maxLagMs"><c>replica.lag.time.max.ms</c></param>
+    /// <param name="activeEpochOf">Returns the epoch of a broker's registration, or null if it may not be in sync: see <see cref="Propose"/>.</param>
+    public long CommittedEnd(long nowMs, long maxLagMs, Func<int, long?> activeEpochOf)
+    {
+        if (!HasEnoughInSync)
+        {
+            return -1;
+        }
+
+        long end = End;
+        foreach (var follower in _followers)
+        {
+            if (follower.End < end
+                && (_isr.Contains(follower.BrokerId) || _proposedIsr.Contains(follower.BrokerId)
+                    || (follower.IsCaughtUp(End, nowMs, maxLagMs) && IsEligible(follower, activeEpochOf))))
+            {
+                end = follower.End;
+            }
+        }
+
+        return end;
+    }
+
+    /// <summary>Followers in the ISR that have not fetched in this leader epoch yet, so that nothing can be committed.</summary>
+    public IEnumerable<int> Unheard => _followers.Where(follower => follower.End == Follower.Unknown && _isr.Contains(follower.BrokerId)).Select(static follower => follower.BrokerId);
+
+    /// <summary>Followers that the pending proposal removes from the ISR.</summary>
+    public IEnumerable<Follower> Leaving => _followers.Where(follower => _pending is not null && _isr.Contains(follower.BrokerId) && !_proposedIsr.Contains(follower.BrokerId));
+
+    /// <summary>Followers in the ISR from which a consumer could read an offset, with the ends of their logs.</summary>
+    public IEnumerable<(int BrokerId, long End)> Having(long offset) => _followers
+        .Where(follower => _isr.Contains(follower.BrokerId) && follower.LogStart <= offset && offset <= follower.End)
+        .Select(static follower => (follower.BrokerId, follower.End));
+
+    /// <summary>Where the records begin that every reachable replica still has.</summary>
+    /// <param name="logStart">Where they begin here.</param>
+    /// <param name="activeEpochOf">Tells which brokers are reachable.</param>
+    public long LowWatermark(long logStart, Func<int, long?> activeEpochOf)
+    {
+        foreach (var follower in _followers)
+        {
+            if (activeEpochOf(follower.BrokerId) is not null && !follower.IsWithdrawn)
+            {
+                logStart = Math.Min(logStart, follower.LogStart);
+            }
+        }
+
+        return logStart;
+    }
+
+    /// <summary>
+    /// Proposes to add the followers that have everything committed, or to remove those that have been behind for too long. Returns null if there is nothing to change,
+    /// or if an earlier proposal is not decided yet.
+    /// </summary>
+    /// <param name="highWatermark">What is committed.</param>
+    /// <param name="nowMs">The time.</param>
+    /// <param name="maxLagMs"><c>replica.lag.time.max.ms</c></param>
+    /// <param name="activeEpochOf">
+    /// Returns the epoch of a broker's registration, or null if the broker is fenced, shutting down or unknown, and so may not join.
+    /// </param>
+    /// <param name="selfEpoch">The epoch of this broker's registration.</param>
+    public IsrChange? Propose(long highWatermark, long nowMs, long maxLagMs, Func<int, long?> activeEpochOf, long selfEpoch)
+    {
+        if (_pending is not null)
+        {
+            return null;
+        }
+
+        var joining = _followers.Where(follower => !_isr.Contains(follower.BrokerId)
+            && follower.End >= Math.Max(highWatermark, epochStart)
+            && IsEligible(follower, activeEpochOf)).Select(static follower => follower.BrokerId).ToArray();
+        ImmutableArray<int> proposed = joining.Length > 0
+            ? [.. _isr, .. joining]
+            : [.. _isr.Where(member => member == brokerId || Array.Find(_followers, follower => follower.BrokerId == member)?.IsCaughtUp(End, nowMs, maxLagMs) == true)];
+        if (proposed.Length == _isr.Length)
+        {
+            return null;
+        }
+
+        _proposedIsr = proposed;
+        return _pending = new(leaderEpoch, _partitionEpoch, [.. proposed.Select(member => (member, EpochOf(member, selfEpoch)))]);
+    }
+
+    /// <summary>Takes the controller's answer to a proposal. Returns whether it has to be sent again.</summary>
+    public bool OnAnswer(IsrChange change, ErrorCode error, ImmutableArray<int> isr, int partitionEpoch)
+    {
+        if (_pending != change)
+        {
+            return false;
+        }
+
+        switch (error)
+        {
+            case ErrorCode.None:
+                if (partitionEpoch >= _partitionEpoch)
+                {
+                    _partitionEpoch = partitionEpoch;
+                    Confirm(isr);
+                }
+
+                return false;
+            case ErrorCode.IneligibleReplica or ErrorCode.OperationNotAttempted:
+                // It is certain that nothing was changed. A refused follower may be shutting down, so nothing waits for it until it has fetched again.
+                foreach (var refused in _followers.Where(follower => _proposedIsr.Contains(follower.BrokerId) && !_isr.Contains(follower.BrokerId)))
+                {
+                    refused.OnLeft();
+                }
+
+                Confirm(_isr);
+                return false;
+            case ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.FencedLeaderEpoch or ErrorCode.InvalidUpdateVersion
+                or ErrorCode.InvalidRequest or ErrorCode.NewLeaderElected:
+                // The controller knows more than this broker, so the metadata will tell. Until then the larger ISR counts.
+                return false;
+            default:
+                return true;
+        }
+    }
+
+    private void Confirm(ImmutableArray<int> isr)
+    {
+        foreach (var follower in _followers)
+        {
+            if (_isr.Contains(follower.BrokerId) && !isr.Contains(follower.BrokerId))
+            {
+                follower.OnLeft();
+            }
+        }
+
+        _isr = isr;
+        _proposedIsr = [];
+        _pending = null;
+    }
+
+    /// <summary>A broker that has registered again since its last fetch may have lost records.</summary>
+    private static bool IsEligible(Follower follower, Func<int, long?> activeEpochOf) =>
+        !follower.IsWithdrawn && activeEpochOf(follower.BrokerId) is { } epoch && (follower.BrokerEpoch == Follower.Unknown || follower.BrokerEpoch == epoch);
+
+    private long EpochOf(int member, long selfEpoch) =>
+        member == brokerId ? selfEpoch : Array.Find(_followers, follower => follower.BrokerId == member)?.BrokerEpoch ?? Follower.Unknown;
+}

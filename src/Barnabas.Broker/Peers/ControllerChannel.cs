@@ -1,0 +1,73 @@
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
+using Barnabas.Network.Brokers;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
+using Barnabas.Raft.Consensus;
+using Barnabas.Threading;
+
+namespace Barnabas.Broker.Peers;
+
+/// <summary>The way to the active controller, which this node knows from the metadata quorum or from ZooKeeper. Thread-safe.</summary>
+/// <param name="links">The connections to controllers.</param>
+/// <param name="activeController">Returns its id, or -1 during an election, and its address.</param>
+/// <param name="patience">How long to wait for an election and for the response together.</param>
+/// <param name="threads">For pauses between attempts.</param>
+/// <param name="time">For pauses and patience.</param>
+internal sealed class ControllerChannel(
+    QuorumLinks links, Func<(int Id, NodeAddress? Address)> activeController, TimeSpan patience, Threads threads, TimeProvider time) : IControllerChannel
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(200);
+
+    public async Task<TResponse> AskAsync<TResponse>(ApiKey key, Func<short, IRequest<TResponse>> request, CancellationToken cancellation = default)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new()
+    {
+        long began = time.GetTimestamp();
+        string reason = "none is elected";
+        while (!links.IsDisposed && time.GetElapsedTime(began) < patience)
+        {
+            (int controller, NodeAddress? address) = activeController();
+            if (controller >= 0)
+            {
+                // A controller that is frozen or cut off closes no connection, and the request would wait for it long after another has taken over.
+                CancellationTokenSource replaced = new();
+                using ITimer watch = time.CreateTimer(_ => CancelIfReplaced(controller, replaced), null, WatchInterval, WatchInterval);
+                try
+                {
+                    return await links.AskAsync(controller, address, key, request, Detach, replaced.Token).ConfigureAwait(false);
+                }
+                catch (BrokerLinkException failure)
+                {
+                    reason = failure.Message;
+                }
+            }
+
+            await threads.Delay(RetryPause, time, cancellation).ConfigureAwait(false);
+        }
+
+        throw new ControllerUnavailableException(links.IsDisposed
+            ? "This node is stopping."
+            : $"No active controller has answered {key} within {patience.TotalSeconds} s: {reason}");
+    }
+
+    /// <summary>The content of an envelope is a slice of the connection's buffer, which is about to be used again.</summary>
+    private static TResponse Detach<TResponse>(TResponse response)
+    {
+        if (response is EnvelopeResponse { ResponseData: { } content } envelope)
+        {
+            envelope.ResponseData = content.ToArray();
+        }
+
+        return response;
+    }
+
+    private void CancelIfReplaced(int asked, CancellationTokenSource request)
+    {
+        if (activeController().Id is >= 0 and var active && active != asked)
+        {
+            request.Cancel();
+        }
+    }
+}

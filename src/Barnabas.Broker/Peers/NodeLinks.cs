@@ -1,0 +1,52 @@
+using Barnabas.Broker.Authentication;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Tls;
+using Barnabas.Client.Clusters;
+using Barnabas.Network.Brokers;
+using Barnabas.Network.Sasl;
+using Barnabas.Network.Serving;
+using Barnabas.Network.Tls;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Peers;
+
+/// <summary>How this node connects to other nodes: with the security that their listener of a name asks for. Thread-safe.</summary>
+internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
+{
+    /// <summary>By listener name. Created first, so that incomplete settings stop the node before it opens a log.</summary>
+    private readonly Dictionary<string, SaslLogin?> _logins = options.Configuration.ControllerListenerNames.Take(1).Append(options.Configuration.InterBrokerListenerName)
+        .Distinct().ToDictionary(static name => name, name => new ListenerSasl(options, name).CreateLogin());
+
+    /// <summary>Opens bare connections, which are enough to see whether a process is there.</summary>
+    public IBrokerDialer Dialer { get; } = options.Dialer ?? new SocketDialer(options.Time);
+
+    /// <summary>The options of links to a listener of other nodes. Callers add their own limits.</summary>
+    public BrokerLinkOptions To(string listenerName, string clientId, ILogger logger) => new()
+    {
+        ClientId = clientId,
+        Time = options.Time,
+        Dialer = options.Configuration.OfListener(listenerName).Protocol.HasTls ? WithTls(listenerName) : Dialer,
+        Login = _logins[listenerName],
+        Logger = logger,
+    };
+
+    /// <summary>Creates links for the requests between a controller and brokers in ZooKeeper mode. Whoever asks says what came of it.</summary>
+    public QuorumLinks ToBrokers(string clientId, ILogger logger) => new(
+        To(options.Configuration.InterBrokerListenerName, clientId, logger) with
+        {
+            FailureLevel = LogLevel.Debug,
+            Connection = new() { RequestTimeout = TimeSpan.FromMilliseconds(options.Configuration.RequestTimeoutMs), Threads = options.Threads },
+        },
+        new Random(options.Seed));
+
+    private TlsDialer WithTls(string listenerName)
+    {
+        if (options.Configuration.ControllerListenerNames.Contains(listenerName))
+        {
+            // A broker binds no such listener. With unreadable stores it would wait for a controller instead of saying so.
+            tls.Of(listenerName);
+        }
+
+        return new(Dialer, () => tls.Of(listenerName).Client, options.Time);
+    }
+}

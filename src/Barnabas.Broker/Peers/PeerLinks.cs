@@ -1,0 +1,62 @@
+using System.Collections.Concurrent;
+using Barnabas.Client.Clusters;
+using Barnabas.Metadata.Images;
+using Barnabas.Network.Brokers;
+
+namespace Barnabas.Broker.Peers;
+
+/// <summary>The connections on which the coordinators of this broker talk to other brokers, one for each. They are opened on first use. Thread-safe.</summary>
+/// <param name="listenerName">The listener for brokers.</param>
+/// <param name="options">What the connections have in common.</param>
+/// <param name="random">For jitter.</param>
+internal sealed class PeerLinks(string listenerName, BrokerLinkOptions options, Random random) : IAsyncDisposable
+{
+    private readonly ConcurrentDictionary<int, BrokerLink> _links = new();
+    private readonly Lock _gate = new();
+    private bool _isClosed;
+
+    /// <summary>Returns the connection to a broker, or null if the metadata has no address for it or this broker is stopping.</summary>
+    public BrokerLink? To(int brokerId, ClusterImage cluster)
+    {
+        if (cluster.Broker(brokerId)?.Endpoint(listenerName) is not { } endpoint)
+        {
+            return null;
+        }
+
+        var node = new BrokerNode(brokerId, endpoint.Host, endpoint.Port);
+        if (_links.TryGetValue(brokerId, out var known) && known.Node == node)
+        {
+            return known;
+        }
+
+        lock (_gate)
+        {
+            if (_isClosed)
+            {
+                return null;
+            }
+
+            if (_links.TryGetValue(brokerId, out known) && known.Node == node)
+            {
+                return known;
+            }
+
+            // Whoever still waits for the old address learns that its connection is closed, and asks again.
+            _ = known?.DisposeAsync().AsTask();
+            return _links[brokerId] = new(node, options, new Random(random.Next()));
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+        }
+
+        foreach (var link in _links.Values)
+        {
+            await link.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using Barnabas.Metadata.Images;
+using Barnabas.Network.Brokers;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.Peers;
+
+/// <summary>Asks other brokers on behalf of an observer, who prefers an incomplete answer to a late one. Thread-safe.</summary>
+internal sealed class PeerQuestions(int nodeId, PeerLinks links, Func<MetadataImage> image, TimeProvider time)
+{
+    /// <summary>Two such waits fit into the ten seconds that Prometheus allows for a scrape.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
+    /// <summary>All other registered brokers, running or not.</summary>
+    public IEnumerable<int> Others => image().Cluster.Brokers.Keys.Where(id => id != nodeId).Order();
+
+    /// <summary>Returns what <paramref name="read"/> makes of the response, or null if the broker is fenced or does not answer in time.</summary>
+    public async Task<T?> AskAsync<TResponse, T>(int brokerId, IRequest<TResponse> request, Func<TResponse, T?> read)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new()
+        where T : class
+    {
+        var cluster = image().Cluster;
+        if (cluster.Broker(brokerId) is not { Fenced: false } || links.To(brokerId, cluster) is not { } link)
+        {
+            return null;
+        }
+
+        try
+        {
+            using var patience = new CancellationTokenSource(Patience, time);
+            using var answer = await link.AskAsync(request.ApiKey, _ => request, patience.Token).ConfigureAwait(false);
+            return read(answer.Response);
+        }
+        catch (Exception failure) when (failure is BrokerLinkException or OperationCanceledException or ObjectDisposedException or ProtocolException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using System.Collections.Concurrent;
+using Barnabas.Storage;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Broker.Replication;
+
+/// <summary>
+/// Knows which log directories are full: from the first append that one refuses until it has room again. <see cref="OnRefused"/> is thread-safe; the rest belongs
+/// to the storage loop.
+/// </summary>
+internal sealed class FullDisks(LogManager logs, IDisk disk)
+{
+    private readonly ConcurrentDictionary<string, bool> _refusing = new(StringComparer.Ordinal);
+    private HashSet<string> _withoutRoom = [];
+
+    public static string DirectoryOf(PartitionLog log) => Path.GetDirectoryName(log.DirectoryPath)!;
+
+    /// <summary>Called when a log has refused an append.</summary>
+    public void OnRefused(PartitionLog log) => _refusing.TryAdd(DirectoryOf(log), true);
+
+    /// <summary>Returns the directories that had no room at the last call either. A shorter shortage is over before another broker could take over.</summary>
+    public HashSet<string> Check()
+    {
+        var before = _withoutRoom;
+        _withoutRoom = [];
+        foreach (var directory in logs.Directories)
+        {
+            string path = directory.DirectoryPath;
+            if ((_refusing.TryRemove(path, out _) || before.Contains(path)) && directory.IsOnline)
+            {
+                logs.Guarded(directory, () => _withoutRoom.UnionWith(disk.HasRoomIn(path) ? [] : [path]));
+            }
+        }
+
+        before.IntersectWith(_withoutRoom);
+        return before;
+    }
+}

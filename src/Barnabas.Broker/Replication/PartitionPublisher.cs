@@ -1,0 +1,377 @@
+using System.Collections.Immutable;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Publishing;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Replication;
+
+/// <summary>
+/// Applies metadata changes to the replicas of this broker: creates and deletes logs, leads and follows, and passes on topic configuration. Runs on the metadata
+/// loop, after <see cref="CurrentConfiguration"/>. The only writer of the <see cref="PartitionTable"/>.
+/// </summary>
+internal sealed partial class PartitionPublisher(
+    ReplicationContext context,
+    PartitionTable table,
+    WithdrawnReplicas withdrawn,
+    LogManager logs,
+    ReplicaFetchers fetchers,
+    CurrentConfiguration configuration,
+    RetainedLogs? retained,
+    ILogger logger) : IMetadataPublisher
+{
+    /// <summary>The ids of the tiered topics that have replicas on this broker, all of them offline.</summary>
+    private readonly HashSet<Guid> _tiered = [];
+
+    private volatile ImmutableSortedSet<(Guid TopicId, int Partition)> _waiting = [];
+    private bool _hasMetadata;
+
+    /// <summary>
+    /// Partitions whose log could not be created, for example because the disk is full. They stay offline until they are published again
+    /// (<see cref="ControllerLoop.PublishAgainAsync"/>). Readable from any thread.
+    /// </summary>
+    public IReadOnlyCollection<(Guid TopicId, int Partition)> Waiting => _waiting;
+
+    public void OnMetadataChange(MetadataChange change)
+    {
+        if (!_hasMetadata)
+        {
+            SetStraysAside(change.Image.Topics);
+        }
+
+        if (change.Delta.Topics is { } topics)
+        {
+            Apply(topics.LocalChanges(context.BrokerId), change.Image);
+        }
+
+        if (change.Delta.Configurations is { } configurations)
+        {
+            Reconfigure(configurations.ChangedResources, change.Image);
+            fetchers.Resize(configuration.Value.NumReplicaFetchers, change.Image.Cluster);
+        }
+
+        if (change.Delta.Cluster is not null || change.Delta.Topics is not null)
+        {
+            fetchers.Settle(change.Image.Cluster);
+        }
+
+        _hasMetadata = true;
+    }
+
+    /// <summary>Applies the changes grouped by topic, because the table copies a topic, which may have ten thousand partitions, on each change.</summary>
+    private void Apply(LocalReplicaChanges changes, MetadataImage image)
+    {
+        foreach (var removed in changes.Removed.GroupBy(static replica => replica.TopicId))
+        {
+            Unhost(removed.Key, [.. removed.Select(static replica => replica.Partition)], isDeleted: image.Topics.Find(removed.Key) is null);
+            if (table.FindTopic("", removed.Key) is null)
+            {
+                _tiered.Remove(removed.Key);
+            }
+
+            foreach (var replica in removed)
+            {
+                var id = new TopicPartition(replica.Topic, replica.Partition);
+                _waiting = _waiting.Remove((replica.TopicId, replica.Partition));
+                withdrawn.RemoveTiered(id);
+
+                // If a change is applied a second time, the log may belong to a new topic of the same name by now.
+                if (retained?.TakeOrder(id, image) != false && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
+                {
+                    logs.Delete(id);
+                }
+            }
+        }
+
+        foreach (var hosted in changes.Followers.Concat(changes.Leaders).GroupBy(static replica => replica.TopicId))
+        {
+            Host([.. hosted], image);
+        }
+    }
+
+    private static bool IsOfAnotherTopic(PartitionLog? log, Guid topicId) => log is not null && log.TopicId != Guid.Empty && log.TopicId != topicId;
+
+    private void Unhost(Guid topicId, int[] indexes, bool isDeleted)
+    {
+        foreach (var partition in table.Remove(topicId, indexes))
+        {
+            fetchers.Unfollow(partition);
+            partition.OnRemoved(isDeleted);
+        }
+    }
+
+    /// <summary>Gives the replicas of one topic their roles, and opens their logs if necessary.</summary>
+    private void Host(LocalReplicaChanges.ChangedReplica[] replicas, MetadataImage image)
+    {
+        var (name, topicId) = (replicas[0].Topic, replicas[0].TopicId);
+        var topic = configuration.Value.ForTopic(image.Configurations.OfTopic(name));
+        if (topic.IsTiered)
+        {
+            Refuse(name, topicId, replicas);
+            return;
+        }
+
+        var opened = new List<Partition>();
+        var offline = new List<int>();
+        foreach (var replica in replicas)
+        {
+            var known = table.FindTopic(name, topicId)?.Find(replica.Partition);
+            try
+            {
+                if (known is not null)
+                {
+                    Assign(known, replica.New, image);
+                }
+                else if (Open(replica, topic, image.Topics) is { } partition)
+                {
+                    Assign(partition, replica.New, image);
+                    opened.Add(partition);
+                }
+                else
+                {
+                    offline.Add(replica.Partition);
+                    continue;
+                }
+
+                _waiting = _waiting.Remove((topicId, replica.Partition));
+            }
+            catch (Exception failure)
+            {
+                // It must not keep its old role, and the other replicas must get their new ones.
+                Unhost(topicId, [replica.Partition], isDeleted: false);
+                offline.Add(replica.Partition);
+                if (!_waiting.Contains((topicId, replica.Partition)))
+                {
+                    _waiting = _waiting.Add((topicId, replica.Partition));
+                    LogPartitionOffline(failure, new(name, replica.Partition));
+                }
+            }
+        }
+
+        if (opened.Count + offline.Count > 0)
+        {
+            table.Put(name, topicId, opened, offline);
+        }
+    }
+
+    /// <summary>
+    /// Keeps replicas of a tiered topic offline, and their logs as they are. A local log lacks the older records. As a leader, this broker would announce a later
+    /// log start offset, and the next leader of Apache Kafka would delete the remote segments below it.
+    /// </summary>
+    private void Refuse(string topic, Guid topicId, LocalReplicaChanges.ChangedReplica[] replicas)
+    {
+        int[] indexes = [.. replicas.Select(static replica => replica.Partition)];
+        Unhost(topicId, indexes, isDeleted: false);
+        table.Put(topic, topicId, [], indexes);
+        foreach (var replica in replicas)
+        {
+            var id = new TopicPartition(topic, replica.Partition);
+            _waiting = _waiting.Remove((topicId, replica.Partition));
+            if (replica.New.Replicas.Length > 1)
+            {
+                withdrawn.AddTiered(id);
+            }
+            else
+            {
+                withdrawn.RemoveTiered(id);
+            }
+
+            if (logs.Get(id) is { } log)
+            {
+                RetainedLogs.Freeze(log);
+                logs.RestoreHighWatermark(log);
+            }
+        }
+
+        if (_tiered.Add(topicId))
+        {
+            LogTiered(topic);
+        }
+    }
+
+    private void Assign(Partition partition, PartitionRegistration assigned, MetadataImage image)
+    {
+        if (partition.Log.IsFailed)
+        {
+            // It stays in the table, so that no empty log takes its place.
+            fetchers.Unfollow(partition);
+            partition.OnRemoved(isDeleted: false);
+        }
+        else if (assigned.Leader == context.BrokerId)
+        {
+            fetchers.Unfollow(partition);
+            partition.Lead(assigned);
+        }
+        else if (partition.Follow(assigned))
+        {
+            fetchers.Follow(partition, image.Cluster);
+        }
+    }
+
+    /// <summary>Opens the log of a partition. Returns null if it is not available: the partition is then offline, and clients get an error for it.</summary>
+    /// <exception cref="IOException">The disk has failed or is full, or another topic has the directory.</exception>
+    private Partition? Open(LocalReplicaChanges.ChangedReplica replica, TopicConfiguration topic, TopicsImage topics)
+    {
+        var id = new TopicPartition(replica.Topic, replica.Partition);
+        if (logs.Get(id) is { } earlier && IsOfAnotherTopic(earlier, replica.TopicId))
+        {
+            // An earlier release let topics whose names differ only in case share a directory. It is not a stray then.
+            if (topics.Find(earlier.TopicId) is { } owner && owner.Name.Equals(id.Topic, StringComparison.OrdinalIgnoreCase))
+            {
+                throw new IOException(
+                    $"{earlier.DirectoryPath} holds the records of topic {owner.Name}. Stop the broker, and rename it to {owner.Name}-{id.Partition}.");
+            }
+
+            if (!TrySetAside(earlier))
+            {
+                return null;
+            }
+        }
+
+        var directory = DirectoryOf(replica);
+        if (IsMissing(replica, directory))
+        {
+            return null;
+        }
+
+        long highWatermark = logs.Get(id) is { } log ? Math.Max(log.HighWatermark, logs.HighWatermarks.GetValueOrDefault(id)) : 0;
+        var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory, isOnlyReplica: replica.New.Replicas.Length == 1);
+        var partition = new Partition(id, replica.TopicId, opened, highWatermark, context);
+        partition.Configure(topic.Log, topic.MinInSyncReplicas);
+        return partition;
+    }
+
+    /// <summary>The directory that the metadata names, if it is available.</summary>
+    private LogDirectory? DirectoryOf(LocalReplicaChanges.ChangedReplica replica)
+    {
+        var assigned = replica.New.DirectoryOf(context.BrokerId);
+        return logs.Directories.FirstOrDefault(directory => directory.IsOnline && directory.Meta?.DirectoryId == assigned);
+    }
+
+    private bool IsMissing(LocalReplicaChanges.ChangedReplica replica, LogDirectory? directory)
+    {
+        var id = new TopicPartition(replica.Topic, replica.Partition);
+        bool isMissing = logs.Get(id) is null && directory is null && MayBeElsewhere(replica, replica.New.DirectoryOf(context.BrokerId));
+        if (isMissing)
+        {
+            LogDirectoryMissing(id, KafkaUuid.ToText(replica.New.DirectoryOf(context.BrokerId)));
+        }
+
+        return isMissing;
+    }
+
+    /// <summary>
+    /// Whether a missing log may be in a log directory that is not available, because its disk has failed or is not mounted. A new, empty log would look as if
+    /// all records were lost, and would be in the way when the directory returns.
+    /// </summary>
+    private bool MayBeElsewhere(LocalReplicaChanges.ChangedReplica replica, Guid assigned)
+    {
+        if (replica.New.Leader >= 0 && replica.New.Leader != context.BrokerId && logs.Directories.All(static directory => directory.IsOnline))
+        {
+            // The disk was replaced. Another broker has the records, and this one copies them.
+            return false;
+        }
+
+        if (assigned != KafkaUuid.UnassignedDirectory && assigned != KafkaUuid.MigratingDirectory && assigned != WithdrawnReplicas.NoLogYet)
+        {
+            return true;
+        }
+
+        bool isNew = (_hasMetadata && replica.Old?.Replicas.Contains(context.BrokerId) != true) || _waiting.Contains((replica.TopicId, replica.Partition));
+        return !isNew && logs.Directories.Any(static directory => !directory.IsOnline);
+    }
+
+    /// <summary>
+    /// Sets aside logs on disk that do not belong on this broker, because their topic was deleted or moved away while the broker was down. Otherwise a new
+    /// topic of the same name would find them. A log without a topic id (after a crash right after its creation) belongs to the topic of its name.
+    /// </summary>
+    private void SetStraysAside(TopicsImage topics)
+    {
+        foreach (var log in logs.Logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal).ToArray())
+        {
+            var (topic, index) = (log.TopicPartition.Topic, log.TopicPartition.Partition);
+            var assigned = log.TopicId == Guid.Empty ? topics.Partition(topic, index) : topics.Partition(log.TopicId, index);
+            if (assigned?.Replicas.Contains(context.BrokerId) == true)
+            {
+                continue;
+            }
+
+            if (retained is null)
+            {
+                TrySetAside(log);
+            }
+            else
+            {
+                retained.Keep(log);
+            }
+        }
+    }
+
+    private bool TrySetAside(PartitionLog log)
+    {
+        bool isDone = logs.SetAside(log.TopicPartition, out string? directory) == ErrorCode.None;
+        if (isDone)
+        {
+            LogStray(log.TopicPartition, log.TopicId, directory!);
+        }
+
+        return isDone;
+    }
+
+    private void Reconfigure(IReadOnlyCollection<ConfigResource> changed, MetadataImage image)
+    {
+        bool all = changed.Any(static resource => resource.Type == ConfigResourceType.Broker);
+        foreach (var topic in table.Topics)
+        {
+            if (!all && !changed.Contains(ConfigResource.Topic(topic.Name)))
+            {
+                continue;
+            }
+
+            var settings = configuration.Value.ForTopic(image.Configurations.OfTopic(topic.Name));
+            if (settings.IsTiered != _tiered.Contains(topic.Id))
+            {
+                _tiered.Remove(topic.Id);
+                var partitions = Enumerable.Range(0, image.Topics.Find(topic.Id)!.Partitions.Length).Select(index => (topic.Id, index));
+                foreach (var (_, index) in partitions)
+                {
+                    withdrawn.RemoveTiered(new(topic.Name, index));
+                }
+
+                Apply(WholeImage.Repeat(image, [.. partitions]).Delta.Topics!.LocalChanges(context.BrokerId), image);
+                continue;
+            }
+
+            foreach (var partition in topic.Hosted)
+            {
+                partition.Configure(settings.Log, settings.MinInSyncReplicas);
+            }
+        }
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Partition} is on disk with topic id {TopicId}, but is not assigned to this broker: its files are kept in {Directory}, which you can delete")]
+    private partial void LogStray(TopicPartition partition, Guid topicId, string directory);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Topic {Topic} uses tiered storage (remote.storage.enable=true), which Barnabas does not support, so its replicas on this broker are offline and their "
+            + "files are left as they are. Keep the topic on brokers of Apache Kafka, or give up its remote records with remote.storage.enable=false and "
+            + "remote.log.delete.on.disable=true")]
+    private partial void LogTiered(string topic);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The log of {Partition} cannot be opened: the partition is offline, and the broker retries every second")]
+    private partial void LogPartitionOffline(Exception failure, TopicPartition partition);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "{Partition} is offline: its log is in the log directory with id {DirectoryId}, which is not available. Restart with that directory, or delete the topic")]
+    private partial void LogDirectoryMissing(TopicPartition partition, string directoryId);
+}

@@ -1,0 +1,292 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.LogDirs;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Partitions;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Moving;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Replication;
+
+/// <summary>
+/// Moves replicas between the log directories of this broker (KIP-113): copies the log while it is in use, and lets the copy take its place. As a subscriber of the
+/// metadata, after the <see cref="PartitionPublisher"/>, it also goes on with moves that the last stop has interrupted. Thread-safe.
+/// </summary>
+/// <param name="partitions">The partitions of this broker.</param>
+/// <param name="logs">Their logs.</param>
+/// <param name="configuration">Says how many replicas are copied at a time, and which directories get none.</param>
+/// <param name="throttle">Says when to rest.</param>
+/// <param name="onMoved">Called when a replica has arrived.</param>
+/// <param name="threads">Copy.</param>
+/// <param name="time">For pauses.</param>
+/// <param name="logger">For the beginning and the end of moves.</param>
+internal sealed partial class ReplicaMoves(
+    PartitionTable partitions, LogManager logs, CurrentConfiguration configuration, ReplicationThrottle throttle, Action<Partition> onMoved, Threads threads, TimeProvider time, ILogger logger)
+    : IMetadataPublisher, IAsyncDisposable
+{
+    private const int ChunkBytes = 1 << 20;
+
+    /// <summary>After so many chunks, a replica lets others go first.</summary>
+    private const int ChunksInARow = 16;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private readonly DiskThreads _copying = new(threads, "replica alter log dirs", () => configuration.Value.NumReplicaAlterLogDirsThreads);
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Lock _gate = new();
+    private readonly Dictionary<PartitionLog, Task> _running = [];
+
+    /// <summary>
+    /// Starts to move a replica to the log directory with this path. That ends a move to another directory, so with the present directory it only cancels. Creates a
+    /// directory, and so waits for the disk.
+    /// </summary>
+    public ErrorCode Begin(TopicPartition id, string path)
+    {
+        if (!MovingLogs.CanMove(id))
+        {
+            return ErrorCode.InvalidTopicException;
+        }
+
+        var target = logs.Directories.FirstOrDefault(directory => directory.DirectoryPath == Path.TrimEndingDirectorySeparator(path));
+        if (target is null)
+        {
+            return ErrorCode.LogDirNotFound;
+        }
+
+        if (!target.IsOnline)
+        {
+            return ErrorCode.KafkaStorageError;
+        }
+
+        if (CordonedLogDirs.Contain(configuration.Value, target))
+        {
+            return ErrorCode.InvalidReplicaAssignment;
+        }
+
+        var error = partitions.FindReplica(id.Topic, id.Partition, out var partition);
+        if (partition is not null)
+        {
+            return Begin(partition, target);
+        }
+
+        if (error != ErrorCode.KafkaStorageError)
+        {
+            // The replica may come later, and is created there then.
+            logs.Moving.Prefer(id, target);
+        }
+
+        return error == ErrorCode.NotLeaderOrFollower ? ErrorCode.ReplicaNotAvailable : error;
+    }
+
+    public void OnMetadataChange(MetadataChange change)
+    {
+        foreach (var copy in logs.Moving.All)
+        {
+            try
+            {
+                ResumeOrCancel(copy);
+            }
+            catch (Exception failure)
+            {
+                // This runs on the metadata loop, which must go on.
+                LogNotResumed(failure, copy.TopicPartition);
+            }
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await threads.CancelAsync(_stopping).ConfigureAwait(false);
+        Task[] running;
+        lock (_gate)
+        {
+            running = [.. _running.Values];
+        }
+
+        await Task.WhenAll(running).ConfigureAwait(false);
+        _stopping.Dispose();
+    }
+
+    private void ResumeOrCancel(PartitionLog copy)
+    {
+        var id = copy.TopicPartition;
+        var error = partitions.FindReplica(id.Topic, id.Partition, out var partition);
+        if (partition?.TopicId == copy.TopicId)
+        {
+            Run(partition, copy);
+        }
+        else if (error != ErrorCode.KafkaStorageError)
+        {
+            // The topic was deleted or has moved away while the broker was down.
+            logs.Moving.Cancel(id);
+        }
+    }
+
+    private ErrorCode Begin(Partition partition, LogDirectory target)
+    {
+        if (logs.Moving.Find(partition.Id) is { } other && logs.DirectoryOf(other) != target)
+        {
+            logs.Moving.Cancel(partition.Id);
+            LogCancelled(partition.Id, other.DirectoryPath);
+        }
+
+        var original = partition.Log;
+        if (logs.DirectoryOf(original) == target)
+        {
+            return ErrorCode.None;
+        }
+
+        if (logs.Directories.Any(static directory => !directory.IsOnline))
+        {
+            // The missing directory may have a copy already.
+            return ErrorCode.KafkaStorageError;
+        }
+
+        try
+        {
+            Run(partition, logs.Moving.Begin(original, target));
+            return ErrorCode.None;
+        }
+        catch (IOException failure)
+        {
+            LogNotStarted(failure, partition.Id, target.DirectoryPath);
+            return ErrorCode.KafkaStorageError;
+        }
+    }
+
+    private void Run(Partition partition, PartitionLog copy)
+    {
+        lock (_gate)
+        {
+            if (!_stopping.IsCancellationRequested && !_running.ContainsKey(copy))
+            {
+                LogStarted(partition.Id, partition.Log.DirectoryPath, copy.DirectoryPath);
+                _running[copy] = Task.CompletedTask;
+                _running[copy] = threads.Run(() => MoveAsync(partition, copy));
+            }
+        }
+    }
+
+    private async Task MoveAsync(Partition partition, PartitionLog copy)
+    {
+        try
+        {
+            var lastError = ErrorCode.None;
+            while (!_stopping.IsCancellationRequested && logs.Moving.Find(partition.Id) == copy && !partition.Log.IsFailed)
+            {
+                var (error, failure) = await TryCopyAsync(partition, copy).ConfigureAwait(false);
+                if (error != ErrorCode.None && error != lastError && logs.Moving.Find(partition.Id) == copy)
+                {
+                    LogHeldUp(failure, partition.Id, copy.DirectoryPath, error);
+                }
+                else if (failure is not null && logs.Moving.Find(partition.Id) != copy)
+                {
+                    LogFailedAtEnd(failure, partition.Id);
+                }
+
+                lastError = error;
+                if (error != ErrorCode.None || throttle.RestMs() > 0)
+                {
+                    // Not the whole rest: the limit may change.
+                    await threads.Delay(Pause, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                }
+            }
+        }
+        catch (Exception failure)
+        {
+            LogNotResumed(failure, partition.Id);
+        }
+        finally
+        {
+            if (logs.Moving.Find(partition.Id) is null)
+            {
+                partition.Log.Relocation.ResumeCompaction();
+            }
+
+            lock (_gate)
+            {
+                _running.Remove(copy);
+            }
+        }
+    }
+
+    private async Task<(ErrorCode Error, Exception? Failure)> TryCopyAsync(Partition partition, PartitionLog copy)
+    {
+        try
+        {
+            return (await _copying.Run(() => Copy(partition, copy)).ConfigureAwait(false), null);
+        }
+        catch (Exception failure)
+        {
+            return (ErrorCode.UnknownServerError, failure);
+        }
+    }
+
+    /// <summary>Copies for a while, and finishes the move if little is missing then.</summary>
+    private ErrorCode Copy(Partition partition, PartitionLog copy)
+    {
+        var original = partition.Log;
+        original.Relocation.PauseCompaction();
+        for (int chunks = 0; chunks < ChunksInARow && !_stopping.IsCancellationRequested && throttle.RestMs() == 0; chunks++)
+        {
+            var (error, bytes) = LogCopy.Next(original, copy, ChunkBytes);
+            if (error != ErrorCode.None)
+            {
+                return error;
+            }
+
+            throttle.Record(bytes);
+            if (bytes < ChunkBytes / 2)
+            {
+                return Finish(partition, copy);
+            }
+        }
+
+        return ErrorCode.None;
+    }
+
+    private ErrorCode Finish(Partition partition, PartitionLog copy)
+    {
+        // Most of the copy is flushed before appends have to wait for the rest.
+        var error = copy.Flush();
+        if (error != ErrorCode.None)
+        {
+            return error;
+        }
+
+        (error, bool isDone) = partition.TryReplaceLog(copy, logs.Moving);
+        if (isDone)
+        {
+            LogMoved(partition.Id, copy.DirectoryPath);
+            onMoved(partition);
+        }
+
+        return error;
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} moves from {From} to {To}")]
+    private partial void LogStarted(TopicPartition partition, string from, string to);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} has moved to {Directory}")]
+    private partial void LogMoved(TopicPartition partition, string directory);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} does not move to {Directory} any more")]
+    private partial void LogCancelled(TopicPartition partition, string directory);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} cannot be moved to {Directory}")]
+    private partial void LogNotStarted(Exception failure, TopicPartition partition, string directory);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} stays where it is until the next change of the metadata, because its move has failed")]
+    private partial void LogNotResumed(Exception failure, TopicPartition partition);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The move of {Partition} to {Directory} failed with {Error} and is retried every second")]
+    private partial void LogHeldUp(Exception? failure, TopicPartition partition, string directory, ErrorCode error);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The move of {Partition} failed while it was being finished or cancelled. Check where it is with kafka-log-dirs")]
+    private partial void LogFailedAtEnd(Exception failure, TopicPartition partition);
+}

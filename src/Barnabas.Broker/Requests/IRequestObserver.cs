@@ -1,0 +1,12 @@
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.Requests;
+
+/// <summary>Measures the requests of a listener. Thread-safe.</summary>
+internal interface IRequestObserver
+{
+    /// <summary>Returns the timestamp for <see cref="OnAnswered"/>, or null if nobody listens.</summary>
+    long? Begin();
+
+    void OnAnswered(RequestContext context, IResponse? response, long began);
+}

@@ -1,0 +1,19 @@
+using Barnabas.Metadata.Control;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Broker.Requests;
+
+/// <summary>Errors for responses that have room for a message. Stateless.</summary>
+internal static class Refusals
+{
+    public static ApiError OfCluster => Of(ErrorCode.ClusterAuthorizationFailed);
+
+    public static ApiError OfTopic => Of(ErrorCode.TopicAuthorizationFailed);
+
+    public static ApiError OfGroup => Of(ErrorCode.GroupAuthorizationFailed);
+
+    public static ApiError NoAuthorizer =>
+        new(ErrorCode.SecurityDisabled, $"This node has no authorizer. Set authorizer.class.name={IAuthorizer.StandardName} on all nodes.");
+
+    private static ApiError Of(ErrorCode error) => new(error, error.Facts.Message);
+}

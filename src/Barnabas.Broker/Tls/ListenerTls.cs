@@ -1,0 +1,139 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Network.Sasl;
+using Barnabas.Network.Security;
+using Barnabas.Network.Serving;
+using Barnabas.Network.Tls;
+
+namespace Barnabas.Broker.Tls;
+
+/// <summary>The stores of one listener as they were read: for its own connections, and for links to the listeners of that name on other nodes. Immutable.</summary>
+internal sealed class ListenerTls
+{
+    private const string ClientAuthKey = "ssl.client.auth", RulesKey = "ssl.principal.mapping.rules", EngineKey = "ssl.engine.factory.class";
+    private const string ProvidersKey = "security.providers";
+
+    private readonly BrokerConfiguration _configuration;
+    private readonly ListenerSettings _listener;
+    private readonly TlsSettings _settings;
+    private readonly TlsTrust _trust;
+    private readonly ClientAuth _clientAuth;
+    private readonly string? _fileVersions;
+
+    /// <exception cref="SettingException">A store cannot be used.</exception>
+    /// <exception cref="ConfigurationException">A value is invalid.</exception>
+    public ListenerTls(BrokerConfiguration configuration, string name, SystemProperties? properties = null)
+    {
+        _configuration = configuration;
+        _listener = configuration.OfListener(name);
+        _settings = new(key => ConfigTable.Broker.TryFind(key, out _) ? _listener.Text(key) : null, key => _listener.NameOf(key), properties);
+        if (_settings[EngineKey] is { } engine && !engine.EndsWith(".DefaultSslEngineFactory", StringComparison.Ordinal))
+        {
+            throw new SettingException($"{_listener.NameOf(EngineKey)} is {engine}, and Java classes cannot be loaded: remove the key, and name the stores instead.");
+        }
+
+        if (configuration.TextOf(ProvidersKey) is { Length: > 0 })
+        {
+            throw new SettingException($"{ProvidersKey} is set, and Java classes cannot be loaded: remove the key, and name the stores instead.");
+        }
+
+        _fileVersions = _settings.FileVersions();
+        Identity = TlsIdentity.Load(_settings);
+        _trust = TlsTrust.Load(_settings);
+        _clientAuth = IgnoresClientAuth ? ClientAuth.None : Enum.Parse<ClientAuth>(_settings[ClientAuthKey]!, ignoreCase: true);
+        Client = new(_settings, Identity, _trust);
+        if (configuration.Listeners.Any(listener => listener.Name == name))
+        {
+            Server = new(
+                _settings,
+                Identity ?? throw new SettingException($"Listener {name} has TLS, but no certificate: set {TlsSettings.KeyStore}, or {TlsSettings.KeyPem} and {TlsSettings.ChainPem}."),
+                _trust,
+                _clientAuth,
+                _listener.Protocol.HasSasl ? null : new(_listener.NameOf(RulesKey), _settings[RulesKey] ?? "DEFAULT"));
+        }
+    }
+
+    public SystemProperties Properties => _settings.Properties;
+
+    public TlsIdentity? Identity { get; }
+
+    /// <summary>Null if only other nodes have the listener.</summary>
+    public TlsServer? Server { get; }
+
+    public TlsClient Client { get; }
+
+    /// <summary>Whether brokers connect to each other by this listener.</summary>
+    public bool IsBetweenBrokers => _configuration.ExpectsOtherNodes && _listener.Name == _configuration.InterBrokerListenerName;
+
+    private bool IsBetweenNodes => IsBetweenBrokers || (_configuration.ExpectsOtherNodes && _configuration.ControllerListenerNames.Contains(_listener.Name));
+
+    /// <summary>With SASL only the listener's own key counts (KIP-684).</summary>
+    private bool IgnoresClientAuth => _listener.Protocol.HasSasl && _listener.NameOf(ClientAuthKey) == ClientAuthKey;
+
+    /// <summary>Whether a dynamic change calls for a reload: a value differs, or a file does whose listener has dynamic TLS keys.</summary>
+    public bool IsOutdatedBy(BrokerConfiguration changed)
+    {
+        ListenerSettings next = changed.OfListener(_listener.Name);
+        return TlsConfigs.All.Any(key => next.Text(key.Name) != _listener.Text(key.Name))
+            || (TlsConfigs.All.Any(key => next.IsDynamic(key.Name)) && _settings.FileVersions() != _fileVersions);
+    }
+
+    /// <summary>Why a node with the stores of <paramref name="peer"/> would refuse this one; null if it would not, or if no nodes meet here.</summary>
+    public string? FaultBefore(ListenerTls peer)
+    {
+        string? fault = Identity is null || !IsBetweenNodes ? null
+            : (Server is null ? null : peer._trust.FaultOf(Identity, TlsRole.Server)) ?? (peer._clientAuth == ClientAuth.None ? null : peer._trust.FaultOf(Identity, TlsRole.Client));
+        return fault is null ? null : $"Nodes would refuse each other on listener {_listener.Name}, because the certificate {Identity} {fault}.";
+    }
+
+    /// <summary>Why these stores cannot replace the ones in use; null if they can.</summary>
+    public string? FaultAfter(ListenerTls previous)
+    {
+        if (previous.Identity?.Certificate is { } before && Identity?.Certificate is { } after && !before.Equals(after))
+        {
+            if (after.FaultOfDates() is { } fault)
+            {
+                return $"The certificate {Identity} {fault}.";
+            }
+
+            if (DistinguishedName.Format(before.SubjectName) != DistinguishedName.Format(after.SubjectName) && _listener.Value("ssl.allow.dn.changes") is false)
+            {
+                return $"The certificate {Identity} has another subject than the one in use, {before.Label}: keep the subject, or restart with ssl.allow.dn.changes=true.";
+            }
+
+            if (before.Hosts.Except(after.Hosts, StringComparer.OrdinalIgnoreCase).ToArray() is [_, ..] lost && _listener.Value("ssl.allow.san.changes") is false)
+            {
+                return $"The certificate {Identity} lacks names of the one in use ({string.Join(", ", lost)}): keep them, or restart with ssl.allow.san.changes=true.";
+            }
+        }
+
+        return previous.FaultBefore(previous) is null ? FaultBefore(this) : null;
+    }
+
+    /// <summary>What is probably a mistake, but may work for some clients.</summary>
+    public IEnumerable<string> Warnings()
+    {
+        TlsRole role = Server is null ? TlsRole.Client : TlsRole.Server;
+        if ((Identity?.FaultAs(role) is { } own ? $"The certificate {Identity} {own}." : FaultBefore(this)) is { } fault)
+        {
+            yield return fault;
+        }
+
+        if (_configuration.AdvertisedListeners.FirstOrDefault(listener => listener.Name == _listener.Name)?.Host is { } host
+            && Uri.CheckHostName(host) != UriHostNameType.Unknown
+            && Identity?.Certificate.MatchesHostname(host) == false)
+        {
+            yield return $"The certificate {Identity} is not for {host}, so clients that check host names will refuse it: have it issued for {host}, or correct advertised.listeners.";
+        }
+
+        if (IgnoresClientAuth && _settings[ClientAuthKey] != "none")
+        {
+            yield return $"{ClientAuthKey} does not apply to SASL_SSL: to ask for certificates here too, set {ConfigTable.OfListener(_listener.Name, ClientAuthKey)}.";
+        }
+
+        if (_clientAuth != ClientAuth.None && _trust.IsOfSystem)
+        {
+            yield return $"Clients with a certificate from any public authority are let in: set {TlsSettings.TrustStore} to accept only your own.";
+        }
+    }
+}
