@@ -47,7 +47,11 @@ public sealed class AssemblyReferenceTests
         ["Console"] = ["Microsoft.AspNetCore.*", "Microsoft.Extensions.Features", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options", "Microsoft.Extensions.Primitives"],
         ["Testing"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Tools"] = ["Microsoft.Extensions.Logging.Abstractions", "Spectre.Console", "Spectre.Console.Ansi", "System.CommandLine"],
-        ["Cli"] = ["Microsoft.Extensions.Logging", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Logging.Console", "Microsoft.Extensions.Options", "System.CommandLine"],
+        ["Cli"] =
+        [
+            "Microsoft.Extensions.Logging", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Logging.Console", "Microsoft.Extensions.Options",
+            "System.CommandLine", "System.ServiceProcess.ServiceController",
+        ],
     };
 
     public static TheoryData<string> Assemblies() =>

@@ -21,10 +21,10 @@ internal static class ServerStartCommand
             "start",
             "Starts a broker; an empty data directory is formatted first.\n\nExample:\n  barnabas server start\n"
             + "  barnabas server start --daemon config/server.properties --override log.dirs=/var/lib/barnabas");
-        var daemon = new DaemonOption(ServerKind.Broker);
+        var options = new StartOptions(ServerKind.Broker);
         arguments.AddTo(command);
-        command.Add(daemon.Option);
-        command.SetAction((parsed, cancellation) => daemon.IsSet(parsed) ? daemon.StartAsync(parsed, cancellation) : RunAsync(arguments, parsed, cancellation));
+        options.AddTo(command);
+        command.SetAction((parsed, cancellation) => options.RunAsync(parsed, arguments.File(parsed), stop => RunAsync(arguments, parsed, stop), cancellation));
         return command;
     }
 

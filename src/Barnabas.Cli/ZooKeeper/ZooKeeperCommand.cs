@@ -17,9 +17,14 @@ internal static class ZooKeeperCommand
     public static Command Create()
     {
         var file = new Argument<string>("file") { Description = "zookeeper.properties or zoo.cfg." };
-        var daemon = new DaemonOption(ServerKind.ZooKeeper);
-        var start = new Command("start", "Starts a ZooKeeper server.\n\nExample:\n  barnabas zookeeper start config/zookeeper.properties") { file, daemon.Option };
-        start.SetAction((parsed, cancellation) => daemon.IsSet(parsed) ? daemon.StartAsync(parsed, cancellation) : StartAsync(parsed.GetRequiredValue(file)));
+        var options = new StartOptions(ServerKind.ZooKeeper);
+        var start = new Command("start", "Starts a ZooKeeper server.\n\nExample:\n  barnabas zookeeper start config/zookeeper.properties") { file };
+        options.AddTo(start);
+        start.SetAction((parsed, cancellation) =>
+        {
+            string path = Path.GetFullPath(parsed.GetRequiredValue(file), Environment.CurrentDirectory);
+            return options.RunAsync(parsed, path, stop => StartAsync(path, stop), cancellation);
+        });
         // Listed for the help. The shell reads its own arguments, which may look like any flag.
         var shell = new Command("shell", "Reads and writes znodes.\n\nExample:\n  barnabas zookeeper shell localhost:2181 ls /brokers/ids");
         return new("zookeeper", "Starts or stops a ZooKeeper server, or runs a shell for one.") { start, new StopCommand(ServerKind.ZooKeeper).Create(), shell };
@@ -40,12 +45,13 @@ internal static class ZooKeeperCommand
         return await shell.RunAsync(arguments);
     }
 
-    private static async Task<int> StartAsync(string file)
+    private static async Task<int> StartAsync(string file, CancellationToken cancellation)
     {
         using var logging = ConsoleLogging.Create();
         var signalled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         // A second signal kills the process, which loses nothing.
         using var signals = new StopListener(signalled.TrySetResult);
+        using var cancelled = cancellation.Register(() => signalled.TrySetResult());
         try
         {
             var configuration = ZooKeeperConfiguration.Read(file, Environment.GetEnvironmentVariable);
