@@ -71,6 +71,8 @@ internal static class ServerStartCommand
         }
         catch (Exception failure) when (failure is ConfigurationException or BrokerStartException or FileNotFoundException)
         {
+            // Writes the queued log entries, so that the reason is the last line.
+            logging.Dispose();
             Console.Error.WriteLine($"barnabas: {failure.Message}");
             return ExitFailure;
         }
