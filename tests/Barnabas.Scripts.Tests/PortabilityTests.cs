@@ -14,7 +14,11 @@ public sealed class PortabilityTests
     public void Scripts_use_nothing_that_macOS_lacks(string construct, string example)
     {
         Assert.Matches(construct, example);
-        string[] scripts = [.. Directory.GetFiles(InRepository("bin")), .. Directory.GetFiles(InRepository("tests/runner"), "*.sh"), InRepository("test.sh"), InRepository("simulate.sh")];
+        string[] scripts =
+        [
+            .. Directory.GetFiles(InRepository("bin")), .. Directory.GetFiles(InRepository("tests/runner"), "*.sh"),
+            InRepository("test.sh"), InRepository("simulate.sh"),
+        ];
         Assert.Empty(
             from script in scripts
             from line in File.ReadLines(script)

@@ -22,7 +22,7 @@ internal static class NodeEnd
         }
 
         return await StopSignal.WaitForExitAsync([.. signalled.Keys], time, cancellation).ConfigureAwait(false) is { } left
-            ? throw new ToolException($"Node {signalled[left].Id} has not exited within {StopSignal.ExitTimeout.TotalSeconds} s. Its log is {signalled[left].Log}")
+            ? throw new ToolException($"Node {signalled[left].Id} still runs after {StopSignal.ExitTimeout.TotalSeconds} s. Its log is {signalled[left].Log}")
             : [.. signalled.Values];
     }
 

@@ -28,7 +28,7 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
     private Option<int?> Nodes { get; } = Flags.Number("--nodes", "n", "The number of nodes of a new cluster; 3 where not given.");
 
     private Option<int?> FirstPort { get; } =
-        Flags.Number("--first-port", "port", "The first port of a new cluster, 9092 by default. Each node needs two, and uses a third for its console if it is free.");
+        Flags.Number("--first-port", "port", "The first port of a new cluster, 9092 by default. Each node takes two, and a third for its console.");
 
     protected override async Task<int> RunHereAsync(Invocation run)
     {

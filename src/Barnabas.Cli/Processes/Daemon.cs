@@ -64,8 +64,8 @@ internal sealed class Daemon : IDisposable
         ?? "It exited without a message.";
 
     /// <summary>A directory of this user. It is beside the default data directory, which must contain only partitions.</summary>
-    public static string UserDirectory(string purpose) =>
-        Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify), $"barnabas-{purpose}");
+    public static string UserDirectory(string purpose) => Path.Combine(
+        Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify), $"barnabas-{purpose}");
 
     /// <exception cref="ToolException">The log cannot be written, or the process cannot be started.</exception>
     public static Daemon Start(string[] arguments, string log)

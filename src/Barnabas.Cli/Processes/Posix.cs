@@ -15,7 +15,7 @@ internal static partial class Posix
     public static Process Start(IEnumerable<string> command, string log) =>
         Process.Start(new ProcessStartInfo("/bin/sh", ["-c", Redirect, "sh", log, .. command]) { Environment = { [Daemon.LogVariable] = log } })!;
 
-    /// <summary>Leaves the terminal's session, so that Ctrl-C there does not reach this process. It fails only if the process leads a group of its own.</summary>
+    /// <summary>Leaves the terminal's session, so that Ctrl-C there does not reach this process. Only the leader of a process group cannot.</summary>
     public static void LeaveTerminal() => _ = SetSid();
 
     /// <summary>Sends SIGTERM. Returns the reason if that fails.</summary>

@@ -41,6 +41,8 @@ internal sealed class ServerRegistry(string directory) : ProcessTable
         File.Move(file + ".new", file, overwrite: true);
     }
 
+    public void Unregister() => File.Delete(FileOf(Environment.ProcessId));
+
     public override IEnumerable<ServerProcess> All() => Ids().Select(Find).OfType<ServerProcess>();
 
     public override ServerProcess? Find(int id)
@@ -48,7 +50,9 @@ internal sealed class ServerRegistry(string directory) : ProcessTable
         string[] fields;
         try
         {
-            fields = File.ReadAllText(FileOf(id)).Split('\0');
+            // The server may be deleting the file, which Windows allows only if readers share it.
+            using var reader = new StreamReader(new FileStream(FileOf(id), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+            fields = reader.ReadToEnd().Split('\0');
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -3,7 +3,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Processes;
 
-/// <summary><c>barnabas server stop</c> and <c>barnabas zookeeper stop</c>: stop servers of this user, however they were started. Made for one command.</summary>
+/// <summary><c>barnabas server stop</c> and <c>barnabas zookeeper stop</c>: stop servers of this user. Made for one command.</summary>
 internal sealed class StopCommand(ServerKind kind)
 {
     private readonly Argument<string?> _file = new("config")
@@ -28,7 +28,7 @@ internal sealed class StopCommand(ServerKind kind)
     public Command Create()
     {
         string example = $"barnabas {kind.Command} stop config/{kind.Command}.properties";
-        var command = new Command("stop", $"Stops every {kind.Name} of this user, or the chosen ones, and waits until they have exited.\n\nExample:\n  {example}")
+        var command = new Command("stop", $"Stops every {kind.Name} of this user, or the chosen ones, and waits for the exit.\n\nExample:\n  {example}")
         {
             _file, _signal, _noWait,
         };
@@ -80,7 +80,8 @@ internal sealed class StopCommand(ServerKind kind)
 
         if (!parsed.GetValue(_noWait) && await StopSignal.WaitForExitAsync(signalled, TimeProvider.System, cancellation) is { } running)
         {
-            Console.Error.WriteLine($"barnabas: Process {running.Id} has not exited within {StopSignal.ExitTimeout.TotalSeconds} s. See its log, or use --signal KILL.");
+            double seconds = StopSignal.ExitTimeout.TotalSeconds;
+            Console.Error.WriteLine($"barnabas: Process {running.Id} has not exited within {seconds} s. See its log, or use --signal KILL.");
             return 1;
         }
 

@@ -12,6 +12,7 @@ internal sealed class StopListener : IDisposable
     private readonly PosixSignalRegistration _terminated, _interrupted;
     private readonly EventWaitHandle? _event;
     private readonly RegisteredWaitHandle? _wait;
+    private readonly bool _isRegistered;
 
     /// <param name="stop">Begins the stop. If it returns false, a signal kills the process.</param>
     public StopListener(Func<bool> stop)
@@ -27,10 +28,7 @@ internal sealed class StopListener : IDisposable
             _wait = ThreadPool.RegisterWaitForSingleObject(_event, (_, _) => stop(), null, Timeout.Infinite, executeOnlyOnce: true);
         }
 
-        if (!OperatingSystem.IsLinux())
-        {
-            Register(name);
-        }
+        _isRegistered = !OperatingSystem.IsLinux() && TryRegister(name);
     }
 
     public void Dispose()
@@ -39,17 +37,23 @@ internal sealed class StopListener : IDisposable
         _interrupted.Dispose();
         _wait?.Unregister(null);
         _event?.Dispose();
+        if (_isRegistered)
+        {
+            ServerRegistry.OfThisUser.Unregister();
+        }
     }
 
-    private static void Register(string? stopEvent)
+    private static bool TryRegister(string? stopEvent)
     {
         try
         {
             ServerRegistry.OfThisUser.Register(Environment.GetCommandLineArgs().Skip(1), stopEvent);
+            return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             Console.Error.WriteLine($"The stop command will not find this server, process {Environment.ProcessId}: {e.Message}");
+            return false;
         }
     }
 }

@@ -27,7 +27,7 @@ internal static class ZooKeeperCommand
         });
         // Listed for the help. The shell reads its own arguments, which may look like any flag.
         var shell = new Command("shell", "Reads and writes znodes.\n\nExample:\n  barnabas zookeeper shell localhost:2181 ls /brokers/ids");
-        return new("zookeeper", "Starts or stops a ZooKeeper server, or runs a shell for one.") { start, new StopCommand(ServerKind.ZooKeeper).Create(), shell };
+        return new("zookeeper", "Runs or stops a ZooKeeper server, or a shell for one.") { start, new StopCommand(ServerKind.ZooKeeper).Create(), shell };
     }
 
     public static async Task<int> ShellAsync(string[] arguments)

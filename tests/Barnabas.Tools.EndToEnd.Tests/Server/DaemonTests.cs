@@ -13,7 +13,8 @@ public sealed class DaemonTests : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await RunAsync("bin/barnabas server stop config/server.properties --signal KILL; bin/barnabas zookeeper stop config/zookeeper.properties --signal KILL");
+        await RunAsync("bin/barnabas server stop config/server.properties --signal KILL");
+        await RunAsync("bin/barnabas zookeeper stop config/zookeeper.properties --signal KILL");
         _checkout.Dispose();
     }
 
@@ -24,9 +25,10 @@ public sealed class DaemonTests : IAsyncDisposable
         Assert.Contains("Barnabas listens on PLAINTEXT://localhost:", started);
         Assert.Contains(Path.Combine(_checkout.Root, "logs", "kafkaServer.out"), started);
         using var http = new HttpClient();
-        Assert.Contains("<title>Barnabas</title>", await http.GetStringAsync(Regex.Match(started, @"The console is at (http://127\.0\.0\.1:\d+)").Groups[1].Value));
+        string console = Regex.Match(started, @"The console is at (http://127\.0\.0\.1:\d+)").Groups[1].Value;
+        Assert.Contains("<title>Barnabas</title>", await http.GetStringAsync(console));
 
-        Assert.Contains("No kafka server to stop", (await RunAsync("bin/kafka-server-stop.sh config/server.properties --process-role=controller")).Failed().Error);
+        Assert.Contains("No kafka server", (await RunAsync("bin/kafka-server-stop.sh config/server.properties --process-role=controller")).Failed().Error);
         Assert.Contains("'--node' is neither", (await RunAsync("bin/kafka-server-stop.sh --node-id=90211 --node")).Failed().Error);
         (await RunAsync("ln -s config link && bin/barnabas server stop link/server.properties --process-role broker,controller")).Succeeded();
         Assert.True(File.Exists(Path.Combine(_checkout.Root, "data", ".kafka_cleanshutdown")));
@@ -53,7 +55,7 @@ public sealed class DaemonTests : IAsyncDisposable
         const string Class = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
         (await RunAsync($"LOG_DIR=elsewhere bin/kafka-run-class.sh -daemon -name keeper -loggc {Class} config/zookeeper.properties")).Succeeded();
         string log = Path.Combine(_checkout.Root, "elsewhere", "keeper.out");
-        await Until.ReachedAsync("ZooKeeper is ready", async () => (await File.ReadAllTextAsync(log)).Contains("ZooKeeper listens on", StringComparison.Ordinal));
+        await Until.ReachedAsync("it is ready", async () => (await File.ReadAllTextAsync(log)).Contains("ZooKeeper listens on", StringComparison.Ordinal));
         Assert.Contains("did not start", (await RunAsync("bin/zookeeper-server-start.sh -daemon config/zookeeper.properties")).Failed().Error);
         (await RunAsync("bin/kafka-server-stop.sh config/zookeeper.properties")).Failed();
         Assert.Contains("Stopping the ZooKeeper server", (await RunAsync("bin/zookeeper-server-stop.sh config/zookeeper.properties")).Succeeded().Out);

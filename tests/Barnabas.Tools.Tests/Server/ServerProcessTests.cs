@@ -50,6 +50,8 @@ public sealed class ServerProcessTests : IDisposable
         File.WriteAllText(file, File.ReadAllText(file).Replace($"{server.Started}", $"{earlier.Started}", StringComparison.Ordinal));
         Assert.Empty(registry.All());
         Assert.False(registry.IsRunning(earlier));
+        registry.Unregister();
+        Assert.Empty(Directory.GetFiles(_directory));
     }
 
     /// <summary>The cases of Microsoft's "Parsing C command-line arguments".</summary>

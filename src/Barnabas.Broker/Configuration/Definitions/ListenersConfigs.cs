@@ -59,7 +59,7 @@ internal static class ListenersConfigs
         Int("connection.failed.authentication.delay.ms", Low).Default(100).AtLeast(0).ActedOn()
             .Doc("Delay before a connection is closed after failed authentication."),
         String("barnabas.http.listener", Medium).Default("").Internal().ActedOn()
-            .Doc("Where the web console, metrics and health checks are served: host:port, https://host:port, or auto (127.0.0.1:9080 if free). Empty for nowhere."),
+            .Doc("Where the web console, metrics and health checks are served: host:port, https://host:port, or auto (127.0.0.1:9080). Empty for nowhere."),
         String("barnabas.console.listener.name", Low).Default("").Internal().ActedOn()
             .Doc("The Kafka listener through which the web console reaches the brokers. Empty to let it choose."),
     ];
