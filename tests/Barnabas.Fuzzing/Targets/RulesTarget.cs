@@ -1,6 +1,7 @@
 using Barnabas.Broker.Authentication.Kerberos;
 using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.Fuzzing.Targets;
 
@@ -25,7 +26,8 @@ internal sealed class RulesTarget() : FuzzTarget("rules")
         | Passes<SettingException>(() =>
         {
             KerberosNames names = new([Text(input)], "EXAMPLE.COM");
-            names.UserOf("alice@EXAMPLE.COM");
-            names.UserOf("kafka/host@EXAMPLE.COM");
+            // A match that takes too long refuses the client.
+            Passes<JavaMatchException>(() => names.UserOf("alice@EXAMPLE.COM"));
+            Passes<JavaMatchException>(() => names.UserOf("kafka/host@EXAMPLE.COM"));
         });
 }
