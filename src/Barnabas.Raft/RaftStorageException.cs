@@ -1,7 +1,7 @@
 namespace Barnabas.Raft;
 
 /// <summary>
-/// The metadata log, a snapshot or the quorum state is damaged or cannot be written. The node must stop, because its answers could be wrong.
+/// The metadata log, a snapshot or the quorum state is damaged or cannot be written. The node must stop, because its responses could be wrong.
 /// </summary>
 public sealed class RaftStorageException : Exception
 {

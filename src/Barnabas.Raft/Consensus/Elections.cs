@@ -4,10 +4,10 @@ using Barnabas.Raft.Voters;
 
 namespace Barnabas.Raft.Consensus;
 
-/// <summary>The votes that a node gives to others, and those that it asks for itself. Owned by <see cref="QuorumMachine"/>.</summary>
+/// <summary>Grants this node's votes and requests votes from the other voters. Owned by <see cref="QuorumMachine"/>.</summary>
 internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random random, LogOutline log, RoleState state, LeaderNews news, PendingRequests requests)
 {
-    /// <summary>Decides on the request of a candidate.</summary>
+    /// <summary>Decides whether to grant a candidate's vote request.</summary>
     public (ErrorCode Error, bool IsGranted) Vote(long now, VoteRequest vote)
     {
         if (vote.LogEnd.Epoch > vote.Epoch || (vote.LogEnd.Epoch == vote.Epoch && !vote.IsPreVote))
@@ -29,14 +29,14 @@ internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random rando
         bool isComplete = vote.LogEnd.CompareTo(log.End) >= 0;
         if (vote.IsPreVote && state.Role == QuorumRole.Prospective && IsAheadOf(vote))
         {
-            // Followers miss their leader at the same moment. If each supported the other, both would become candidates and split the votes.
+            // Followers lose their leader at the same moment. If each supported the other, both would become candidates and split the votes.
             state.Votes!.ForgetRefusal(vote.Candidate.Id);
             return (ErrorCode.None, false);
         }
 
         if (vote.IsPreVote)
         {
-            // Whoever hears from the leader helps nobody to replace it.
+            // A follower that can still fetch from the leader does not help to replace it.
             return (ErrorCode.None, isComplete && state.Role != QuorumRole.Leader && state.Following is not { HasFetched: true });
         }
 
@@ -48,7 +48,7 @@ internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random rando
         return (ErrorCode.None, state.Voted?.Matches(vote.Candidate) == true);
     }
 
-    /// <summary>Asks the voters that have not answered yet.</summary>
+    /// <summary>Requests votes from the voters that have not responded yet.</summary>
     public void Ask(long now)
     {
         bool isPreVote = state.Role == QuorumRole.Prospective;
@@ -58,20 +58,20 @@ internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random rando
         }
     }
 
-    /// <summary>Counts the answer of a voter.</summary>
+    /// <summary>Counts a voter's response.</summary>
     public void OnVote(long now, int from, bool isGranted)
     {
         VoteCount votes = state.Votes!;
         votes.Record(from, isGranted);
         if (votes.IsLost)
         {
-            // Waiting for the rest of the time would help nobody; but who tries again at once may collide with the same rival.
+            // The election is lost, so there is no point in waiting it out. Back off randomly, because an immediate retry may collide with the same rival.
             state.Until = Math.Min(state.Until, now + random.Next(times.ElectionBackoffMax));
         }
 
         state.CountVotes(now);
     }
 
-    /// <summary>Of two nodes that want to lead, the one with the longer log goes first, and then the one with the lower id.</summary>
+    /// <summary>Between two candidates, the one with the longer log goes first. The lower id breaks a tie.</summary>
     private bool IsAheadOf(VoteRequest rival) => log.End.CompareTo(rival.LogEnd) is var order && (order > 0 || (order == 0 && self.Id < rival.Candidate.Id));
 }

@@ -9,13 +9,13 @@ namespace Barnabas.Raft.Consensus;
 /// </summary>
 internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHistory voters, ICollection<QuorumEffect> effects)
 {
-    /// <summary>The snapshot that is being fetched, and how much of it is there.</summary>
+    /// <summary>The snapshot that is being fetched, and how much of it has arrived.</summary>
     private (OffsetAndEpoch Id, long Position)? _snapshot;
 
-    /// <summary>When the first request failed since the leader last answered.</summary>
+    /// <summary>The time of the first failed request since the leader last responded.</summary>
     private long? _failingSince;
 
-    /// <summary>Whether the leader has answered.</summary>
+    /// <summary>Whether the leader has responded.</summary>
     public bool HasFetched { get; private set; }
 
     /// <summary>The next request to the leader.</summary>
@@ -26,14 +26,14 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>The leader resigned, so this node is free to help a successor.</summary>
     public void Release() => HasFetched = false;
 
-    /// <summary>A request did not reach the leader, so this node is free to help a successor. Returns for how long requests have been failing.</summary>
+    /// <summary>A request did not reach the leader, so this node is free to help a successor. Returns how long requests have been failing.</summary>
     public long OnFailure(long now)
     {
         Release();
         return now - (_failingSince ??= now);
     }
 
-    /// <summary>The leader refused the request. If it was for a snapshot, a fetch finds out which one is there now.</summary>
+    /// <summary>The leader refused the request. If it was for a snapshot, a fetch finds out which snapshot the leader has now.</summary>
     public void OnRefused() => _snapshot = null;
 
     /// <exception cref="InvalidOperationException">The leader lacks committed records.</exception>
@@ -53,7 +53,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
             if (fetched.Batches.Count > 0)
             {
                 effects.Add(new AppendFetched(fetched.Batches));
-                // The next fetch tells the leader that these are on disk.
+                // The next fetch tells the leader that these batches are on disk.
                 effects.Add(new FlushLog());
                 foreach (ReplicatedBatch batch in fetched.Batches)
                 {

@@ -4,11 +4,11 @@ using Barnabas.Raft.Voters;
 
 namespace Barnabas.Raft.Consensus;
 
-/// <summary>What other nodes say about the leader, in requests and responses of every kind. Owned by <see cref="QuorumMachine"/>.</summary>
+/// <summary>Tracks the leader and epoch that other nodes report in their requests and responses. Owned by <see cref="QuorumMachine"/>.</summary>
 internal sealed class LeaderNews(ReplicaKey self, QuorumTimes times, RoleState state)
 {
-    /// <summary>Takes over a newer epoch, or the leader of this one.</summary>
-    /// <exception cref="InvalidOperationException">There are two leaders in one epoch. To go on would lose records.</exception>
+    /// <summary>Adopts a newer epoch, or the leader of the current one.</summary>
+    /// <exception cref="InvalidOperationException">There are two leaders in one epoch. Continuing would lose records.</exception>
     public void Learn(long now, LeaderAndEpoch news)
     {
         LeaderAndEpoch known = state.Leader;
@@ -38,7 +38,7 @@ internal sealed class LeaderNews(ReplicaKey self, QuorumTimes times, RoleState s
         }
     }
 
-    /// <summary>A leader introduces itself.</summary>
+    /// <summary>Handles a new leader's BeginQuorumEpoch.</summary>
     public ErrorCode Begin(long now, BeginEpochRequest begin)
     {
         if (begin.Epoch < state.Leader.Epoch)
@@ -61,7 +61,7 @@ internal sealed class LeaderNews(ReplicaKey self, QuorumTimes times, RoleState s
         return ErrorCode.None;
     }
 
-    /// <summary>A leader gives up.</summary>
+    /// <summary>Handles a resigning leader's EndQuorumEpoch.</summary>
     public ErrorCode End(long now, EndEpochRequest end)
     {
         if (end.Epoch < state.Leader.Epoch)

@@ -5,8 +5,8 @@ using Barnabas.Raft.Voters;
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>
-/// One epoch of this node as leader: it answers fetches, and commits what a majority has on disk. Owned by <see cref="QuorumMachine"/>, and dropped at the end
-/// of the epoch.
+/// One epoch of this node as leader: it serves fetches, and commits what a majority has on disk. Owned by <see cref="QuorumMachine"/>, and dropped at the end
+/// of the epoch. The log must end where the epoch starts.
 /// </summary>
 internal sealed class Leadership
 {
@@ -17,13 +17,6 @@ internal sealed class Leadership
     private readonly long _epochStart;
     private long _flushedOffset;
 
-    /// <param name="self">This node and its epoch.</param>
-    /// <param name="node">Its configuration.</param>
-    /// <param name="log">It ends where the epoch starts.</param>
-    /// <param name="voters">The voters, whom this node can change.</param>
-    /// <param name="times">The time limits.</param>
-    /// <param name="now">When the epoch begins.</param>
-    /// <param name="effects">Takes what has to be done.</param>
     public Leadership(
         LeaderAndEpoch self, QuorumNode node, LogOutline log, VoterHistory voters, QuorumTimes times, long now, ICollection<QuorumEffect> effects)
     {
@@ -37,7 +30,7 @@ internal sealed class Leadership
 
     public LeaderAndEpoch Self { get; }
 
-    /// <summary>Changes of the voters.</summary>
+    /// <summary>Handles changes to the voter set.</summary>
     public Reconfiguration Changes { get; }
 
     public IReadOnlyList<ReplicaKey> Successors => _progress.Successors;
@@ -46,12 +39,12 @@ internal sealed class Leadership
     public bool KnowsHighWatermark => _log.HighWatermark > _epochStart;
 
     /// <summary>
-    /// What followers are told of the high watermark: -1 until a record of this epoch is committed. Until then a follower may know a higher one than this node,
-    /// and an Apache controller whose leader takes the high watermark back stops.
+    /// The high watermark to send to followers: -1 until a record of this epoch is committed. Until then a follower may know a higher one than this node, and
+    /// an Apache Kafka controller stops if its leader's high watermark decreases.
     /// </summary>
     private long KnownHighWatermark => KnowsHighWatermark ? _log.HighWatermark : -1;
 
-    /// <summary>How far the other voters are.</summary>
+    /// <summary>The replication progress of the other voters.</summary>
     public VoterProgress Progress => _progress;
 
     public bool HasMajority(long now) => now < _progress.QuorumUntil;
@@ -86,7 +79,7 @@ internal sealed class Leadership
         _effects.Add(new AnswerWithSnapshot(token, Self, fetch.Snapshot, fetch.Position));
     }
 
-    /// <summary>Answers the fetches that are ready, and reminds silent voters of their leader.</summary>
+    /// <summary>Completes the fetches that are ready, and resends BeginQuorumEpoch to voters that have stopped fetching.</summary>
     public void Tick(long now, PendingRequests requests)
     {
         Changes.Tick(now);
@@ -98,7 +91,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Refuses the fetches that still wait, since this node no longer leads.</summary>
+    /// <summary>Fails the waiting fetches, because this node is no longer the leader.</summary>
     public void End(LeaderAndEpoch successor)
     {
         foreach (WaitingFetch waiting in _waiting)
@@ -110,12 +103,12 @@ internal sealed class Leadership
         Changes.End();
     }
 
-    /// <summary>Returns the answer to a follower whose log is not a part of this one, else null.</summary>
+    /// <summary>Returns the response for a follower whose log is not a prefix of this one, or null if it is a prefix.</summary>
     private FetchResponse? Compare(OffsetAndEpoch end)
     {
         var response = new FetchResponse(ErrorCode.None, Self, KnownHighWatermark);
         bool isBeforeLog = end.Offset < _log.Start.Offset || end.Epoch < _log.Start.Epoch || (end.Offset == _log.Start.Offset && end.Epoch != _log.Start.Epoch);
-        // A snapshot is the shorter way for an empty log, even if the records are still there.
+        // A snapshot fills an empty log faster, even if the records are still there.
         if (_log.LatestSnapshot is { Offset: > 0 } snapshot && (isBeforeLog || end.Offset == 0))
         {
             return response with { Snapshot = snapshot };
@@ -136,7 +129,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Answers the fetches that have something to bring, be it a newer high watermark, or waited long enough.</summary>
+    /// <summary>Completes the fetches that have new records or a newer high watermark to return, or whose wait has expired.</summary>
     private void AnswerWaiting(long now)
     {
         foreach (WaitingFetch waiting in _waiting)

@@ -1,14 +1,14 @@
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>
-/// What the quorum needs to know of a metadata log: where it starts and ends, where each epoch starts, and how much of it is committed. Owned by
+/// What the quorum needs to know about a metadata log: where it starts and ends, where each epoch starts, and how much of it is committed. Owned by
 /// <see cref="QuorumMachine"/>.
 /// </summary>
 internal sealed class LogOutline
 {
     private readonly List<(int Epoch, long Start)> _epochs;
 
-    /// <param name="start">The start of the log, and the epoch of the record before it: the snapshot that the log goes on from, or zeros.</param>
+    /// <param name="start">The start of the log, and the epoch of the record before it: the snapshot that the log continues from, or zeros.</param>
     /// <param name="endOffset">The offset after the last record.</param>
     /// <param name="epochs">Each epoch with its first offset, in order.</param>
     /// <param name="latestSnapshot">The newest snapshot, which may be anywhere in the log.</param>
@@ -21,7 +21,7 @@ internal sealed class LogOutline
         HighWatermark = start.Offset;
     }
 
-    /// <summary>The offset below which this node knows everything to be committed. It never goes back.</summary>
+    /// <summary>The offset below which this node knows everything to be committed. It never decreases.</summary>
     public long HighWatermark { get; private set; }
 
     public OffsetAndEpoch Start { get; private set; }
@@ -57,7 +57,7 @@ internal sealed class LogOutline
         _epochs.RemoveAll(e => e.Start >= endOffset);
     }
 
-    /// <summary>Empties the log; it goes on after the snapshot.</summary>
+    /// <summary>Empties the log; it continues after the snapshot.</summary>
     public void RestartAfter(OffsetAndEpoch snapshot)
     {
         _epochs.Clear();
@@ -90,7 +90,7 @@ internal sealed class LogOutline
         return new OffsetAndEpoch(index + 1 < _epochs.Count ? _epochs[index + 1].Start : EndOffset, _epochs[index].Epoch);
     }
 
-    /// <summary>Where to cut this log after a leader said where its own log leaves it.</summary>
+    /// <summary>The offset to truncate this log to, given the diverging epoch that the leader reported.</summary>
     public long CommonEnd(OffsetAndEpoch diverging)
     {
         OffsetAndEpoch own = EndOf(diverging.Epoch);

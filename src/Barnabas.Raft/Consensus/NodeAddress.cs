@@ -1,4 +1,4 @@
 namespace Barnabas.Raft.Consensus;
 
-/// <summary>Where other nodes of the quorum reach a node.</summary>
+/// <summary>The address at which the other quorum nodes reach a node.</summary>
 internal readonly record struct NodeAddress(string Host, int Port);

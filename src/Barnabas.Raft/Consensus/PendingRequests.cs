@@ -1,8 +1,6 @@
 namespace Barnabas.Raft.Consensus;
 
-/// <summary>
-/// The requests that wait for a response, at most one for each node, and the pauses after those that failed. Owned by <see cref="QuorumMachine"/>.
-/// </summary>
+/// <summary>The in-flight requests, at most one per node, and the backoff after a failed one. Owned by <see cref="QuorumMachine"/>.</summary>
 internal sealed class PendingRequests(QuorumTimes times, ICollection<QuorumEffect> effects)
 {
     private readonly SortedDictionary<int, Pending> _nodes = [];
@@ -24,14 +22,14 @@ internal sealed class PendingRequests(QuorumTimes times, ICollection<QuorumEffec
         return true;
     }
 
-    /// <summary>Whether the response is to the pending request. Any other is late or doubled, and has to be ignored.</summary>
+    /// <summary>Whether the response is to the pending request. Any other is late or a duplicate, and has to be ignored.</summary>
     public bool TryComplete(int node, long requestId) =>
         _nodes.TryGetValue(node, out Pending pending) && pending.Id == requestId && _nodes.Remove(node);
 
-    /// <summary>Sends this node nothing for a moment.</summary>
+    /// <summary>Sends nothing to the node until the retry backoff has passed.</summary>
     public void BackOff(long now, int node) => _nodes[node] = new Pending(0, now + times.RetryBackoff);
 
-    /// <summary>Forgets all requests: the node's role has changed, and with it what it asks for.</summary>
+    /// <summary>Forgets all requests, because this node's role has changed and it needs different ones.</summary>
     public void Clear() => _nodes.Clear();
 
     private readonly record struct Pending(long Id, long Until);

@@ -9,7 +9,7 @@ namespace Barnabas.Raft.Consensus;
 /// </summary>
 internal abstract record QuorumEffect;
 
-/// <summary>Writes and syncs the node's part in the elections, in the format that belongs to voters in the log or to configured ones.</summary>
+/// <summary>Writes and syncs the election state. The format depends on whether the voter set is dynamic or static.</summary>
 internal sealed record SaveElection(QuorumState State, bool IsDynamic) : QuorumEffect;
 
 /// <summary>Appends the control batch that starts the epoch of this node as leader, with the voters if the log does not name them correctly yet.</summary>
@@ -23,14 +23,14 @@ internal sealed record AppendVoters(long Offset, int Epoch, VoterChange Change) 
 {
     public int Count => CountOf(Change);
 
-    /// <summary>How many records the change takes.</summary>
+    /// <summary>How many records the change needs.</summary>
     public static int CountOf(VoterChange change) => (change.KRaftVersion is null ? 0 : 1) + (change.Voters is null ? 0 : 1);
 }
 
 /// <summary>Appends batches exactly as the leader sent them.</summary>
 internal sealed record AppendFetched(IReadOnlyList<ReplicatedBatch> Batches) : QuorumEffect;
 
-/// <summary>Deletes the log from an offset on.</summary>
+/// <summary>Truncates the log to an offset.</summary>
 internal sealed record TruncateLog(long EndOffset) : QuorumEffect;
 
 /// <summary>Syncs the log.</summary>
@@ -39,19 +39,19 @@ internal sealed record FlushLog : QuorumEffect;
 /// <summary>Writes a part of a snapshot that is being fetched.</summary>
 internal sealed record WriteSnapshotPart(OffsetAndEpoch Snapshot, long Position, ReadOnlyMemory<byte> Bytes) : QuorumEffect;
 
-/// <summary>Syncs the fetched snapshot, and replaces the whole log with it, and the voters in <see cref="QuorumMachine.Voters"/> with those of the snapshot.</summary>
+/// <summary>Syncs the fetched snapshot and replaces the whole log with it. The snapshot's voters replace those in <see cref="QuorumMachine.Voters"/>.</summary>
 internal sealed record InstallSnapshot(OffsetAndEpoch Snapshot) : QuorumEffect;
 
 /// <summary>Sends a request. The response has to come back with the same id.</summary>
 internal sealed record SendRequest(int NodeId, long RequestId, QuorumRequest Request) : QuorumEffect;
 
-/// <summary>Answers the request that was received with this token.</summary>
+/// <summary>Responds to the request that was received with this token.</summary>
 internal sealed record Answer(object Token, QuorumResponse Response) : QuorumEffect;
 
-/// <summary>Answers a fetch with the batches from <paramref name="Offset"/> on.</summary>
+/// <summary>Responds to a fetch with the batches starting at <paramref name="Offset"/>.</summary>
 internal sealed record AnswerWithBatches(object Token, FetchResponse Response, long Offset) : QuorumEffect;
 
-/// <summary>Answers with a part of a snapshot, or SNAPSHOT_NOT_FOUND if it was deleted meanwhile.</summary>
+/// <summary>Responds with a part of a snapshot, or SNAPSHOT_NOT_FOUND if it was deleted in the meantime.</summary>
 internal sealed record AnswerWithSnapshot(object Token, LeaderAndEpoch Leader, OffsetAndEpoch Snapshot, long Position) : QuorumEffect;
 
 /// <summary>Every record below the offset is committed.</summary>

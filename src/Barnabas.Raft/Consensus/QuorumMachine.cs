@@ -5,8 +5,8 @@ using Barnabas.Raft.Voters;
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>
-/// One node of a metadata quorum, with Kafka's rules (KRaft, KIP-853 for the voters, and KIP-996 for the pre-vote). A pure machine: it is told what arrived, what was written and what
-/// time it is, and says in <see cref="TakeEffects"/> what to do about it. Owned by one loop.
+/// One node of a metadata quorum, with Kafka's rules (KRaft, KIP-853 for the voters, and KIP-996 for the pre-vote). A pure state machine: its inputs are
+/// messages, completed writes and the time, and <see cref="TakeEffects"/> returns the actions to take. Owned by one loop.
 /// </summary>
 internal sealed class QuorumMachine
 {
@@ -21,8 +21,8 @@ internal sealed class QuorumMachine
     private readonly SelfReport _report;
 
     /// <param name="node">This node. It is an observer if it is not among the voters.</param>
-    /// <param name="times">The time limits.</param>
-    /// <param name="random">Spreads the elections of different nodes; each needs a seed of its own.</param>
+    /// <param name="times">The quorum's timeouts.</param>
+    /// <param name="random">Randomizes election timeouts. Each node needs its own seed.</param>
     /// <param name="log">The log as it is on disk.</param>
     /// <param name="voters">The voters that this log names, or the configured ones.</param>
     public QuorumMachine(QuorumNode node, QuorumTimes times, Random random, LogOutline log, VoterHistory voters)
@@ -48,7 +48,7 @@ internal sealed class QuorumMachine
 
     public VoterHistory Voters { get; }
 
-    /// <summary>How far the other nodes are, and changes of the voters; null unless this node leads.</summary>
+    /// <summary>The other nodes' progress and voter changes; null unless this node is the leader.</summary>
     public Leadership? Leadership => _state.Leadership;
 
     /// <summary>Returns what has to be done now, in order.</summary>
@@ -59,12 +59,12 @@ internal sealed class QuorumMachine
         return effects;
     }
 
-    /// <summary>Takes up the part that the node had when it stopped.</summary>
-    /// <param name="now">The time in ms, as everywhere in this class; it never goes back.</param>
+    /// <summary>Resumes the role that the node had when it stopped.</summary>
+    /// <param name="now">The time in ms, as everywhere in this class; it never decreases.</param>
     /// <param name="state">What <see cref="SaveElection"/> wrote last, or null on the first start.</param>
     public void Start(long now, QuorumState? state)
     {
-        // A process that was killed has left records that are not synced, and this node is about to tell others that it has them.
+        // A killed process may have left unsynced records, and this node is about to tell others that it has them.
         _effects.Add(new FlushLog());
         if (state is null || state.LeaderEpoch < Log.End.Epoch)
         {
@@ -77,19 +77,19 @@ internal sealed class QuorumMachine
 
         if (_state.IsOnlyVoter)
         {
-            // No timer is involved, so a cluster of one also starts while a test's clock stands still.
+            // No timer is involved, so a cluster of one also starts while a test's clock is frozen.
             _state.BecomeCandidate(now);
         }
 
         Tick(now);
     }
 
-    /// <summary>Returns when <see cref="Tick"/> is due, if nothing else happens before.</summary>
+    /// <summary>Returns when <see cref="Tick"/> is due, if nothing else happens first.</summary>
     public long NextTick(long now) => Math.Min(
         Math.Min(_state.Until, _requests.NextDeadline(now)),
         _state.Leadership?.NextDeadline(now) ?? long.MaxValue);
 
-    /// <summary>Does what is due. So does every other input.</summary>
+    /// <summary>Does any work that is due. Every other input does this too.</summary>
     public void Tick(long now)
     {
         if (now >= _state.Until)
@@ -149,7 +149,7 @@ internal sealed class QuorumMachine
         Tick(now);
     }
 
-    /// <summary>A request arrived. <paramref name="token"/> comes back with the answer.</summary>
+    /// <summary>A request arrived. <paramref name="token"/> comes back with the response.</summary>
     public void OnRequest(long now, object token, QuorumRequest request)
     {
         switch (request)
@@ -197,7 +197,7 @@ internal sealed class QuorumMachine
         {
             (QuorumRole role, LeaderAndEpoch leader) = (Role, Leader);
             _news.Learn(now, response.Leader);
-            // A response to what this node was before says nothing to what it is now.
+            // Ignore a response to a request that this node sent in an earlier role.
             if (role == Role && leader == Leader)
             {
                 Accept(now, from, response);
@@ -258,10 +258,12 @@ internal sealed class QuorumMachine
         }
     }
 
-    /// <summary>1 for the voter that tries first to succeed the leader. Observers come last, when the voters can tell them of the successor.</summary>
+    /// <summary>1 for the first voter in line to succeed the leader. Observers come last, when the voters can point them to the successor.</summary>
     private int PlaceInLine() => 1 + Voters.Current.Voters.Ids.Count(id => !_state.MayLead || (id < _node.Id && id != Leader.LeaderId));
 
-    /// <summary>Asks anybody who may know the leader: whoever does not lead refuses to be fetched from, and says who does.</summary>
+    /// <summary>
+    /// Looks for the leader by fetching from any node that may know it: a node that is not the leader rejects the fetch and names the leader.
+    /// </summary>
     private void AskForLeader(long now)
     {
         int[] known = [.. _node.Contacts, .. Voters.Current.Voters.Ids.Where(id => id != _node.Id)];
@@ -271,7 +273,7 @@ internal sealed class QuorumMachine
         }
     }
 
-    /// <summary>The time of the role is over, without the event that it waited for.</summary>
+    /// <summary>Handles a role that timed out before the event it was waiting for.</summary>
     private void EndRole(long now)
     {
         switch (Role)
@@ -294,7 +296,7 @@ internal sealed class QuorumMachine
         }
     }
 
-    /// <summary>Returns the error for a fetch that this node cannot answer, since it does not lead that epoch, else null.</summary>
+    /// <summary>Returns the error for a fetch if this node is not the leader of that epoch, otherwise null.</summary>
     private ErrorCode? RefuseAsLeader(int epoch) =>
         epoch < Leader.Epoch ? ErrorCode.FencedLeaderEpoch
         : epoch > Leader.Epoch ? ErrorCode.UnknownLeaderEpoch

@@ -3,7 +3,7 @@ using Barnabas.Raft.Voters;
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>This node of the quorum, as it is configured. Immutable.</summary>
-/// <param name="Self">What a record of the voters says about this node if it is one.</param>
+/// <param name="Self">This node's entry in a voters record, if it is a voter.</param>
 internal sealed record QuorumNode(Voter Self)
 {
     public ReplicaKey Key => Self.Key;
@@ -11,8 +11,7 @@ internal sealed record QuorumNode(Voter Self)
     public int Id => Self.Key.Id;
 
     /// <summary>
-    /// Whom a node without a leader can ask for it, besides the voters that it knows. The servers of controller.quorum.bootstrap.servers have no known ids, so they
-    /// have negative ones here.
+    /// The nodes to ask for the leader, besides the known voters. The ids of controller.quorum.bootstrap.servers are unknown, so they get negative ones here.
     /// </summary>
     public IReadOnlyList<int> Contacts { get; init; } = [];
 

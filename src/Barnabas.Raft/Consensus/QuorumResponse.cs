@@ -4,11 +4,11 @@ using Barnabas.Raft.Quorum;
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>
-/// The answer to a <see cref="QuorumRequest"/>, with the leader and epoch that the sender knows. Immutable, like everything derived from it.
+/// The response to a <see cref="QuorumRequest"/>, with the leader and epoch that the sender knows. Immutable, like everything derived from it.
 /// </summary>
 internal record QuorumResponse(ErrorCode Error, LeaderAndEpoch Leader)
 {
-    /// <summary>Where other nodes reach the leader, if that is known. The machine neither sets nor reads it.</summary>
+    /// <summary>The leader's address, if known. The machine neither sets nor reads it.</summary>
     public NodeAddress? LeaderAddress { get; init; }
 
     /// <summary>A response that says nothing about leader and epoch, because the request was not understood or never arrived.</summary>
@@ -19,7 +19,7 @@ internal record QuorumResponse(ErrorCode Error, LeaderAndEpoch Leader)
 internal sealed record VoteResponse(ErrorCode Error, LeaderAndEpoch Leader, bool IsGranted) : QuorumResponse(Error, Leader);
 
 /// <summary>
-/// Brings batches, or says why there can be none: <see cref="DivergingEnd"/> is where the leader's log leaves the follower's, and
+/// Carries batches, or the reason that there are none: <see cref="DivergingEnd"/> is where the follower's log diverges from the leader's, and
 /// <see cref="Snapshot"/> replaces records that the leader no longer has.
 /// </summary>
 internal sealed record FetchResponse(ErrorCode Error, LeaderAndEpoch Leader, long HighWatermark) : QuorumResponse(Error, Leader)
@@ -31,6 +31,6 @@ internal sealed record FetchResponse(ErrorCode Error, LeaderAndEpoch Leader, lon
     public IReadOnlyList<ReplicatedBatch> Batches { get; init; } = [];
 }
 
-/// <summary>Brings a part of a snapshot, which has <paramref name="Size"/> bytes as a whole.</summary>
+/// <summary>Carries part of a snapshot whose total size is <paramref name="Size"/> bytes.</summary>
 internal sealed record FetchSnapshotResponse(ErrorCode Error, LeaderAndEpoch Leader, long Size, long Position, ReadOnlyMemory<byte> Bytes)
     : QuorumResponse(Error, Leader);

@@ -1,15 +1,15 @@
 namespace Barnabas.Raft.Consensus;
 
-/// <summary>The time limits of the quorum in ms, with Kafka's defaults.</summary>
+/// <summary>The quorum's timeouts in ms, with Kafka's defaults.</summary>
 internal sealed record QuorumTimes
 {
-    /// <summary>controller.quorum.election.timeout.ms. A node waits this long, and up to as long again, for an election to end.</summary>
+    /// <summary>controller.quorum.election.timeout.ms. A node waits between one and two times this long for an election to end.</summary>
     public int ElectionTimeout { get; init; } = 1000;
 
-    /// <summary>controller.quorum.fetch.timeout.ms: how long a follower does without its leader.</summary>
+    /// <summary>controller.quorum.fetch.timeout.ms: how long a follower waits for a successful fetch.</summary>
     public int FetchTimeout { get; init; } = 2000;
 
-    /// <summary>controller.quorum.election.backoff.max.ms: the longest pause after a lost election.</summary>
+    /// <summary>controller.quorum.election.backoff.max.ms: the longest backoff after a lost election.</summary>
     public int ElectionBackoffMax { get; init; } = 1000;
 
     /// <summary>controller.quorum.request.timeout.ms</summary>
@@ -18,12 +18,12 @@ internal sealed record QuorumTimes
     /// <summary>controller.quorum.retry.backoff.ms</summary>
     public int RetryBackoff { get; init; } = 20;
 
-    /// <summary>How long the leader may keep a fetch that has nothing to bring.</summary>
+    /// <summary>How long the leader may hold a fetch that has no data to return.</summary>
     public int FetchMaxWait { get; init; } = 500;
 
     /// <summary>
-    /// A follower gives its leader up before <see cref="FetchTimeout"/> if every request has failed for this long, as when the leader's process has ended. Each
-    /// voter waits this much longer than the one before it, so that they do not split the votes.
+    /// A follower gives up on its leader before <see cref="FetchTimeout"/> if every request has failed for this long, as when the leader's process has exited.
+    /// Each voter waits this much longer than the one before it, so that they do not split the votes.
     /// </summary>
     public int FailingLeaderTimeout => FetchTimeout / 12;
 

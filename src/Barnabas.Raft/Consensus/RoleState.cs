@@ -4,7 +4,8 @@ using Barnabas.Raft.Voters;
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>
-/// What a node is in the current epoch, and how it becomes something else. Each change is on disk before anybody hears of it. Owned by <see cref="QuorumMachine"/>.
+/// A node's role in the current epoch, and the transitions between roles. Each change is on disk before any other node can see it. Owned by
+/// <see cref="QuorumMachine"/>.
 /// </summary>
 internal sealed class RoleState
 {
@@ -34,10 +35,10 @@ internal sealed class RoleState
     /// <summary>The epoch, and its leader or -1.</summary>
     public LeaderAndEpoch Leader { get; private set; }
 
-    /// <summary>Whom this node has voted for in the epoch.</summary>
+    /// <summary>The candidate that this node voted for in the epoch.</summary>
     public ReplicaKey? Voted { get; private set; }
 
-    /// <summary>When the role ends by itself: an election or a leader's silence has lasted too long.</summary>
+    /// <summary>When the role times out, because an election or the leader's silence has lasted too long.</summary>
     public long Until { get; set; }
 
     /// <summary>The votes for this node; only as Prospective and Candidate.</summary>
@@ -49,15 +50,15 @@ internal sealed class RoleState
     /// <summary>Only as Follower.</summary>
     public Following? Following { get; private set; }
 
-    /// <summary>The voters that still have to hear that this node resigned; only as Resigned.</summary>
+    /// <summary>The voters that have not been notified yet that this node resigned; only as Resigned.</summary>
     public SortedSet<int> Uninformed { get; private set; } = [];
 
-    /// <summary>Who should lead next, the best first; only as Resigned.</summary>
+    /// <summary>The preferred successors, best first; only as Resigned.</summary>
     public IReadOnlyList<ReplicaKey> Successors { get; private set; } = [];
 
     /// <summary>
-    /// Whether this node may lead. So may one that was removed as long as that is not known to be committed: perhaps only this node has the records that the others
-    /// need in order to go on without it.
+    /// Whether this node may become leader. A removed voter still may until its removal is known to be committed, because it may be the only node with the
+    /// records that the others need to continue without it.
     /// </summary>
     public bool MayLead => Voters.Contains(_node.Key)
         || (_voters.LastChange >= _log.HighWatermark && _voters.At(_voters.LastChange).Voters.Contains(_node.Key));
@@ -66,13 +67,13 @@ internal sealed class RoleState
 
     private VoterSet Voters => _voters.Current.Voters;
 
-    /// <summary>Takes up the part that the node had when it stopped.</summary>
+    /// <summary>Resumes the role that the node had when it stopped.</summary>
     public void Restore(long now, QuorumState state)
     {
         Leader = new LeaderAndEpoch(state.LeaderId, state.LeaderEpoch);
         if (state.LeaderId == _node.Id)
         {
-            // Never leader again in this epoch: records of it that were not synced are gone, and their offsets must not be used twice.
+            // Never lead this epoch again: its unsynced records are gone, and their offsets must not be reused.
             BecomeResigned(now, []);
             return;
         }
@@ -88,10 +89,10 @@ internal sealed class RoleState
         }
     }
 
-    /// <summary>Enters a newer epoch without a leader, or leaves the leader of this one.</summary>
+    /// <summary>Enters a newer epoch without a leader, or stops following the leader of the current one.</summary>
     public void Detach(long now, LeaderAndEpoch leader)
     {
-        // An election that is under way keeps its time limit, so that rivals with ever higher epochs cannot keep this node from trying itself.
+        // An election in progress keeps its deadline, so that rivals with ever higher epochs cannot stop this node from running for election.
         bool isElecting = Role is QuorumRole.Unattached or QuorumRole.Prospective or QuorumRole.Candidate;
         long until = isElecting && Until > now ? Until : now + RandomElectionTimeout();
         Enter(leader);
@@ -214,8 +215,8 @@ internal sealed class RoleState
     }
 
     /// <summary>
-    /// What the log has to say about the voters if it does not yet: the first leader takes them from the snapshot that it was formatted with, which other nodes never
-    /// get, and a leader may have moved to another address.
+    /// Returns the voter change that the log still needs, if any. The first leader takes the voters from its bootstrap snapshot, which other nodes never
+    /// receive, and a leader's address may have changed.
     /// </summary>
     private VoterChange? CorrectVoters()
     {

@@ -25,10 +25,10 @@ internal sealed class VoteCount
 
     public bool IsWon => _granted.Count > _voters.Ids.Count / 2;
 
-    /// <summary>The missing votes are too few to win.</summary>
+    /// <summary>Whether too few votes remain to win.</summary>
     public bool IsLost => _voters.Ids.Count - _rejected.Count <= _voters.Ids.Count / 2;
 
-    /// <summary>Lets a voter that has refused be asked again.</summary>
+    /// <summary>Allows another request to a voter that rejected the vote.</summary>
     public void ForgetRefusal(int voter) => _rejected.Remove(voter);
 
     public void Record(int voter, bool isGranted)

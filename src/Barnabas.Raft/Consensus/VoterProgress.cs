@@ -2,13 +2,13 @@ using Barnabas.Raft.Voters;
 
 namespace Barnabas.Raft.Consensus;
 
-/// <summary>How far the other nodes' logs are, as their leader knows it. Owned by <see cref="Leadership"/>.</summary>
+/// <summary>The other nodes' replication progress, as their leader sees it. Owned by <see cref="Leadership"/>.</summary>
 internal sealed class VoterProgress
 {
     /// <summary>An observer that is silent for this long, in ms, is forgotten.</summary>
     private const long ObserverSession = 300_000;
 
-    /// <summary>A node counts as caught up if it was once, and has fetched within this time.</summary>
+    /// <summary>A node counts as caught up if it has ever caught up and has fetched within this time.</summary>
     private const long CaughtUpSession = 3600_000;
 
     private readonly ReplicaKey _leader;
@@ -26,7 +26,7 @@ internal sealed class VoterProgress
         Change(now, voters);
     }
 
-    /// <summary>The voters by their log's end, the most complete first.</summary>
+    /// <summary>The voters by log end offset, most complete first.</summary>
     public IReadOnlyList<ReplicaKey> Successors => [.. _followers.OrderByDescending(f => f.Value.EndOffset).Select(f => f.Key)];
 
     /// <summary>The time until which the leader may count on a majority.</summary>
@@ -49,11 +49,11 @@ internal sealed class VoterProgress
 
     private int Majority => (Count / 2) + 1;
 
-    /// <summary>When the leader has to resign, or to introduce itself again to a silent voter.</summary>
+    /// <summary>When the leader has to resign, or to resend BeginQuorumEpoch to a silent voter.</summary>
     public long NextDeadline(long now) =>
         _followers.Count == 0 ? long.MaxValue : Math.Min(_followers.Values.Min(f => Math.Max(f.BeginAt, now + 1)), QuorumUntil);
 
-    /// <summary>Others vote now. What is known of a node stays known.</summary>
+    /// <summary>Switches to a new voter set, keeping each node's known progress.</summary>
     public void Change(long now, VoterSet voters)
     {
         SortedDictionary<ReplicaKey, Replica> before = _followers;
@@ -84,19 +84,20 @@ internal sealed class VoterProgress
         SortedDictionary<ReplicaKey, Replica> group = voter.Id < 0 ? _observers : _followers;
         ReplicaKey key = voter.Id < 0 ? node : voter;
         Replica before = group.GetValueOrDefault(key, new Replica(0, now, now, -1, long.MaxValue));
-        // While records keep coming nobody ever has the last one, but whoever has all that the leader had at the previous fetch was caught up then.
+        // Under constant appends no follower ever has the last record, but one that has everything the leader had at its previous fetch was caught up at that
+        // time.
         long caughtUpAt = endOffset >= leaderEndOffset ? now : endOffset >= before.LeaderEndOffset ? before.SeenAt : before.CaughtUpAt;
         group[key] = new Replica(endOffset, now, now + (_times.FetchTimeout / 2), caughtUpAt, leaderEndOffset);
     }
 
-    /// <summary>A node is there, but its log is not a part of the leader's yet.</summary>
+    /// <summary>Records a fetch from a node whose log is not a prefix of the leader's yet.</summary>
     public void OnOtherLog(long now, ReplicaKey node) => OnFetch(now, node, 0);
 
     /// <summary>Whether a node that is not a voter yet could be one without holding the others up.</summary>
     public bool IsCaughtUp(long now, ReplicaKey observer) =>
         _observers.TryGetValue(observer, out Replica replica) && replica.CaughtUpAt >= 0 && now - replica.SeenAt < CaughtUpSession;
 
-    /// <summary>Forgets observers that have gone.</summary>
+    /// <summary>Forgets observers that have stopped fetching.</summary>
     public void Forget(long now)
     {
         foreach (ReplicaKey gone in _observers.Where(o => now - o.Value.SeenAt >= ObserverSession).Select(o => o.Key).ToList())
@@ -105,7 +106,7 @@ internal sealed class VoterProgress
         }
     }
 
-    /// <summary>The voters that have been silent for half a fetch timeout, and are reminded now.</summary>
+    /// <summary>Returns the voters that have been silent for half a fetch timeout and are due another BeginQuorumEpoch.</summary>
     public IReadOnlyList<ReplicaKey> TakeSilent(long now)
     {
         ReplicaKey[] silent = [.. _followers.Where(f => f.Value.BeginAt <= now).Select(f => f.Key)];
@@ -118,7 +119,7 @@ internal sealed class VoterProgress
     }
 
     /// <summary>The offset up to which a majority has the log on disk.</summary>
-    /// <param name="ownEndOffset">The end of what this node has synced.</param>
+    /// <param name="ownEndOffset">This node's flushed end offset.</param>
     public long MajorityOffset(long ownEndOffset)
     {
         IEnumerable<long> offsets = _followers.Values.Select(f => f.EndOffset);
@@ -127,7 +128,7 @@ internal sealed class VoterProgress
 
     /// <param name="EndOffset">The end of the node's log, all of it on its disk.</param>
     /// <param name="SeenAt">When it last fetched.</param>
-    /// <param name="BeginAt">When it has to hear of its leader again, if it is a voter.</param>
+    /// <param name="BeginAt">When it is due another BeginQuorumEpoch, if it is a voter.</param>
     /// <param name="CaughtUpAt">When it last had all of the leader's log; -1 if never.</param>
     /// <param name="LeaderEndOffset">Where the leader's log ended when it last fetched.</param>
     public readonly record struct Replica(long EndOffset, long SeenAt, long BeginAt, long CaughtUpAt, long LeaderEndOffset);

@@ -10,7 +10,7 @@ namespace Barnabas.Raft.Log;
 /// <summary>Encodes KRaft's control batches. Stateless.</summary>
 internal static class ControlBatches
 {
-    /// <summary>The batch that starts an epoch: it names the leader and who voted for it.</summary>
+    /// <summary>The batch that starts an epoch: it names the leader and the voters that elected it.</summary>
     public static byte[] LeaderChange(int leaderId, IReadOnlyList<int> voterIds, IReadOnlyList<int> grantingIds, long offset, int epoch, long timestamp) =>
         LeaderChange(leaderId, voterIds, new AppendLeaderChange(offset, epoch, grantingIds, null), timestamp);
 

@@ -54,7 +54,7 @@ public sealed class MetadataLog : IDisposable
                 RetentionMs = -1,
             },
         });
-        // The log may also be longer than the snapshot and yet end in an older epoch: then it belongs to a past that the snapshot has replaced.
+        // The log may also be longer than the snapshot and yet end in an older epoch: then it belongs to a history that the snapshot has replaced.
         if (LatestSnapshot is { } latest && new OffsetAndEpoch(_log.LogEndOffset, _log.Epochs.LatestEpoch).CompareTo(latest) < 0)
         {
             Check(_log.TruncateFullyAndStartAt(latest.Offset));
@@ -73,8 +73,8 @@ public sealed class MetadataLog : IDisposable
     public long StartOffset => _log.LogStartOffset;
 
     /// <summary>
-    /// The snapshot that the log continues, or zeros if it has everything. A few records before that snapshot may still be there, but nothing says any more what was
-    /// before them.
+    /// The snapshot that the log continues, or zeros if it has everything. A few records before that snapshot may still be there, but what preceded them is no
+    /// longer known.
     /// </summary>
     internal OffsetAndEpoch Start => StartOffset == 0 ? default : _snapshots.First(snapshot => snapshot.Offset >= StartOffset);
 
@@ -101,7 +101,7 @@ public sealed class MetadataLog : IDisposable
     /// </summary>
     public IEnumerable<QuorumBatch> Read(long offset, VoterSetState voters, Action<VoterSetState> onVoters) => Read(offset, EndOffset, voters, onVoters);
 
-    /// <summary>The same up to <paramref name="endOffset"/>, which has to be the end of a batch.</summary>
+    /// <summary>Like the other overload, but stops at <paramref name="endOffset"/>, which has to be the end of a batch.</summary>
     internal IEnumerable<QuorumBatch> Read(long offset, long endOffset, VoterSetState voters, Action<VoterSetState> onVoters)
     {
         var decoder = new BatchDecoder(voters);
@@ -145,7 +145,7 @@ public sealed class MetadataLog : IDisposable
         }
     }
 
-    /// <summary>Appends batches exactly as another node has them.</summary>
+    /// <summary>Appends batches exactly as they were fetched.</summary>
     /// <exception cref="RaftStorageException">The disk failed, or the batches do not continue the log.</exception>
     internal void AppendFetched(IReadOnlyList<ReplicatedBatch> batches)
     {
@@ -159,7 +159,7 @@ public sealed class MetadataLog : IDisposable
         }
     }
 
-    /// <summary>Reads whole batches from an offset on, at least one if there is any.</summary>
+    /// <summary>Reads whole batches starting at an offset, at least one if there are any.</summary>
     internal IReadOnlyList<ReplicatedBatch> ReadReplicated(long offset, int maxBytes)
     {
         (ErrorCode error, IMemoryOwner<byte>? memory, int length) = _log.ReadToMemory(offset, maxBytes, minOneMessage: true, _log.LogEndOffset);
@@ -214,17 +214,17 @@ public sealed class MetadataLog : IDisposable
         return history;
     }
 
-    /// <summary>Deletes the log from an offset on.</summary>
+    /// <summary>Truncates the log to an offset.</summary>
     internal void Truncate(long endOffset) => Check(_log.TruncateTo(endOffset));
 
-    /// <summary>Replaces the whole log with a snapshot that another node had.</summary>
+    /// <summary>Replaces the whole log with a snapshot fetched from another node.</summary>
     internal void RestartAfter(OffsetAndEpoch snapshot)
     {
         _snapshots.Add(snapshot);
         Check(_log.TruncateFullyAndStartAt(snapshot.Offset));
     }
 
-    /// <summary>What the quorum has to know of this log.</summary>
+    /// <summary>What the quorum needs to know about this log.</summary>
     internal LogOutline Outline()
     {
         OffsetAndEpoch start = Start;

@@ -1,8 +1,6 @@
 namespace Barnabas.Raft.Quorum;
 
-/// <summary>
-/// The replicated metadata log as a state machine sees it: the leader appends, and every node is told what is committed.
-/// </summary>
+/// <summary>The replicated metadata log as a state machine sees it: the leader appends, and every node is notified of commits.</summary>
 public interface IQuorum : IDisposable
 {
     LeaderAndEpoch Leader { get; }
@@ -23,7 +21,7 @@ public interface IQuorum : IDisposable
     /// <summary>Asks for everything appended so far to be committed soon. Several appends can share the cost of one flush.</summary>
     void Flush();
 
-    /// <summary>Writes the snapshot of the state after <paramref name="lastOffset"/>. Thread-safe; may take long.</summary>
+    /// <summary>Writes the snapshot of the state after <paramref name="lastOffset"/>. Thread-safe; may be slow.</summary>
     /// <returns>The id to pass to <see cref="CompleteSnapshot"/> on the loop.</returns>
     OffsetAndEpoch WriteSnapshot(long lastOffset, int lastEpoch, long lastTimestamp, IEnumerable<ReadOnlyMemory<byte>> records);
 

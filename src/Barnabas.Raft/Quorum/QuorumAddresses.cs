@@ -3,19 +3,21 @@ using Barnabas.Raft.Voters;
 
 namespace Barnabas.Raft.Quorum;
 
-/// <summary>Where the nodes of the quorum are reached. Changed by the quorum's loop; reading is thread-safe.</summary>
+/// <summary>The addresses of the quorum's nodes. Changed by the quorum's loop; reading is thread-safe.</summary>
 /// <param name="self">This node.</param>
 /// <param name="configured">The addresses in the configuration.</param>
-/// <param name="listenerNames">Those of the controllers; this node connects to the first.</param>
+/// <param name="listenerNames">The controller listener names; this node connects to the first.</param>
 internal sealed class QuorumAddresses(Voter self, IReadOnlyDictionary<int, NodeAddress> configured, IReadOnlyList<string> listenerNames)
 {
     private volatile VoterHistory? _voters;
     private volatile Learned? _leader;
 
-    /// <summary>From now on, voters are found where the log says that they are.</summary>
+    /// <summary>From now on, voters' addresses come from the log.</summary>
     public void Follow(VoterHistory voters) => _voters = voters;
 
-    /// <summary>A node said where the leader is. That is newer than the configuration, and reaches nodes that have not read the log yet.</summary>
+    /// <summary>
+    /// Records the leader's address as reported by another node. It is newer than the configuration, and also reaches nodes that have not read the log yet.
+    /// </summary>
     public void Learn(int leaderId, NodeAddress? address)
     {
         if (leaderId >= 0 && leaderId != self.Id && address is { } known && _leader != new Learned(leaderId, known))
@@ -25,8 +27,8 @@ internal sealed class QuorumAddresses(Voter self, IReadOnlyDictionary<int, NodeA
     }
 
     /// <summary>
-    /// Like <see cref="Learn"/>, but an answer has the address of the listener that its sender prefers. While a cluster moves from one listener to another, that
-    /// may be the wrong one for this node, and have another security protocol.
+    /// Like <see cref="Learn"/>, but a response has the address of the listener that its sender prefers. While a cluster moves from one listener to another,
+    /// that may be the wrong one for this node, and have another security protocol.
     /// </summary>
     public void LearnFromAnswer(int leaderId, NodeAddress? address)
     {
@@ -47,7 +49,7 @@ internal sealed class QuorumAddresses(Voter self, IReadOnlyDictionary<int, NodeA
     /// <summary>The address that belongs to the listener which the quorum uses, the first of this node's own.</summary>
     public NodeAddress? AddressOf(Voter? voter)
     {
-        // A broker has no such listener of its own, and may know it by another name than the controllers do.
+        // A broker has no controller listener of its own, and may use a different name for it than the controllers do.
         string? listener = self.Endpoints is [var own, ..] ? own.Listener
             : listenerNames is [var first, ..] && voter?.Endpoints.Any(endpoint => endpoint.Listener == first) == true ? first
             : null;

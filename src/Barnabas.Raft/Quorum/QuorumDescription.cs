@@ -15,7 +15,7 @@ public sealed record QuorumDescription(
     /// <summary>A voter or observer. The directory id is zero if kraft.version is 0; times are in ms, -1 if unknown.</summary>
     public sealed record Replica(int NodeId, Guid DirectoryId, long LogEndOffset, long LastFetchTimestamp, long LastCaughtUpTimestamp)
     {
-        /// <summary>Where the log says that a voter listens; empty with kraft.version 0.</summary>
+        /// <summary>A voter's endpoints according to the log; empty with kraft.version 0.</summary>
         internal IReadOnlyList<VoterEndpoint> Endpoints { get; init; } = [];
     }
 }

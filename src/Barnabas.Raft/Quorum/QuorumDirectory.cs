@@ -10,7 +10,7 @@ internal static class QuorumDirectory
     /// <exception cref="RaftStorageException">The quorum's state cannot be read.</exception>
     public static IReadOnlyList<int>? LastVoters(IDisk disk, string logDirectory) => new QuorumStateFile(disk, MetadataLog.PathIn(logDirectory)).Read()?.Voters;
 
-    /// <summary>Records that a newly formatted node founds a cluster, so that it does not look for one to join if its first start fails.</summary>
+    /// <summary>Records that a newly formatted node bootstraps a new cluster, so that it does not look for one to join if its first start fails.</summary>
     public static void MarkAsOnlyVoter(IDisk disk, string logDirectory, int nodeId)
     {
         string directory = MetadataLog.PathIn(logDirectory);

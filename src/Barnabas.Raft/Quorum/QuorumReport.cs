@@ -6,12 +6,10 @@ namespace Barnabas.Raft.Quorum;
 /// <summary>Describes the nodes of the quorum as their leader sees them. Stateless.</summary>
 internal static class QuorumReport
 {
-    /// <summary>Brings a description up to date.</summary>
-    /// <param name="before">The description so far.</param>
-    /// <param name="machine">This node. Only if it leads it knows how far the others are.</param>
-    /// <param name="self">Its key.</param>
-    /// <param name="now">The time of the machine.</param>
-    /// <param name="wallClock">The same time in ms since 1970.</param>
+    /// <summary>
+    /// Updates a description. Only the leader knows the other nodes' progress. <paramref name="now"/> is the state machine's time, and
+    /// <paramref name="wallClock"/> is the same instant in Unix milliseconds.
+    /// </summary>
     public static QuorumDescription Update(QuorumDescription before, QuorumMachine machine, ReplicaKey self, long now, long wallClock)
     {
         VoterState state = machine.Voters.Current;
@@ -38,7 +36,7 @@ internal static class QuorumReport
             return new(node.Key.Id, DirectoryOf(node.Key), replica.EndOffset, since + replica.SeenAt, replica.CaughtUpAt < 0 ? -1 : since + replica.CaughtUpAt);
         }
 
-        // Only with voters in the log do directories tell nodes apart.
+        // Directory ids identify nodes only if the voter set is dynamic.
         Guid DirectoryOf(ReplicaKey key) => state.IsDynamic ? key.DirectoryId : Guid.Empty;
 
         QuorumDescription.Replica[] InOrder(IEnumerable<QuorumDescription.Replica> replicas) =>

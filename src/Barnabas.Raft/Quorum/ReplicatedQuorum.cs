@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>
-/// One node of a quorum of any size: carries out what its <see cref="QuorumMachine"/> decides, on the metadata log and the network. Owned by the loop that
-/// <c>post</c> leads to, on which its timer, requests and responses are handled, too. <see cref="AskAsync"/> and <see cref="Describe"/> are thread-safe.
+/// One node of a quorum of any size: carries out what its <see cref="QuorumMachine"/> decides, on the metadata log and the network. Owned by the loop behind
+/// <c>post</c>, which also handles its timer, requests and responses. <see cref="AskAsync"/> and <see cref="Describe"/> are thread-safe.
 /// </summary>
 internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
 {
@@ -29,23 +29,25 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private QuorumMachine? _machine;
     private string? _lastDefect;
 
-    /// <summary>The end of the committed records that the listener has.</summary>
+    /// <summary>The end of the committed records delivered to the listener.</summary>
     private long _delivered;
 
-    /// <summary>Where the term of this node as leader begins. The listener knows the records from there on, because it has appended them.</summary>
+    /// <summary>
+    /// The offset at which this node's term as leader begins. The listener already knows the records from there on, because it appended them.
+    /// </summary>
     private long _ownStart = long.MaxValue;
 
     /// <summary>The end of the log at its last flush.</summary>
     private long _flushed;
     private volatile QuorumDescription _description;
 
-    /// <summary>What is being sent because this node resigns.</summary>
+    /// <summary>The in-flight requests that announce this node's resignation.</summary>
     private List<Task>? _farewells;
 
     /// <param name="options">This node and the others.</param>
     /// <param name="log">Owned and disposed by the quorum.</param>
     /// <param name="logOptions">The options that the log was opened with.</param>
-    /// <param name="post">Runs something on the loop that owns the quorum; ignored after its end.</param>
+    /// <param name="post">Runs an action on the loop that owns the quorum; does nothing once the loop has stopped.</param>
     public ReplicatedQuorum(ReplicatedQuorumOptions options, MetadataLog log, MetadataLogOptions logOptions, Action<Action> post)
     {
         _options = options;
@@ -61,13 +63,13 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     }
 
     /// <summary>
-    /// The leader that the listener was told of. This node is not named before it has committed a record of its own epoch, and with it everything before that.
+    /// The leader as reported to the listener. This node is not reported until it has committed a record of its own epoch, and with it all earlier ones.
     /// </summary>
     public LeaderAndEpoch Leader => _description.Leader;
 
     public long NextOffset => _log.EndOffset;
 
-    /// <summary>Exists from the start on, and nothing else happens on the loop before that.</summary>
+    /// <summary>Created by Start, which is the first thing that runs on the loop.</summary>
     private QuorumMachine Machine => _machine ?? throw new InvalidOperationException("The quorum has not started.");
 
     private long Now => (long)_time.GetElapsedTime(0).TotalMilliseconds;
@@ -155,17 +157,17 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
 
     public QuorumDescription Describe()
     {
-        // Fetches keep the times of a leader current, and the only voter may get none.
+        // Fetches keep the leader's timestamps current, but the only voter may not get any.
         QuorumDescription description = _description;
         return description.Voters is [var only] && only.NodeId == _options.Node.Id && WallClock is var now
             ? description with { Voters = [only with { LastFetchTimestamp = now, LastCaughtUpTimestamp = now }] }
             : description;
     }
 
-    /// <summary>Where a node of the quorum is reached, or null if that is not known. Thread-safe.</summary>
+    /// <summary>The address of a quorum node, or null if it is unknown. Thread-safe.</summary>
     public NodeAddress? AddressOf(int id) => _addresses.Find(id);
 
-    /// <summary>Where the other voters are reached, with null for one whose address is not known. Thread-safe after the start.</summary>
+    /// <summary>The other voters' addresses, with null for one whose address is not known. Thread-safe after the start.</summary>
     public IReadOnlyList<NodeAddress?> AddressesOfOthers() => [.. Machine.Voters.Current.Voters.Ids.Where(id => id != _options.Node.Id).Select(AddressOf)];
 
     public Task<QuorumResponse> AskAsync(QuorumRequest request)
@@ -183,7 +185,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         return asked.Response.Task;
     }
 
-    /// <summary>Gives up the leadership, if this node has it, so that the others need not wait for its silence. Completes when they know. Thread-safe.</summary>
+    /// <summary>
+    /// Resigns if this node is the leader, so that the others need not wait for a timeout. Completes when they have been notified. Thread-safe.
+    /// </summary>
     public Task ResignAsync()
     {
         var known = new Completion(_options.Threads);
@@ -225,7 +229,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
     }
 
-    /// <summary>Gives the machine an input, and carries out what it wants in return, all of it before the next input.</summary>
+    /// <summary>Gives the state machine an input, and carries out all of the resulting effects before the next input.</summary>
     private void Drive(Action<QuorumMachine, long> input)
     {
         long now = Now;
@@ -240,7 +244,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
 
         Announce();
-        // As of the input: what has become due since then would not count as ahead, and the machine would never hear of it.
+        // Use the time of the input: a deadline that has passed since then would not count as upcoming, and the state machine would miss it.
         long next = Machine.NextTick(now);
         _timer.Change(next == long.MaxValue ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(Math.Max(next - Now, 0)), Timeout.InfiniteTimeSpan);
     }
@@ -343,7 +347,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
     }
 
-    /// <summary>Tells the listener what is committed. What this node appended as leader it knows already.</summary>
+    /// <summary>Delivers committed records to the listener, except those that this node appended as leader, which it already knows.</summary>
     private void Deliver(long highWatermark)
     {
         _log.UpdateHighWatermark(highWatermark);
@@ -378,6 +382,6 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
     }
 
-    /// <summary>A request of another node, which waits for its response.</summary>
+    /// <summary>A request from another node that is waiting for its response.</summary>
     private sealed record Asked(QuorumRequest Request, Completion<QuorumResponse> Response);
 }

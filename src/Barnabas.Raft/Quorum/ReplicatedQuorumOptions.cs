@@ -3,7 +3,7 @@ using Barnabas.Threading;
 
 namespace Barnabas.Raft.Quorum;
 
-/// <summary>What a <see cref="ReplicatedQuorum"/> is made of. Immutable.</summary>
+/// <summary>The options of a <see cref="ReplicatedQuorum"/>. Immutable.</summary>
 internal sealed record ReplicatedQuorumOptions
 {
     public required QuorumNode Node { get; init; }
@@ -14,20 +14,20 @@ internal sealed record ReplicatedQuorumOptions
     /// <summary>Null for a node without a controller listener, which therefore has to be the only voter.</summary>
     public required IQuorumNetwork? Network { get; init; }
 
-    /// <summary>For those who wait for an answer.</summary>
+    /// <summary>Runs the continuations of callers that wait for a response.</summary>
     public Threads Threads { get; init; } = Threads.System;
 
-    /// <summary>Where the configured voters and <see cref="QuorumNode.Contacts"/> are reached.</summary>
+    /// <summary>The addresses of the configured voters and of <see cref="QuorumNode.Contacts"/>.</summary>
     public IReadOnlyDictionary<int, NodeAddress> Addresses { get; init; } = new Dictionary<int, NodeAddress>();
 
-    /// <summary>controller.listener.names: this node reaches the others by the first.</summary>
+    /// <summary>controller.listener.names: this node connects to the others through the first.</summary>
     public IReadOnlyList<string> ListenerNames { get; init; } = [];
 
-    /// <summary>Spreads the elections; each node needs a seed of its own.</summary>
+    /// <summary>Randomizes election timeouts. Each node needs its own seed.</summary>
     public required Random Random { get; init; }
 
     public QuorumTimes Times { get; init; } = new();
 
-    /// <summary>The most bytes in one response to a fetch, of records or of a snapshot.</summary>
+    /// <summary>The maximum number of record or snapshot bytes in one fetch response.</summary>
     public int MaxFetchBytes { get; init; } = 8 * 1024 * 1024;
 }

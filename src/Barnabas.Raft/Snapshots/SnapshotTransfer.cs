@@ -44,11 +44,10 @@ internal sealed class SnapshotTransfer(IDisk disk, string directory)
         return snapshot;
     }
 
-    /// <summary>Reads a part of a snapshot, or returns null if the snapshot was deleted.</summary>
-    /// <param name="id">The snapshot.</param>
-    /// <param name="position">Where the part starts; no part if it is not within the file.</param>
-    /// <param name="maxBytes">The size limit of the part.</param>
-    /// <param name="size">The size of the whole file.</param>
+    /// <summary>
+    /// Reads up to <paramref name="maxBytes"/> of a snapshot, or returns null if the snapshot was deleted. The part is empty if <paramref name="position"/> is
+    /// outside the file. <paramref name="size"/> is the size of the whole file.
+    /// </summary>
     public byte[]? Read(OffsetAndEpoch id, long position, int maxBytes, out long size)
     {
         size = 0;

@@ -5,24 +5,24 @@ namespace Barnabas.Raft.Voters;
 
 /// <summary>
 /// Changes the voters while this node leads (KIP-853), with Apache Kafka's checks in its order. There is one change at a time: it stays pending until it is
-/// committed, however long that takes, because two open changes could have majorities without a common voter. Owned by <see cref="Leadership"/>.
+/// committed, however long that takes, because two uncommitted changes could have majorities without a common voter. Owned by <see cref="Leadership"/>.
 /// </summary>
 internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, VoterHistory history, LogOutline log, QuorumTimes times, ICollection<QuorumEffect> effects)
 {
     private Pending? _pending;
 
     /// <summary>
-    /// The voters as they would be with kraft.version 1: below it the log cannot name them, but everything that they report is remembered for the upgrade.
+    /// The voter set as it would be with kraft.version 1. Below that version the log cannot hold it, so the voters' reports are kept here for the upgrade.
     /// </summary>
     private VoterSet _reported = history.Current.Voters.With(self.Self);
 
-    /// <summary>Whether the voters have agreed to go on without this node.</summary>
+    /// <summary>Whether this node's removal from the voter set is committed.</summary>
     public bool IsRemoved { get; private set; }
 
-    /// <summary>Whether a change is under way.</summary>
+    /// <summary>Whether a change is in progress.</summary>
     public bool IsPending => _pending is not null;
 
-    /// <summary>When the pending request has to be answered.</summary>
+    /// <summary>The deadline of the pending request.</summary>
     public long NextDeadline => _pending is { Token: not null } pending ? pending.Until : long.MaxValue;
 
     private string? Busy =>
@@ -48,7 +48,7 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         }
     }
 
-    /// <summary>The new voter has said what it supports, or has not answered.</summary>
+    /// <summary>Handles the new voter's supported versions, or its failure to respond.</summary>
     public void OnVersions(long now, int from, VersionsResponse versions)
     {
         if (_pending is not { NewVoter: { } voter, Offset: null } pending || voter.Id != from)
@@ -78,7 +78,7 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         Append(now, new VoterChange(null, history.Current.Voters.With(described)));
     }
 
-    /// <summary>More is committed, perhaps the pending change.</summary>
+    /// <summary>The high watermark has advanced, possibly past the pending change.</summary>
     public void OnCommitted()
     {
         if (_pending?.Offset < log.HighWatermark)
@@ -89,7 +89,7 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         IsRemoved = history.Current.IsDynamic && !IsLastChangeOpen && !history.Current.Voters.Contains(self.Key);
     }
 
-    /// <summary>Answers who has waited long enough.</summary>
+    /// <summary>Times out the pending request if its deadline has passed.</summary>
     public void Tick(long now)
     {
         if (now < NextDeadline)
@@ -98,11 +98,11 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         }
 
         Reply(Refuse(ErrorCode.RequestTimedOut, "the change was not committed in time, but may still be"));
-        // What is in the log may still be committed. What is not there never will be.
+        // A change that is in the log may still be committed. One that is not never will be.
         _pending = _pending is { Offset: not null } ? _pending : null;
     }
 
-    /// <summary>This node no longer leads, so it cannot say what becomes of the change.</summary>
+    /// <summary>This node is no longer the leader, so it cannot know the outcome of the change.</summary>
     public void End() => Reply(new VoterResponse(ErrorCode.NotLeaderOrFollower, leadership.Self, null));
 
     /// <summary>Appends a change, which takes effect at once.</summary>
@@ -274,10 +274,10 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         }
     }
 
-    /// <param name="Token">Whoever waits for the answer; null if nobody does.</param>
+    /// <param name="Token">Identifies the request that is waiting for a response; null if there is none.</param>
     /// <param name="NewVoter">The voter that is being added.</param>
-    /// <param name="Offset">Where the change is in the log; null as long as it is not.</param>
-    /// <param name="Until">When the answer is due.</param>
-    /// <param name="AwaitsCommit">Whether the answer waits for the commit.</param>
+    /// <param name="Offset">The offset of the change; null until it is appended.</param>
+    /// <param name="Until">When the response is due.</param>
+    /// <param name="AwaitsCommit">Whether the response waits for the commit.</param>
     private sealed record Pending(object? Token, Voter? NewVoter, long? Offset, long Until, bool AwaitsCommit);
 }

@@ -3,12 +3,12 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Raft.Voters;
 
 /// <summary>
-/// A copy of the metadata log: the node, and the id of the directory that holds it. A node that lost its disk comes back with another directory, and must not be
-/// taken for the voter that it was. The directory is <see cref="Guid.Empty"/> if it is not known.
+/// A copy of the metadata log: the node, and the id of the directory that holds it. A node that lost its disk comes back with a new directory id, and must not
+/// be mistaken for the voter that it was. The directory is <see cref="Guid.Empty"/> if it is not known.
 /// </summary>
 internal readonly record struct ReplicaKey(int Id, Guid DirectoryId) : IComparable<ReplicaKey>
 {
-    /// <summary>Whether both may be the same copy: a directory that is not known can be any.</summary>
+    /// <summary>Whether both keys may be the same replica. An unknown directory id matches any.</summary>
     public bool Matches(ReplicaKey other) =>
         Id == other.Id && (DirectoryId == other.DirectoryId || DirectoryId == Guid.Empty || other.DirectoryId == Guid.Empty);
 

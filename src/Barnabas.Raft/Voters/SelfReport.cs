@@ -4,7 +4,7 @@ using Barnabas.Raft.Quorum;
 namespace Barnabas.Raft.Voters;
 
 /// <summary>
-/// What a follower tells its leader about itself: a voter, where it listens; a controller that is to join by itself, that it wants to vote. Owned by
+/// Sends a follower's own requests to the leader: a voter reports its endpoints, and a controller with auto-join asks to become a voter. Owned by
 /// <see cref="QuorumMachine"/>.
 /// </summary>
 internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTimes times)
@@ -18,7 +18,7 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
     {
         if (leader != _leader)
         {
-            // First the records have to come, which may make the report unnecessary.
+            // Fetch first, because the records may make the report unnecessary.
             (_leader, _isReported, _nextAt) = (leader, false, now + times.FetchTimeout);
         }
 
@@ -38,7 +38,7 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
         Voter? known = current.Voters.Find(node.Id);
         if (known?.Key.Matches(node.Key) == true)
         {
-            // Below kraft.version 1 only the leader remembers what it was told, until it is replaced.
+            // Below kraft.version 1 only the leader remembers the report, so each new leader needs it again.
             bool isDue = current.IsDynamic ? !known.IsDescribedBy(node.Self) : !_isReported;
             return isDue ? new UpdateVoterRequest(epoch, node.Self) : null;
         }

@@ -18,7 +18,7 @@ internal sealed record Voter(ReplicaKey Key)
 
     public bool Supports(short kraftVersion) => MinKRaftVersion <= kraftVersion && kraftVersion <= MaxKRaftVersion;
 
-    /// <summary>Whether the voter is reached in the same way and supports the same versions.</summary>
+    /// <summary>Whether both have the same endpoints and support the same versions.</summary>
     public bool IsDescribedBy(Voter other) =>
         (MinKRaftVersion, MaxKRaftVersion) == (other.MinKRaftVersion, other.MaxKRaftVersion) && Endpoints.SequenceEqual(other.Endpoints);
 

@@ -1,4 +1,4 @@
 namespace Barnabas.Raft.Voters;
 
-/// <summary>What the control records of one batch say about the voters; null where they say nothing. Immutable.</summary>
+/// <summary>The voter change in one batch's control records. A part that they do not change is null. Immutable.</summary>
 internal sealed record VoterChange(short? KRaftVersion, VoterSet? Voters);

@@ -2,5 +2,5 @@ using Barnabas.Raft.Consensus;
 
 namespace Barnabas.Raft.Voters;
 
-/// <summary>A controller listener by its name, and where other nodes reach it.</summary>
+/// <summary>A controller listener's name and advertised address.</summary>
 internal readonly record struct VoterEndpoint(string Listener, NodeAddress Address);

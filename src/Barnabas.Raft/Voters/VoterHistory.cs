@@ -8,7 +8,7 @@ namespace Barnabas.Raft.Voters;
 /// </summary>
 internal sealed class VoterHistory
 {
-    /// <summary>Where voters come from that no record of the log names: the configuration, or the snapshot that a node was formatted with.</summary>
+    /// <summary>The pseudo-offset of voters that come from the configuration or the bootstrap snapshot instead of a log record.</summary>
     private const long BeforeLog = -1;
 
     private readonly VoterSet _configured;
@@ -21,13 +21,13 @@ internal sealed class VoterHistory
         _entries = [new Entry(BeforeLog, new VoterState(0, configured))];
     }
 
-    /// <summary>The voters now.</summary>
+    /// <summary>The current voters.</summary>
     public VoterState Current => _entries[^1].State;
 
     /// <summary>The offset of the last change, or -1 if the log has none.</summary>
     public long LastChange => _entries[^1].Offset;
 
-    /// <summary>The voters after everything below an offset.</summary>
+    /// <summary>The voters as of an exclusive end offset.</summary>
     public VoterState At(long endOffset) => (Array.FindLast(_entries, entry => entry.Offset < endOffset) ?? _entries[0]).State;
 
     public void Append(long offset, VoterChange change) => _entries = [.. _entries, new Entry(offset, Current.After(change))];

@@ -7,7 +7,7 @@ namespace Barnabas.Raft.Voters;
 /// <summary>Translates voter sets to and from the control records of the metadata log. Stateless.</summary>
 internal static class VoterRecords
 {
-    /// <summary>Returns what a batch of the log says about the voters, or null.</summary>
+    /// <summary>Returns the voter change in a batch of the log, or null.</summary>
     public static VoterChange? In(ReadOnlyMemory<byte> bytes)
     {
         if (!new RecordBatchHeader(bytes.Span).Attributes.IsControl)

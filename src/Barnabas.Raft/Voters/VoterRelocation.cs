@@ -8,16 +8,16 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Raft.Voters;
 
 /// <summary>
-/// Changes where voters are reached, in the metadata log and the snapshots of a stopped node. A running quorum does this by itself; but voters that have all moved do
-/// not find each other any more. Offsets and epochs stay, so that the log still fits those of the other nodes. For one use by one thread.
+/// Rewrites the voters' addresses in the metadata log and snapshots of a stopped node. A running quorum does this by itself, but voters that have all moved can
+/// no longer find each other. Offsets and epochs are preserved, so that the log still matches those of the other nodes. For a single use by one thread.
 /// </summary>
 /// <param name="disk">The disk of the node.</param>
 /// <param name="logDirectory">The directory that contains the metadata log.</param>
 /// <param name="addresses">The new address of each voter that has moved.</param>
-/// <param name="listener">The controller listener that is reached there.</param>
+/// <param name="listener">The controller listener that the addresses belong to.</param>
 internal sealed class VoterRelocation(IDisk disk, string logDirectory, IReadOnlyDictionary<int, NodeAddress> addresses, string listener)
 {
-    /// <summary>The size of a batch without what comes after its length field.</summary>
+    /// <summary>The size of a batch up to and including its length field.</summary>
     private const int LengthEnd = 12;
 
     /// <summary>The voters in the last record that was changed; empty if the log names none.</summary>
@@ -25,7 +25,7 @@ internal sealed class VoterRelocation(IDisk disk, string logDirectory, IReadOnly
 
     /// <summary>Rewrites every file that names voters.</summary>
     /// <returns>The names of the files.</returns>
-    /// <exception cref="IOException">The disk failed. Each file is as it was, or changed as a whole.</exception>
+    /// <exception cref="IOException">The disk failed. Each file is either unchanged or completely rewritten.</exception>
     public IReadOnlyList<string> Rewrite()
     {
         string directory = MetadataLog.PathIn(logDirectory);
@@ -80,7 +80,7 @@ internal sealed class VoterRelocation(IDisk disk, string logDirectory, IReadOnly
             return false;
         }
 
-        // Positions in the file have changed. A missing index is built again from the log.
+        // Positions in the file have changed. A missing index is rebuilt from the log.
         disk.DeleteFile(Path.ChangeExtension(path, ".index"));
         disk.DeleteFile(Path.ChangeExtension(path, ".timeindex"));
         disk.MoveFile(copy, path);

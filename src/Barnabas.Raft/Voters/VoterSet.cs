@@ -17,14 +17,14 @@ internal sealed class VoterSet
 
     public IReadOnlyList<int> Ids { get; }
 
-    /// <summary>Voters of whom only the ids are known.</summary>
+    /// <summary>Creates a voter set from ids alone.</summary>
     public static VoterSet Of(IEnumerable<int> ids) => new(ids.Select(static id => new Voter(new ReplicaKey(id, Guid.Empty))));
 
     public Voter? Find(int id) => Array.Find(_voters, voter => voter.Id == id);
 
     public bool Contains(ReplicaKey key) => Find(key.Id)?.Key.Matches(key) == true;
 
-    /// <summary>The same with one more voter, which replaces the one with its id.</summary>
+    /// <summary>Returns a copy with the voter added, replacing any voter with the same id.</summary>
     public VoterSet With(Voter voter) => new(_voters.Where(other => other.Id != voter.Id).Append(voter));
 
     public VoterSet Without(int id) => new(_voters.Where(voter => voter.Id != id));

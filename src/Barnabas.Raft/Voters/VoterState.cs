@@ -9,6 +9,6 @@ internal sealed record VoterState(short KRaftVersion, VoterSet Voters)
 
     public VoterState After(VoterChange change) => new(change.KRaftVersion ?? KRaftVersion, change.Voters ?? Voters);
 
-    /// <summary>The form in which snapshots have it.</summary>
+    /// <summary>Converts to the form that snapshots use.</summary>
     public VoterSetState ToRecords() => IsDynamic ? new VoterSetState(KRaftVersion, VoterRecords.Write(Voters)) : VoterSetState.Static;
 }

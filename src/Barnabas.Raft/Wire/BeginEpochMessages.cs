@@ -6,8 +6,8 @@ using Messages = Barnabas.Protocol.Messages;
 namespace Barnabas.Raft.Wire;
 
 /// <summary>
-/// Translates a leader's introduction to and from Kafka's BeginQuorumEpoch: v1 adds which voter it is for, directories and the leader's addresses (KIP-853).
-/// Stateless.
+/// Translates a new leader's announcement to and from Kafka's BeginQuorumEpoch: v1 adds which voter it is for, directories and the leader's addresses
+/// (KIP-853). Stateless.
 /// </summary>
 internal static class BeginEpochMessages
 {

@@ -111,7 +111,7 @@ internal static class FetchMessages
         return message;
     }
 
-    /// <summary>Reads the response to a request. The batches are parts of the message's buffer.</summary>
+    /// <summary>Reads the response to a request. The batches are slices of the message's buffer.</summary>
     public static QuorumResponse Read(Messages.FetchResponse message, FetchRequest request)
     {
         if (message.ErrorCode != ErrorCode.None)

@@ -53,7 +53,7 @@ internal static class FetchSnapshotMessages
             : null;
     }
 
-    /// <summary>Writes the response to a request. It repeats which snapshot was asked for.</summary>
+    /// <summary>Writes the response to a request. It echoes the requested snapshot id.</summary>
     public static Messages.FetchSnapshotResponse Write(QuorumResponse response, FetchSnapshotRequest request, short version)
     {
         var partition = new Messages.FetchSnapshotResponse.PartitionSnapshot
@@ -79,7 +79,7 @@ internal static class FetchSnapshotMessages
         return message;
     }
 
-    /// <summary>Reads the response to a request. The bytes are a part of the message's buffer.</summary>
+    /// <summary>Reads the response to a request. The bytes are a slice of the message's buffer.</summary>
     public static QuorumResponse Read(Messages.FetchSnapshotResponse message, FetchSnapshotRequest request)
     {
         if (message.ErrorCode != ErrorCode.None)

@@ -11,7 +11,7 @@ internal sealed record LocalReplica(string ClusterId, int Id)
     /// <summary>The id of the directory that holds the metadata log.</summary>
     public Guid DirectoryId { get; init; }
 
-    /// <summary>Where other nodes reach this one: its controller listeners by name, first the one that the quorum uses.</summary>
+    /// <summary>This node's controller listeners by name, starting with the one that the quorum uses.</summary>
     public IReadOnlyList<VoterEndpoint> Listeners { get; init; } = [];
 
     /// <summary>Whether a request comes from a node of this cluster. Nodes may leave their cluster id out.</summary>

@@ -14,7 +14,7 @@ namespace Barnabas.Raft.Wire;
 internal static class VoteMessages
 {
     /// <summary>
-    /// Writes a request. Encoding a pre-vote in a version before 2 throws a <see cref="ProtocolException"/>. Report it to the machine as an answer with
+    /// Writes a request. Encoding a pre-vote in a version before 2 throws a <see cref="ProtocolException"/>. Report it to the machine as a response with
     /// <see cref="ErrorCode.UnsupportedVersion"/>, so that it asks for a real vote.
     /// </summary>
     public static Messages.VoteRequest Write(VoteRequest request, LocalReplica self) => new()

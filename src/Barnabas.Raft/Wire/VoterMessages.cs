@@ -7,7 +7,7 @@ using Messages = Barnabas.Protocol.Messages;
 namespace Barnabas.Raft.Wire;
 
 /// <summary>
-/// Translates changes of the voters to and from Kafka's AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter (KIP-853). v1 of AddRaftVoter can ask for an answer before
+/// Translates voter changes to and from Kafka's AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter (KIP-853). v1 of AddRaftVoter can ask for a response before
 /// the change is committed. Stateless.
 /// </summary>
 internal static class VoterMessages
@@ -82,7 +82,7 @@ internal static class VoterMessages
     /// <summary>The response to an addition or removal names no leader.</summary>
     public static QuorumResponse Read(ErrorCode error, string? message) => new VoterResponse(error, new LeaderAndEpoch(-1, -1), message);
 
-    /// <summary>Reads what a node supports. Without the feature it only knows configured voters.</summary>
+    /// <summary>Reads what a node supports. Without the feature it supports only static voters.</summary>
     public static VersionsResponse Read(Messages.ApiVersionsResponse message) =>
         message.SupportedFeatures.Find(static feature => feature.Name == "kraft.version") is { } range
             ? new(message.ErrorCode, range.MinVersion, range.MaxVersion)

@@ -31,7 +31,7 @@ internal static partial class EnsembleKeys
         {
             Members = members,
             Id = OwnId(Path.Combine(dataDirectory, "myid"), members),
-            // A leader gives up after one and a half times this, which is still within syncLimit.
+            // A leader resigns after one and a half times this, which is still within syncLimit.
             SilenceMs = Math.Max(syncLimit * tickMs / 2, 1000),
             ListensEverywhere = keys.IsOn("quorumListenOnAllIPs"),
             Tls = keys.IsOn("sslQuorum") ? SecurityKeys.Tls(keys, "ssl.quorum.") : null,

@@ -5,12 +5,12 @@ using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.Configuration;
 
-/// <summary>The keys of <c>zoo.cfg</c> for TLS and logins. A key that asks for protection that is not built is refused. Stateless.</summary>
+/// <summary>The keys of <c>zoo.cfg</c> for TLS and logins. A key that asks for protection that is not implemented is refused. Stateless.</summary>
 internal static class SecurityKeys
 {
     private static readonly string[] Schemes = ["sasl", "digest", "ip", "x509"];
 
-    /// <summary>Each key, the only value that asks for nothing, and what to do instead.</summary>
+    /// <summary>Each key, the only value that turns the feature off, and the remedy.</summary>
     private static readonly (string Key, string? Harmless, string Remedy)[] NotBuilt =
     [
         ("quorum.auth.enableSasl", "false", "use sslQuorum=true"),
@@ -51,7 +51,7 @@ internal static class SecurityKeys
             : security;
     }
 
-    /// <summary>Both ends of TLS from the keys that start with <c>ssl.</c> or <c>ssl.quorum.</c>.</summary>
+    /// <summary>Builds the server and client TLS settings from the keys that start with <c>ssl.</c> or <c>ssl.quorum.</c>.</summary>
     public static (TlsServer Server, TlsClient Client) Tls(ServerKeys keys, string prefix)
     {
         TlsKeys.RefuseRevocation(key => keys[TlsKeys.NameOf(key, prefix)], prefix);

@@ -6,7 +6,7 @@ using Barnabas.Protocol.Java;
 namespace Barnabas.ZooKeeper.Configuration;
 
 /// <summary>
-/// The keys of <c>zoo.cfg</c>, each of which can also be the system property <c>zookeeper.KEY</c>. Remembers which were asked for, so that the others can be
+/// The keys of <c>zoo.cfg</c>, each of which can also be the system property <c>zookeeper.KEY</c>. Remembers which were read, so that the others can be
 /// reported. Every method throws <see cref="SettingException"/> for a value that it cannot use.
 /// </summary>
 internal sealed class ServerKeys
@@ -27,7 +27,7 @@ internal sealed class ServerKeys
 
     public IEnumerable<string> Unasked => _values.Keys.Except(_asked);
 
-    /// <summary>The keys that have been asked for, set or not.</summary>
+    /// <summary>The keys that have been read, whether they are set or not.</summary>
     public IReadOnlySet<string> Asked => _asked;
 
     /// <summary>Null if the key is missing or empty.</summary>

@@ -4,15 +4,15 @@ using Barnabas.ZooKeeper.Serving;
 
 namespace Barnabas.ZooKeeper.Configuration;
 
-/// <summary>What <c>zookeeper.properties</c> or <c>zoo.cfg</c> asks for. Immutable.</summary>
-/// <param name="Options">The server.</param>
+/// <summary>The settings from <c>zookeeper.properties</c> or <c>zoo.cfg</c>. Immutable.</summary>
+/// <param name="Options">The server's options.</param>
 /// <param name="Ignored">The keys that have no effect, for a warning.</param>
 internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IReadOnlyList<string> Ignored)
 {
     /// <summary>A request has to fit into a batch of the log.</summary>
     private const int LongestRequest = 6 << 20;
 
-    /// <summary>The starts of usual keys that ask for nothing that is missing here.</summary>
+    /// <summary>Prefixes of common keys that are not needed here, and are ignored without a warning.</summary>
     private static readonly string[] Needless = ["initLimit", "autopurge.", "serverCnxnFactory", "standaloneEnabled", "extendedTypesEnabled", "peerType"];
 
     /// <summary>Keys that protect the server against floods of connections, so they must not be ignored.</summary>
@@ -64,7 +64,7 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
         return shown.Length == ignored.Length ? shown : [.. shown, $"{ignored.Length - shown.Length} not shown because they may be parts of a secret"];
     }
 
-    /// <summary>The type of a key store is seen from its content, and host names are looked at only when a connection is made.</summary>
+    /// <summary>A key store's type is detected from its content, and host names are checked only when a connection is made.</summary>
     private static bool IsNeedless(string key) => Needless.Any(start => key.StartsWith(start, StringComparison.Ordinal))
         || key.EndsWith("Store.type", StringComparison.Ordinal) || key == "ssl.quorum.hostnameVerification";
 

@@ -21,7 +21,7 @@ internal sealed class CommandLog : IQuorumListener, IDisposable
     private readonly ZooKeeperServerOptions _options;
     private readonly Mailbox _loop;
 
-    /// <summary>What this server has appended as leader. The quorum does not read it back.</summary>
+    /// <summary>The batches that this server appended as leader. The quorum does not deliver them back.</summary>
     private readonly Queue<QuorumBatch> _uncommitted = new();
     private QuorumBatch? _applied;
     private (long Records, long Bytes) _sinceSnapshot;

@@ -8,7 +8,7 @@ using Barnabas.ZooKeeper.Tree;
 namespace Barnabas.ZooKeeper.Ensemble;
 
 /// <summary>
-/// A server's files, locked against other processes. A note beside them names the ensemble, its voters and the files of Apache ZooKeeper, so that a
+/// A server's files, locked against other processes. A marker file next to them records the ensemble, its voters and the files of Apache ZooKeeper, so that a
 /// change that would lose data is refused. Owned by the loop.
 /// </summary>
 internal sealed class DataDirectory : IDisposable
@@ -36,7 +36,7 @@ internal sealed class DataDirectory : IDisposable
 
     public string LogPath { get; }
 
-    /// <summary>0 until this server has had the ensemble's state. Thread-safe.</summary>
+    /// <summary>0 until this server has received the ensemble's state. Thread-safe.</summary>
     public long EnsembleId { get; private set; }
 
     public bool IsFounded => EnsembleId != 0;
@@ -49,7 +49,7 @@ internal sealed class DataDirectory : IDisposable
     private string[] Voters => _options.Ensemble.IsAlone ? [] : [.. _options.Ensemble.Voters.Select(id => $"{id}")];
 
     /// <summary>Returns the state to offer to a new ensemble, or null if the log has one.</summary>
-    /// <exception cref="InvalidDataException">Going on would lose data.</exception>
+    /// <exception cref="InvalidDataException">Continuing would lose data.</exception>
     public KeeperMachine? Inspect()
     {
         if (!_disk.FileExists(NotePath))
@@ -91,7 +91,7 @@ internal sealed class DataDirectory : IDisposable
 
     public InvalidDataException LostLog() => new($"The log in {LogPath} is missing or damaged: check dataLogDir, restore the log, or move {Ours} away to start anew.");
 
-    /// <exception cref="InvalidDataException">The ensemble began without the data that this server has.</exception>
+    /// <exception cref="InvalidDataException">The ensemble was bootstrapped without the data that this server has.</exception>
     public void MarkFounded(KeeperMachine state)
     {
         if (IsFounded)
@@ -114,7 +114,7 @@ internal sealed class DataDirectory : IDisposable
         WriteNote();
     }
 
-    /// <summary>The present voters have a leader that has committed a record, so the next change may follow.</summary>
+    /// <summary>The current voters have a leader that has committed a record, so the next change may follow.</summary>
     public void ConfirmVoters()
     {
         if (_hasNewVoters)

@@ -4,8 +4,9 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.ZooKeeper.Ensemble;
 
 /// <summary>
-/// How a new ensemble agrees on its first state, through the log. Each voter offers the zxid of the data that Apache ZooKeeper left it, or 0. Once a majority has
-/// offered, a server with the highest zxid uploads its state, which has every write that was answered. The first complete upload counts. A pure machine.
+/// Lets a new ensemble agree on its initial state through the log. Each voter offers the zxid of the data that Apache ZooKeeper left it, or 0. Once a majority
+/// has offered, a server with the highest zxid uploads its state, which has every write that was acknowledged. The first complete upload wins. A pure state
+/// machine.
 /// </summary>
 /// <param name="self">This server.</param>
 /// <param name="voters">All voters.</param>
@@ -17,7 +18,7 @@ internal sealed class Founding(int self, IReadOnlyList<int> voters, KeeperMachin
     private long _attempt;
     private bool _mayUpload;
 
-    /// <summary>The commands so far may have been lost.</summary>
+    /// <summary>Starts over, because the commands proposed so far may have been lost.</summary>
     public void Restart() => (_attempt, _mayUpload) = (0, false);
 
     /// <summary>Returns the commands that this server has to propose now.</summary>
@@ -44,7 +45,7 @@ internal sealed class Founding(int self, IReadOnlyList<int> voters, KeeperMachin
         return own.Snapshot().Select(record => new Command(CommandKind.Upload, _attempt) { Data = record.ToArray() }).Append(new(CommandKind.Found, _attempt));
     }
 
-    /// <summary>Returns the first state once it is complete.</summary>
+    /// <summary>Returns the initial state once it is complete.</summary>
     public KeeperMachine? Apply(Command command)
     {
         switch (command.Kind)

@@ -2,7 +2,7 @@ using Barnabas.Threading;
 
 namespace Barnabas.ZooKeeper.Ensemble;
 
-/// <summary>The work that waits for a server's loop. Thread-safe.</summary>
+/// <summary>The work queue of a server's loop. Thread-safe.</summary>
 internal sealed class Mailbox(Threads threads)
 {
     private readonly Lock _lock = new();
@@ -19,7 +19,7 @@ internal sealed class Mailbox(Threads threads)
         }
     }
 
-    /// <summary>Makes the loop go round once more.</summary>
+    /// <summary>Makes the loop run one more iteration.</summary>
     public void Wake() => Post(static () => { });
 
     public Task WaitAsync()

@@ -3,10 +3,10 @@ namespace Barnabas.ZooKeeper.Ensemble;
 /// <summary>A <c>server.N</c> line. All traffic between the servers uses its first port. An observer serves clients but has no vote.</summary>
 internal sealed record Member(int Id, string Host, int Port, bool IsObserver = false)
 {
-    /// <summary>Only reported.</summary>
+    /// <summary>Reported, but not used.</summary>
     public int ElectionPort { get; init; }
 
-    /// <summary>Where the server takes clients, if the line says so after a semicolon.</summary>
+    /// <summary>The server's client address, if the line has one after a semicolon.</summary>
     public (string Host, int Port)? Clients { get; init; }
 
     public override string ToString() => $"server.{Id}={Bracketed(Host)}:{Port}:{ElectionPort}:{(IsObserver ? "observer" : "participant")}"

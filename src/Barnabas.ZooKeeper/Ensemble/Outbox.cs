@@ -2,7 +2,7 @@ using Barnabas.ZooKeeper.Tree;
 
 namespace Barnabas.ZooKeeper.Ensemble;
 
-/// <summary>What this server has to tell the leader, which may be itself. Guarded by the service's lock.</summary>
+/// <summary>The commands and session activity to send to the leader, which may be this server. Guarded by the service's lock.</summary>
 internal sealed class Outbox
 {
     public const int LargestProposal = Raft.Log.MetadataLog.MaxBatchBytes - ProposalBytes;

@@ -8,7 +8,7 @@ using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.Ensemble;
 
-/// <summary>The messages between the servers of an ensemble, in Jute. A response is read by the kind of its request. Stateless.</summary>
+/// <summary>The messages between the servers of an ensemble, in Jute. A response is decoded according to the type of its request. Stateless.</summary>
 internal static class PeerCodec
 {
     public const int LongestFrame = 16 << 20;
@@ -81,7 +81,7 @@ internal static class PeerCodec
     {
         bool isSame = CheckEnsemble(ensemble, from);
         QuorumResponse response = ReadResponse(request, from);
-        // Servers that have lost their disks can elect one of themselves, which must not cut the last good log.
+        // Servers that have lost their disks can elect one of themselves, which must not truncate the last good log.
         return ensemble != 0 && !isSame && response is FetchResponse { DivergingEnd: not null } ? throw OtherEnsemble() : response;
     }
 

@@ -17,7 +17,7 @@ internal sealed class PeerNetwork(EnsembleOptions options, Func<long> ensembleId
     private readonly Dictionary<int, string> _reported = [];
     private bool _isDisposed;
 
-    /// <summary>Answers the requests of another server.</summary>
+    /// <summary>Serves the requests of another server.</summary>
     public async Task ServeAsync(Visitor peer, Func<QuorumRequest, Task<QuorumResponse>> answer)
     {
         while (true)

@@ -10,8 +10,8 @@ using Barnabas.ZooKeeper.Tree;
 namespace Barnabas.ZooKeeper.Ensemble;
 
 /// <summary>
-/// The loop of a server: it takes its clients' commands to the leader, and applies what is committed. Only one proposal is under way at a time, and all clients are
-/// dropped if one may be lost, so no connection's commands can have a gap. Only the loop changes the machine, under the service's lock.
+/// The loop of a server: it forwards its clients' commands to the leader, and applies what is committed. Only one proposal is in flight at a time, and all
+/// clients are dropped if one may be lost, so no connection's commands can have a gap. Only the loop changes the state machine, under the service's lock.
 /// </summary>
 internal sealed class Replica
 {
@@ -29,7 +29,7 @@ internal sealed class Replica
     private DataDirectory _directory = null!;
     private CommandLog _log = null!;
 
-    // The first until the ensemble has a state, and the second from then on.
+    // The first field is used until the ensemble has a state, and the second from then on.
     private Founding? _founding;
     private KeeperMachine? _machine;
 
@@ -85,7 +85,7 @@ internal sealed class Replica
         }
     }
 
-    /// <summary>Hands the leadership over, and ends the loop.</summary>
+    /// <summary>Hands over the leadership and stops the loop.</summary>
     public void Stop() => _loop.Post(() => _ = ResignAsync());
 
     public Task ExpireAsync(long sessionId)
@@ -274,7 +274,7 @@ internal sealed class Replica
         await ((Task)sent).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _loop.Post(() =>
         {
-            // Otherwise the leader has changed meanwhile.
+            // Otherwise the leader has changed in the meantime.
             if (ReferenceEquals(_underWay, proposal))
             {
                 (_underWay, _reachesLeader) = (null, sent is { IsCompletedSuccessfully: true, Result.Error: ErrorCode.None });

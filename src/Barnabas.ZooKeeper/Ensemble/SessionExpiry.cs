@@ -3,8 +3,8 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.ZooKeeper.Ensemble;
 
 /// <summary>
-/// For how long the leader has not heard of each session. A new leader starts at zero, and a pause of its own counts for at most one tick, because nobody could
-/// reach it then. A pure machine, owned by the loop.
+/// Tracks how long each session has been idle, as the leader sees it. A new leader starts at zero, and a pause of the leader itself counts for at most one
+/// tick, because no client could reach it then. A pure state machine, owned by the loop.
 /// </summary>
 internal sealed class SessionExpiry(int tickMs)
 {

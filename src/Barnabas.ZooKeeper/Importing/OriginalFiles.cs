@@ -110,7 +110,7 @@ internal sealed class OriginalFiles(IDisk disk, string dataDirectory, string log
         }
     }
 
-    /// <summary>A log ends in the zeros that it was padded with, or within a record that was never answered.</summary>
+    /// <summary>A log ends in the zeros that it was padded with, or within a record that was never acknowledged.</summary>
     private IEnumerable<JuteReader> Transactions(string path)
     {
         byte[] bytes = disk.ReadFile(path);

@@ -5,8 +5,8 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.ZooKeeper.Importing;
 
 /// <summary>
-/// Apache ZooKeeper's state, rebuilt from a snapshot and the transactions after it. The snapshot was written while the tree changed, so it may have some of their
-/// effects already. That does no harm, because a transaction holds absolute values. A pure machine.
+/// Apache ZooKeeper's state, rebuilt from a snapshot and the transactions after it. The snapshot was written while the tree changed, so it may have some of
+/// their effects already. That does no harm, because a transaction holds absolute values. A pure state machine.
 /// </summary>
 internal sealed class OriginalState
 {
@@ -27,7 +27,7 @@ internal sealed class OriginalState
         from.List(entry => acls[entry.Long()] = Acl.ReadList(entry));
         while (from.Text() is not "/" and var path)
         {
-            // An ACL that is newer than the table comes again with its transaction.
+            // An ACL that is newer than the table is restored by its transaction.
             var node = Znode.Read(from.Bytes(), acls.GetValueOrDefault(from.Long(), []), from);
             state.Put(path.Length == 0 ? ZnodePath.Root : path, node.Owner switch
             {
@@ -45,7 +45,7 @@ internal sealed class OriginalState
         (long session, _, long zxid, long time, var code) = (transaction.Long(), transaction.Int(), transaction.Long(), transaction.Long(), (OpCode)transaction.Int());
         if (zxid > Zxid)
         {
-            // The upper half of a zxid is the leader's epoch, in which the lower half counts from 1.
+            // The upper half of a zxid is the leader's epoch. The lower half counts from 1 within each epoch.
             Zxid = zxid == Zxid + 1 || (uint)zxid == 1 ? zxid : throw new InvalidDataException($"The transactions between 0x{Zxid:x} and 0x{zxid:x} are missing.");
             Apply(code, transaction, session, time);
         }

@@ -55,7 +55,7 @@ internal static partial class DigestMd5
 
     private static string Hash(string text, ReadOnlySpan<byte> before = default) => Convert.ToHexStringLower(MD5.HashData([.. before, .. Encoding.UTF8.GetBytes(text)]));
 
-    /// <summary>The RFC hashes names and passwords in Latin-1 if they fit.</summary>
+    /// <summary>The RFC hashes names and passwords in Latin-1 if they can be encoded in it.</summary>
     private static byte[] Narrow(string text) => (text.All(character => character <= 0xff) ? Encoding.Latin1 : Encoding.UTF8).GetBytes(text);
 
     private static string Quote(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";

@@ -11,7 +11,7 @@ internal static class JaasSection
     /// <exception cref="SettingException">The file cannot be read, or the section asks for Kerberos.</exception>
     public static JaasEntry? Find(SystemProperties properties, string section) => Entries(properties, section).FirstOrDefault();
 
-    /// <summary>Returns the passwords by user. As in ZooKeeper, all entries of the section count, and the last one of a user wins.</summary>
+    /// <summary>Returns the passwords by user. As in ZooKeeper, all entries of the section count, and a user's last entry wins.</summary>
     /// <exception cref="SettingException">The file cannot be read, or the section asks for Kerberos.</exception>
     public static Dictionary<string, string> Users(SystemProperties properties, string section) =>
         Entries(properties, section).SelectMany(static entry => entry.WithPrefix("user_")).Reverse().DistinctBy(static user => user.Key).ToDictionary();

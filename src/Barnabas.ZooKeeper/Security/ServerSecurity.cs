@@ -5,13 +5,13 @@ using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.Security;
 
-/// <summary>How a server finds out who its clients are. Immutable.</summary>
+/// <summary>How a server authenticates its clients. Immutable.</summary>
 internal sealed record ServerSecurity
 {
     /// <summary>The users of SASL DIGEST-MD5, from the <c>Server</c> section of the JAAS file.</summary>
     public IReadOnlyDictionary<string, string> Passwords { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Those whom no ACL restricts. <c>skipACL</c> puts <see cref="Identity.Anyone"/> here.</summary>
+    /// <summary>The identities that bypass ACLs. <c>skipACL</c> puts <see cref="Identity.Anyone"/> here.</summary>
     public IReadOnlyList<Identity> SuperUsers { get; init; } = [];
 
     /// <summary>A client needs an identity in one of these schemes before its first request, unless the list is empty.</summary>

@@ -5,7 +5,7 @@ using Barnabas.Protocol.Java;
 
 namespace Barnabas.ZooKeeper.Security;
 
-/// <summary>ZooKeeper's names for the settings of TLS. Stateless.</summary>
+/// <summary>ZooKeeper's names for the TLS settings. Stateless.</summary>
 internal static class TlsKeys
 {
     public static bool IsTrue(string? value) => "true".Equals(JavaText.Trim(value ?? ""), StringComparison.OrdinalIgnoreCase);

@@ -8,8 +8,8 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.ZooKeeper.Serving;
 
 /// <summary>
-/// One client's requests, answered in order. Writes go to the log at once. A read waits for the connection's earlier writes, and runs before its later ones are
-/// applied. Guarded by the service's lock.
+/// One client's requests, responded to in order. Writes go to the log at once. A read waits for the connection's earlier writes, and runs before its later ones
+/// are applied. Guarded by the service's lock.
 /// </summary>
 internal sealed class ClientConnection(ClientService service, Visitor visitor, long id, Session session)
 {
@@ -55,7 +55,7 @@ internal sealed class ClientConnection(ClientService service, Visitor visitor, l
         }
     }
 
-    /// <summary>Asks the log for the session. So a server that is cut off grants none, and one that grants it is up to date.</summary>
+    /// <summary>Opens or resumes the session through the log, so a partitioned server grants no sessions, and a server that grants one is up to date.</summary>
     public void Begin(CommandKind openOrResume)
     {
         Grant(new("ip", (Peer as IPEndPoint)?.Address.ToString() ?? ""));
@@ -195,7 +195,7 @@ internal sealed class ClientConnection(ClientService service, Visitor visitor, l
             Grant(ServerSecurity.DigestOf(credential));
         }
 
-        // Each write takes the identities into the log.
+        // Each write copies the identities into the log.
         return _caller.Identities.Any(own => own.Scheme == auth.Scheme) && _caller.Identities.Sum(own => own.Id.Length) <= MostIdentityCharacters ? Reply.Ok : null;
     }
 

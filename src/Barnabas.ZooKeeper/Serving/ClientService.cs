@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.ZooKeeper.Serving;
 
 /// <summary>
-/// The side of a server that faces clients: connections, reads and watches. It hands everything else to its owner as commands, and is told their outcomes.
+/// The client-facing side of a server: connections, reads and watches. It hands everything else to its owner as commands, and receives their outcomes.
 /// <see cref="Gate"/> guards all of it, including the tree, and is never held while waiting for a disk.
 /// </summary>
 internal sealed class ClientService(ServingOptions options, Entropy entropy, TimeProvider time, ILogger logger) : IAsyncDisposable
@@ -21,7 +21,7 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
     /// <summary>Called under the lock. The owner either completes the commands in order, or calls <see cref="DropAll"/>.</summary>
     public required Action<Command> Submit { get; init; }
 
-    /// <summary>Called under the lock with the id of a session that has shown life.</summary>
+    /// <summary>Called under the lock with the id of a session that was just active.</summary>
     public Action<long>? Heard { get; init; }
 
     /// <summary>The owner's lines for the four-letter word <c>conf</c>.</summary>
@@ -31,7 +31,7 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
 
     public ZnodeTree Tree { get; set; } = new(ZnodeTree.BuiltIn);
 
-    /// <summary>What the server is, such as <c>follower</c>; null while it takes no clients.</summary>
+    /// <summary>The server's role, such as <c>follower</c>; null while it is not serving clients.</summary>
     public string? Mode { get; set; }
 
     public WatchTable Watches { get; } = new();

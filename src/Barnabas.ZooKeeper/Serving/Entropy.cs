@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 
 namespace Barnabas.ZooKeeper.Serving;
 
-/// <summary>Ids and passwords: from the system, or from a simulation's seed. Thread-safe.</summary>
+/// <summary>Generates ids and passwords from the system's random source, or from a simulation's seed. Thread-safe.</summary>
 internal sealed class Entropy(Random? seed, TimeProvider time)
 {
-    // With the time, a simulated server that restarts with the same seed does not repeat its ids.
+    // Mix in the time, so that a simulated server that restarts with the same seed does not repeat its ids.
     private readonly Random? _simulated = seed is null ? null : new(seed.Next() ^ time.GetUtcNow().UtcTicks.GetHashCode());
 
     public byte[] Bytes(int count)

@@ -29,7 +29,7 @@ internal static class FourLetterWords
     /// <summary>Starts with the release of Apache ZooKeeper that ours is compared with, because tools choose features by it.</summary>
     public static string Version => $"3.8.4-barnabas-{BuildVersion.Current}";
 
-    /// <summary>Returns null if the first four bytes of a connection are not a word.</summary>
+    /// <summary>Returns null if the first four bytes of a connection are not a four-letter word.</summary>
     public static string? Answer(ClientService service, int firstBytes)
     {
         string word = Encoding.ASCII.GetString(new JuteWriter().Int(firstBytes).Written.Span);
@@ -51,7 +51,7 @@ internal static class FourLetterWords
 
     private static string AverageLatency(ClientService service) => service.Traffic.AverageMs.ToString("0.0###", CultureInfo.InvariantCulture);
 
-    /// <summary>Apache ZooKeeper counts the root twice, and the connection that asks. So do we, so that graphs do not jump.</summary>
+    /// <summary>Apache ZooKeeper counts the root twice, and includes the connection that sent the command. So do we, so that graphs do not jump.</summary>
     private static (int Nodes, int Connections, int Outstanding) Counts(ClientService service) =>
         (service.Tree.Nodes.Count + 1, service.Connections.Count + 1, service.Connections.Sum(connection => connection.Waiting));
 

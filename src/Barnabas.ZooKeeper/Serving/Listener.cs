@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.ZooKeeper.Serving;
 
-/// <summary>A port, for clients or for the other servers, and the life of its connections. Bound when it is created. Thread-safe.</summary>
+/// <summary>A port, for clients or for the other servers, and the lifetime of its connections. Bound when it is created. Thread-safe.</summary>
 internal sealed class Listener : IAsyncDisposable
 {
     private readonly IAcceptor _acceptor;
@@ -38,7 +38,7 @@ internal sealed class Listener : IAsyncDisposable
 
     public ListenerEndpoint Endpoint => _acceptor.Endpoint;
 
-    /// <summary>Starts to accept. A connection is closed when <paramref name="serve"/> ends.</summary>
+    /// <summary>Starts accepting connections. A connection is closed when <paramref name="serve"/> completes.</summary>
     public void Start(Func<Visitor, Task> serve)
     {
         _acceptor.Listen();

@@ -1,6 +1,6 @@
 namespace Barnabas.ZooKeeper.Serving;
 
-/// <summary>A znode as a <see cref="ReadOnlyEndpoint"/> is to show it.</summary>
+/// <summary>A znode for a <see cref="ReadOnlyEndpoint"/> to serve.</summary>
 /// <param name="Path">Missing parents are created, without data.</param>
 /// <param name="Data">Not copied.</param>
 /// <param name="Version">The version of the data; null counts the changes that the endpoint has seen.</param>

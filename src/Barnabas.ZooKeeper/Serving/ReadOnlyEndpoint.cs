@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.ZooKeeper.Serving;
 
 /// <summary>
-/// Shows its owner's znodes to ZooKeeper clients, with watches, and refuses writes. Sessions are presented as read-write, because ordinary clients accept no others.
-/// They own nothing, so a client can resume one at any endpoint. Thread-safe.
+/// Serves its owner's znodes to ZooKeeper clients, with watches, and refuses writes. Sessions are presented as read-write, because ordinary clients accept no
+/// others. They own nothing, so a client can resume one at any endpoint. Thread-safe.
 /// </summary>
 internal sealed class ReadOnlyEndpoint : IAsyncDisposable
 {
@@ -25,7 +25,7 @@ internal sealed class ReadOnlyEndpoint : IAsyncDisposable
 
     public void Start() => _clients.Start();
 
-    /// <summary>Removes some znodes with all below them, then writes others, in one step. Writing what is there already fires no watch.</summary>
+    /// <summary>Removes some znodes with their descendants, then writes others, in one step. Writing unchanged data fires no watch.</summary>
     public void Publish(long zxid, IEnumerable<PublishedZnode> changed, IEnumerable<string> removed)
     {
         long now = _clients.Time.GetUtcNow().ToUnixTimeMilliseconds();

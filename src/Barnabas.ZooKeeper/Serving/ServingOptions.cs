@@ -33,6 +33,6 @@ internal sealed record ServingOptions
 
     public ServerSecurity Security { get; init; } = new();
 
-    /// <summary>The threads, the way to bind a port, and the limits on connections.</summary>
+    /// <summary>The threads, the port binder and the connection limits.</summary>
     public SocketServerOptions Sockets { get; init; } = new();
 }

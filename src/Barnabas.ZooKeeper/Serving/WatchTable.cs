@@ -90,7 +90,7 @@ internal sealed class WatchTable
         }
     }
 
-    /// <summary>Tells each watcher once, however many of its watches match.</summary>
+    /// <summary>Notifies each watcher once, however many of its watches match.</summary>
     public void Fire(TreeChange change)
     {
         WatchKinds ending = WatchRules.EndedBy(change.Type);

@@ -4,7 +4,7 @@ using Barnabas.ZooKeeper.Ensemble;
 
 namespace Barnabas.ZooKeeper.Serving;
 
-/// <summary>A ZooKeeper server, alone or in an ensemble. It runs until it is disposed or its disk fails. Thread-safe.</summary>
+/// <summary>A ZooKeeper server, standalone or in an ensemble. It runs until it is disposed or its disk fails. Thread-safe.</summary>
 internal sealed class ZooKeeperServer : IAsyncDisposable
 {
     private readonly Replica _replica;

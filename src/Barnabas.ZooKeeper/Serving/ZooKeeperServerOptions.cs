@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.ZooKeeper.Serving;
 
-/// <summary>What a <see cref="ZooKeeperServer"/> is made of. Immutable.</summary>
+/// <summary>The options of a <see cref="ZooKeeperServer"/>. Immutable.</summary>
 /// <param name="DataDirectory">dataDir</param>
 internal sealed record ZooKeeperServerOptions(string DataDirectory)
 {
@@ -16,7 +16,7 @@ internal sealed record ZooKeeperServerOptions(string DataDirectory)
 
     public EnsembleOptions Ensemble { get; init; } = new();
 
-    /// <summary>snapCount: the most records between two snapshots.</summary>
+    /// <summary>snapCount: the maximum number of records between two snapshots.</summary>
     public int SnapshotRecords { get; init; } = 100_000;
 
     /// <summary>znode.container.checkIntervalMs</summary>

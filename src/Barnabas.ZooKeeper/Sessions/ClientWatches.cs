@@ -18,7 +18,7 @@ internal sealed class ClientWatches
     private readonly SortedDictionary<string, WatchKinds> _watches = new(StringComparer.Ordinal);
     private bool _hasUsedPersistent;
 
-    /// <summary>Notes what an operation did to the watches, and returns the events for those that it removed.</summary>
+    /// <summary>Applies an operation's effect on the watches, and returns the events for those that it removed.</summary>
     public IEnumerable<EventType> OnReply(Operation operation, KeeperError outcome)
     {
         if (WatchRules.SetBy(operation, outcome) is not WatchKinds.None and var kinds)
@@ -36,7 +36,7 @@ internal sealed class ClientWatches
         return Removals.Where(removal => (removal.Kinds & removed) != 0).Select(removal => removal.Event);
     }
 
-    /// <summary>Returns whether the event is news. After a reconnect, a server reports a deletion once for each kind of watch.</summary>
+    /// <summary>Returns whether the event is new. After a reconnect, a server reports a deletion once for each kind of watch.</summary>
     public bool OnEvent(WatchedEvent fired) => Remove(fired.Path, WatchRules.EndedBy(fired.Type)) != WatchKinds.None || _hasUsedPersistent;
 
     /// <summary>The requests that set all watches again.</summary>

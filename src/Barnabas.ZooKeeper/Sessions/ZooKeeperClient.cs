@@ -25,7 +25,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
     private long _seenZxid;
     private long _heardAt;
 
-    // Guarded by the lock. With a channel all calls have been sent, and without one none has.
+    // Guarded by the lock. While there is a channel, every call has been sent; while there is none, no call has.
     private readonly Lock _lock = new();
     private readonly LinkedList<Call> _calls = new();
     private FrameChannel? _channel;
@@ -52,7 +52,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
     /// <summary>Which server failed last and how, for messages.</summary>
     public string? LastFailure { get; private set; }
 
-    /// <summary>Completes at the first connection, or with false if the client ends without one.</summary>
+    /// <summary>Completes at the first connection, or with false if the client stops without one.</summary>
     public Task<bool> Connected => _connected.Task;
 
     /// <summary>Completes with the final state.</summary>
@@ -63,8 +63,8 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
     private Reply Failure => new(!IsOver ? KeeperError.ConnectionLoss : State == KeeperState.AuthFailed ? KeeperError.AuthFailed : KeeperError.SessionExpired);
 
     /// <summary>
-    /// Never throws and never sends a request twice. The outcome is <see cref="KeeperError.ConnectionLoss"/> if the connection breaks first, or if there is none
-    /// and a round of all servers brings none. Rounds are paced, so a caller may try again at once.
+    /// Never throws and never sends a request twice. The outcome is <see cref="KeeperError.ConnectionLoss"/> if the connection breaks first, or if there is
+    /// none and trying every server once yields none. Connection attempts back off, so a caller may retry immediately.
     /// </summary>
     public Task<Reply> SendAsync(Operation operation)
     {
@@ -89,7 +89,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Drops the connection. The session goes on with the next server.</summary>
+    /// <summary>Drops the connection. The session continues with the next server.</summary>
     public void Reconnect() => _channel?.Dispose();
 
     /// <summary>Stops as a killed process would: the session and its ephemeral znodes stay until the timeout.</summary>
@@ -99,7 +99,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
         await Ended.ConfigureAwait(false);
     }
 
-    /// <summary>Closes the session, which deletes its ephemeral znodes. If no server answers, the session is left to expire.</summary>
+    /// <summary>Closes the session, which deletes its ephemeral znodes. If no server responds, the session is left to expire.</summary>
     public async ValueTask DisposeAsync()
     {
         if (State == KeeperState.SyncConnected)
@@ -149,7 +149,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
         _ended.Complete(State);
     }
 
-    /// <summary>Uses one connection for as long as it lasts. Returns the final state, or null if the session may go on.</summary>
+    /// <summary>Uses one connection for as long as it lasts. Returns the final state, or null if the session may continue.</summary>
     private async Task<KeeperState?> TryServerAsync(string host, int port)
     {
         TimeSpan timeout = Session.Id == 0 ? _options.SessionTimeout : TimeSpan.FromMilliseconds(Session.TimeoutMs);

@@ -6,14 +6,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.ZooKeeper.Sessions;
 
-/// <summary>What a <see cref="ZooKeeperClient"/> is made of. Immutable.</summary>
+/// <summary>The options of a <see cref="ZooKeeperClient"/>. Immutable.</summary>
 internal sealed record ZooKeeperClientOptions(ConnectString Connect)
 {
     /// <summary>zookeeper.session.timeout.ms. The server may grant more or less.</summary>
     public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(18);
 
     /// <summary>
-    /// Gets every watch event and change of state: one at a time, in order, and before any later reply. It may send requests, but must not block. Exceptions are logged.
+    /// Receives every watch event and state change: one at a time, in order, and before any later reply. It may send requests, but must not block. Exceptions
+    /// are logged.
     /// </summary>
     public Action<WatchedEvent>? OnEvent { get; init; }
 

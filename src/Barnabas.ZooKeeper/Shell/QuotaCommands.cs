@@ -24,7 +24,7 @@ internal static class QuotaCommands
 
     private static string HomeOf(ShellCall call) => ZnodeTree.QuotaPath + call.Path;
 
-    /// <summary>The home of a quota and its ancestors below <c>/zookeeper/quota</c>, the deepest first.</summary>
+    /// <summary>A quota's znode and its ancestors below <c>/zookeeper/quota</c>, the deepest first.</summary>
     private static IEnumerable<string> Upwards(string path) => path.Length > ZnodeTree.QuotaPath.Length ? Upwards(ZnodePath.Parent(path)).Prepend(path) : [];
 
     private static Task<Reply> ReadAsync(ShellCall call, string znode) => call.SendAsync(Operation.GetData(HomeOf(call) + znode), KeeperError.NoNode);

@@ -60,7 +60,7 @@ internal sealed class ShellCall
         : long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number
         : throw new ShellException($"-{flag} argument must be {kind} value");
 
-    /// <summary>Fails on every error but the tolerated one.</summary>
+    /// <summary>Fails on every error except the tolerated one.</summary>
     public async Task<Reply> SendAsync(Operation operation, KeeperError tolerated = KeeperError.Ok)
     {
         Reply reply = await (operation.PathFault is { } fault ? throw new ShellException(fault) : Client.SendAsync(operation)).ConfigureAwait(false);
@@ -77,7 +77,7 @@ internal sealed class ShellCall
         }
     }
 
-    /// <summary>Takes a flag, or several letters in one word. A value is the rest of the word, or the next word.</summary>
+    /// <summary>Parses a flag, or several letters in one word. A value is the rest of the word, or the next word.</summary>
     private void TakeFlags(string word, Queue<string> words)
     {
         string[] known = Command.Flags.Split(' ');

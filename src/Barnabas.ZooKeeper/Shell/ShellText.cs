@@ -4,7 +4,7 @@ using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.Shell;
 
-/// <summary>The forms in which Apache ZooKeeper's shell prints and reads things. Scripts depend on them. Stateless.</summary>
+/// <summary>The input and output formats of Apache ZooKeeper's shell. Scripts depend on them. Stateless.</summary>
 internal static class ShellText
 {
     private static readonly (char Letter, Permissions Permission)[] Letters =

@@ -77,7 +77,7 @@ internal static class ZnodeCommands
         call.Error.WriteLine($"Created {created.Path}");
     }
 
-    /// <summary>Apache's shell ignores a version in the old form, and deletes whatever is there. This one heeds it.</summary>
+    /// <summary>Apache's shell ignores a version in the old form, and deletes whatever is there. This one honors it.</summary>
     private static Task<Reply> DeleteAsync(ShellCall call)
     {
         if (call[1] is not null)

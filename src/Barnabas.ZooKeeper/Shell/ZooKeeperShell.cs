@@ -6,7 +6,7 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.ZooKeeper.Shell;
 
 /// <summary>
-/// <c>zookeeper-shell.sh</c>: runs the command on its command line, or those in its input, and ends with the exit code of the last one. Created for one run.
+/// <c>zookeeper-shell.sh</c>: runs the command on its command line, or those in its input, and exits with the exit code of the last one. Created for one run.
 /// </summary>
 internal sealed partial class ZooKeeperShell(TextReader input, TextWriter output, TextWriter error)
 {
@@ -23,7 +23,7 @@ internal sealed partial class ZooKeeperShell(TextReader input, TextWriter output
     private ShellArguments _arguments = null!;
     private ZooKeeperClient? _client;
 
-    /// <summary>Whether a person types the input, who then gets a prompt.</summary>
+    /// <summary>Whether the input is interactive, in which case the shell shows a prompt.</summary>
     public bool IsTerminal { get; init; }
 
     /// <summary>The value of <c>KAFKA_OPTS</c>.</summary>

@@ -5,13 +5,13 @@ using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.Tree;
 
-/// <summary>Who sent a request, and what ACLs allow them. Immutable.</summary>
+/// <summary>The sender of a request, and its permissions under ACLs. Immutable.</summary>
 internal sealed record Caller(long SessionId, IReadOnlyList<Identity> Identities)
 {
     /// <summary>Roughly what an entry of an ACL takes besides its id, in bytes.</summary>
     private const int EntryBytes = 20;
 
-    /// <summary>The identity that no ACL restricts.</summary>
+    /// <summary>The identity that bypasses ACLs.</summary>
     public static Identity Super { get; } = new("super", "");
 
     public static Caller Nobody { get; } = new(0, []);
@@ -21,7 +21,7 @@ internal sealed record Caller(long SessionId, IReadOnlyList<Identity> Identities
 
     /// <summary>Returns the list to store, with the caller's identities in place of the scheme <c>auth</c>; null if it is invalid.</summary>
     /// <param name="acls">The list in the request.</param>
-    /// <param name="budget">The bytes that these identities may still take, so that a small request cannot make a huge znode.</param>
+    /// <param name="budget">The bytes that these identities may still use, so that a small request cannot make a huge znode.</param>
     public IReadOnlyList<Acl>? Resolve(IReadOnlyList<Acl> acls, ref int budget)
     {
         if (acls == Acl.Open)
@@ -64,7 +64,7 @@ internal sealed record Caller(long SessionId, IReadOnlyList<Identity> Identities
     private static IPNetwork? NetworkOf(string text)
     {
         string[] parts = text.Split('/', 2);
-        // .NET also takes short forms such as 10.1, and scopes, whose meaning depends on the machine.
+        // .NET also accepts short forms such as 10.1, and scopes, whose meaning depends on the machine.
         if (text.Contains('%') || !IPAddress.TryParse(parts[0], out IPAddress? address) || (address.AddressFamily == AddressFamily.InterNetwork && address.ToString() != parts[0]))
         {
             return null;

@@ -3,8 +3,8 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.ZooKeeper.Tree;
 
 /// <summary>A record of the log. It has every input that applying it needs, so all servers get the same outcome. Immutable.</summary>
-/// <param name="Kind">Decides which properties count.</param>
-/// <param name="Origin">The random id of the connection, or of the attempt at founding, that waits for the outcome; 0 if none does.</param>
+/// <param name="Kind">Decides which properties apply.</param>
+/// <param name="Origin">The random id of the connection, or of the bootstrap attempt, that waits for the outcome; 0 if none does.</param>
 internal sealed record Command(CommandKind Kind, long Origin = 0)
 {
     private static readonly Operation NoOperation = new(OpCode.Ping);

@@ -12,7 +12,7 @@ internal enum CommandKind
     /// <summary>A client's write, sync or close.</summary>
     Request = 3,
 
-    /// <summary>The leader has not heard of the caller's session for its timeout.</summary>
+    /// <summary>The caller's session has timed out on the leader.</summary>
     Expire = 4,
 
     /// <summary>Deletes the containers and the znodes with a TTL that are unused at the command's time.</summary>

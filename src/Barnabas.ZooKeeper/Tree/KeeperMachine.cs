@@ -4,8 +4,8 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.ZooKeeper.Tree;
 
 /// <summary>
-/// The replicated state: the tree and the sessions. A pure machine that applies committed commands. Zxids count as in Apache ZooKeeper: one for each write, even
-/// a failed one, and one for each session that begins or ends. Not thread-safe.
+/// The replicated state: the tree and the sessions. A pure state machine that applies committed commands. Zxids count as in Apache ZooKeeper: one for each
+/// write, even a failed one, and one for each session that begins or ends. Not thread-safe.
 /// </summary>
 internal sealed class KeeperMachine(ZnodeTree tree, IEnumerable<(Session Session, long Connection)> sessions)
 {
@@ -20,7 +20,7 @@ internal sealed class KeeperMachine(ZnodeTree tree, IEnumerable<(Session Session
     /// <summary>The zxid at which the data was imported from Apache ZooKeeper, or 0.</summary>
     public long ImportedZxid { get; init; }
 
-    /// <summary>Chosen at random when the ensemble is founded.</summary>
+    /// <summary>Chosen at random when the ensemble is bootstrapped.</summary>
     public long EnsembleId { get; set; }
 
     public static KeeperMachine Empty() => new(new(ZnodeTree.BuiltIn), []);
@@ -58,7 +58,7 @@ internal sealed class KeeperMachine(ZnodeTree tree, IEnumerable<(Session Session
         _ when !Has(command.Caller.SessionId) => new(KeeperError.SessionExpired),
         CommandKind.Resume => Resume(Session.Read(new(command.Data)), command.Origin),
         CommandKind.Expire => Close(command.Caller.SessionId),
-        // A request that is still under way when its client reconnects must not take effect after the client has looked for its outcome.
+        // A request that is still in flight when its client reconnects must not take effect after the client has looked for its outcome.
         _ when _sessions[command.Caller.SessionId].Connection != command.Origin => new(KeeperError.SessionMoved),
         _ when command.Operation.Code == OpCode.Sync => new() { Path = command.Operation.Path },
         _ when command.Operation.Code == OpCode.CloseSession => Close(command.Caller.SessionId),

@@ -2,7 +2,7 @@ using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.Tree;
 
-/// <summary>Answers the requests that change nothing. Stateless.</summary>
+/// <summary>Serves read-only requests. Stateless.</summary>
 internal static class Reads
 {
     public static Reply Answer(ZnodeTree tree, Caller caller, Operation read) => read.Code switch

@@ -4,8 +4,8 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.ZooKeeper.Tree;
 
 /// <summary>
-/// Checks one write and makes it. The checks are in Apache ZooKeeper's order, so a request with two faults gets the same error. The log holds requests, not their
-/// effects: a changed rule needs a new <see cref="CommandKind"/>, or old logs would replay differently.
+/// Validates and applies one write. The checks are in Apache ZooKeeper's order, so a request with two faults gets the same error. The log holds requests, not
+/// their effects: a changed rule needs a new <see cref="CommandKind"/>, or old logs would replay differently.
 /// </summary>
 internal sealed class Transaction(ZnodeTree tree, Caller caller, long time)
 {

@@ -3,7 +3,7 @@ using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.Tree;
 
-/// <summary>One node of the tree. Immutable, so a snapshot or the undoing of a multi only has to keep references.</summary>
+/// <summary>One node of the tree. Immutable, so a snapshot or the rollback of a multi only has to keep references.</summary>
 internal sealed record Znode(byte[]? Data, IReadOnlyList<Acl> Acls, long Czxid, long Ctime)
 {
     /// <summary>The <see cref="TtlMs"/> of a container.</summary>

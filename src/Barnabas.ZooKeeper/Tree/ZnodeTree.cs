@@ -2,7 +2,7 @@ using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.Tree;
 
-/// <summary>The znodes by path. It checks no rule, and remembers changes until <see cref="Commit"/> or <see cref="Undo"/>. Not thread-safe.</summary>
+/// <summary>The znodes by path. It validates nothing, and remembers changes until <see cref="Commit"/> or <see cref="Undo"/>. Not thread-safe.</summary>
 internal sealed class ZnodeTree
 {
     public const string ConfigPath = "/zookeeper/config";
@@ -90,7 +90,7 @@ internal sealed class ZnodeTree
         return node.Stat;
     }
 
-    /// <summary>Replaces a znode for good, and fires no watch.</summary>
+    /// <summary>Replaces a znode permanently, and fires no watch.</summary>
     public Stat Replace(string path, Znode node)
     {
         Store(path, node);

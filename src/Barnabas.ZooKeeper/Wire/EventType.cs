@@ -10,7 +10,7 @@ internal enum EventType
     NodeDataChanged = 3,
     NodeChildrenChanged = 4,
 
-    // The client makes these three when it removes a watch.
+    // The client generates these three when it removes a watch.
     DataWatchRemoved = 5,
     ChildWatchRemoved = 6,
     PersistentWatchRemoved = 7,

@@ -21,17 +21,17 @@ internal sealed class FrameChannel(Transport transport, Threads threads) : IDisp
     private bool _isClosing;
     private volatile Exception? _sendDefect;
 
-    /// <summary>The bytes that the transport has not taken yet.</summary>
+    /// <summary>The bytes that the transport has not accepted yet.</summary>
     public long Unsent => Volatile.Read(ref _unsent);
 
-    /// <summary>Called whenever the transport has taken some bytes.</summary>
+    /// <summary>Called whenever the transport has accepted some bytes.</summary>
     public Action? Sent { get; set; }
 
     /// <summary>Whether an exception means that the connection is gone, or that the peer speaks another protocol.</summary>
     public static bool IsLoss(Exception failure) => failure is IOException or SocketException or ObjectDisposedException or InvalidDataException or InvalidFrameException
         or OperationCanceledException or System.Security.Authentication.AuthenticationException;
 
-    /// <summary>Connects, and shakes hands if there is TLS.</summary>
+    /// <summary>Connects, and performs the TLS handshake if TLS is configured.</summary>
     public static async Task<FrameChannel> OpenAsync(Dial dial, TlsClient? tls, string host, int port, Threads threads, CancellationToken cancellation)
     {
         Transport plain = await dial(host, port, cancellation).ConfigureAwait(false);
@@ -54,7 +54,7 @@ internal sealed class FrameChannel(Transport transport, Threads threads) : IDisp
         }
     }
 
-    /// <summary>Returns the length that the next frame claims, without taking it.</summary>
+    /// <summary>Returns the length that the next frame claims, without consuming it.</summary>
     public async ValueTask<int> PeekLengthAsync()
     {
         try

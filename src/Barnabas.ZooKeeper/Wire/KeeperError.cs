@@ -8,7 +8,7 @@ internal enum KeeperError
     /// <summary>Within a multi: not tried, because an earlier operation failed.</summary>
     RuntimeInconsistency = -2,
 
-    /// <summary>No answer came. A write may or may not have happened.</summary>
+    /// <summary>No response arrived. A write may or may not have happened.</summary>
     ConnectionLoss = -4,
     MarshallingError = -5,
     Unimplemented = -6,

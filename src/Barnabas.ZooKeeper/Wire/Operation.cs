@@ -1,6 +1,6 @@
 namespace Barnabas.ZooKeeper.Wire;
 
-/// <summary>A request. Its code decides which of the properties count; <see cref="OperationCodec"/> has the table. Immutable.</summary>
+/// <summary>A request. Its code decides which of the properties apply; <see cref="OperationCodec"/> has the table. Immutable.</summary>
 internal sealed record Operation(OpCode Code)
 {
     public const int AnyVersion = -1;
@@ -74,7 +74,7 @@ internal sealed record Operation(OpCode Code)
 
     public static Operation GetAcl(string path) => new(OpCode.GetAcl) { Path = path };
 
-    /// <summary>Makes the session's later reads see every write that was answered before, on whichever server.</summary>
+    /// <summary>Makes the session's later reads see every write that was acknowledged before, on whichever server.</summary>
     public static Operation Sync(string path = ZnodePath.Root) => new(OpCode.Sync) { Path = path };
 
     /// <summary>Sets a watch that stays after it has fired. It misses the changes made while the client is disconnected.</summary>

@@ -55,7 +55,7 @@ internal static class OperationCodec
 
     private static JuteWriter WriteCreate(JuteWriter to, Operation create) => to.Text(create.Path).Bytes(create.Data).List(create.Acls, Acl.Write).Int((int)create.Mode);
 
-    /// <summary>A multi knows only the first form of the requests that have two.</summary>
+    /// <summary>A multi uses only the original form of requests that have two forms.</summary>
     private static JuteWriter WritePart(JuteWriter to, Operation part) =>
         Write(to.Int((int)(part.Code switch { OpCode.Create2 => OpCode.Create, OpCode.GetChildren2 => OpCode.GetChildren, var code => code })).Bool(false).Int(-1), part);
 

@@ -1,6 +1,8 @@
 namespace Barnabas.ZooKeeper.Wire;
 
-/// <summary>The outcome of an <see cref="Operation"/>, whose code decides which of the properties count; <see cref="ReplyCodec"/> has the table. Immutable.</summary>
+/// <summary>
+/// The outcome of an <see cref="Operation"/>, whose code decides which of the properties apply; <see cref="ReplyCodec"/> has the table. Immutable.
+/// </summary>
 /// <param name="Error">For a multi, the error of the part that failed.</param>
 internal sealed record Reply(KeeperError Error = KeeperError.Ok)
 {

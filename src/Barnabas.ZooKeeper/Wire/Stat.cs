@@ -1,6 +1,6 @@
 namespace Barnabas.ZooKeeper.Wire;
 
-/// <summary>The bookkeeping of a znode, under ZooKeeper's names.</summary>
+/// <summary>The metadata of a znode, under ZooKeeper's names.</summary>
 /// <param name="Czxid">The transaction that created the znode.</param>
 /// <param name="Mzxid">The transaction that last wrote its data.</param>
 /// <param name="Ctime">When it was created, in Unix milliseconds.</param>
@@ -8,7 +8,7 @@ namespace Barnabas.ZooKeeper.Wire;
 /// <param name="Version">Counts the writes of its data.</param>
 /// <param name="Cversion">Counts the creations and deletions of its children.</param>
 /// <param name="Aversion">Counts the changes of its ACL.</param>
-/// <param name="EphemeralOwner">The session that it ends with, or 0.</param>
+/// <param name="EphemeralOwner">The session that owns the ephemeral znode, or 0.</param>
 /// <param name="DataLength">In bytes.</param>
 /// <param name="NumChildren">Counts direct children.</param>
 /// <param name="Pzxid">The transaction that last created or deleted a child.</param>
