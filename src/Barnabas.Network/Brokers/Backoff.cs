@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Barnabas.Client.Clusters;
 
 /// <summary>
-/// Exponential back-off between an initial and a maximum pause, with 20% jitter (KIP-580). Thread-safe: it locks the random generator that it is given.
+/// Exponential backoff between an initial and a maximum delay, with 20% jitter (KIP-580). Thread-safe: it locks the random generator that it is given.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct Backoff(int initialMs, int maxMs, Random random)
@@ -11,7 +11,7 @@ public readonly struct Backoff(int initialMs, int maxMs, Random random)
     private const double Jitter = 0.2;
     private const int MostDoublings = 30;
 
-    /// <summary>Returns the pause in milliseconds after this many consecutive failures, counted from 1.</summary>
+    /// <summary>Returns the delay in milliseconds after this many consecutive failures, counted from 1.</summary>
     public int After(int failures)
     {
         double longest = Math.Max(maxMs, initialMs);

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Network.Brokers;
 
 /// <summary>
-/// Manages the connection to one broker: connects on the first request, logs in, and reconnects after a back-off if the connection is lost.
-/// Holds one connection at a time, and sends requests in the order of the calls. Thread-safe.
+/// Manages the connection to one broker: connects on the first request, logs in, and reconnects after a backoff if the connection is lost. Holds one connection
+/// at a time, and sends requests in the order of the calls. Thread-safe.
 /// </summary>
 internal sealed class BrokerLink : IAsyncDisposable
 {
@@ -35,16 +35,14 @@ internal sealed class BrokerLink : IAsyncDisposable
     private int _inFlight;
     private int _held;
 
-    /// <summary>Why the last attempt to connect was refused; null if it was not.</summary>
+    /// <summary>Why the last connection attempt was refused; null if it was not.</summary>
     private AuthenticationException? _refusal;
 
-    // A listener that hangs up on a client's first request and has never answered may want a login.
+    // A listener that disconnects on a client's first request and has never responded may require a login.
     private volatile bool _hasHungUp;
     private volatile bool _hasAnswered;
 
-    /// <param name="node">The broker's address.</param>
-    /// <param name="options">The settings, which links to other brokers may share.</param>
-    /// <param name="random">For jitter; no other link may use it.</param>
+    /// <summary>Links may share <paramref name="options"/>, but not <paramref name="random"/>, which provides the jitter.</summary>
     public BrokerLink(BrokerNode node, BrokerLinkOptions options, Random random)
     {
         Node = node;
@@ -59,9 +57,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     /// <summary>The number of requests in flight.</summary>
     public int InFlight => Volatile.Read(ref _inFlight);
 
-    /// <summary>
-    /// Whether a request is in flight that the broker may answer late (JoinGroup, SyncGroup): the answers to all later requests have to wait for it.
-    /// </summary>
+    /// <summary>Whether a request is in flight that the broker may hold (JoinGroup, SyncGroup), which delays the responses to all later requests.</summary>
     public bool IsHeld => Volatile.Read(ref _held) > 0;
 
     public LinkState State
@@ -86,16 +82,14 @@ internal sealed class BrokerLink : IAsyncDisposable
     public async ValueTask<SupportedVersions> VersionsAsync(CancellationToken cancellation) => (await ConnectedAsync(cancellation).ConfigureAwait(false)).Versions;
 
     /// <summary>
-    /// Sends a request in the highest version that the broker and this client share, and returns the answer, which the caller must dispose.
+    /// Sends a request in the highest version that the broker and this client share, and returns the response, which the caller must dispose.
     /// </summary>
     /// <param name="key">The API of the request.</param>
     /// <param name="request">Builds the request for a version.</param>
-    /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <param name="highestVersion">The highest version that the caller can handle.</param>
-    /// <param name="timeout">
-    /// Replaces <see cref="KafkaConnectionOptions.RequestTimeout"/>, for a request whose answer the broker may hold back.
-    /// </param>
-    /// <param name="isDirect">Whether the caller continues on the thread that receives the answer: see <see cref="DirectAnswer"/>.</param>
+    /// <param name="timeout">Replaces <see cref="KafkaConnectionOptions.RequestTimeout"/>, for a request whose response the broker may hold back.</param>
+    /// <param name="isDirect">Whether the caller continues on the thread that receives the response: see <see cref="DirectAnswer"/>.</param>
     /// <exception cref="BrokerLinkException">
     /// <see cref="ErrorCode.NetworkException"/>: connecting failed, or the connection was lost; <see cref="ErrorCode.UnsupportedVersion"/>. The owner may have
     /// chosen another type: see <see cref="BrokerLinkOptions.Failure"/>.
@@ -116,13 +110,9 @@ internal sealed class BrokerLink : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends a request immediately, and passes its answer to a receiver. Returns false if the broker is not connected. Ignores throttling, which is up to the
-    /// caller.
+    /// Sends a request immediately, and passes its response to a receiver. Returns false if the broker is not connected. Ignores throttling, which is up to the
+    /// caller. The request is encoded before this method returns; <paramref name="sizeHint"/> is its approximate size in bytes.
     /// </summary>
-    /// <param name="key">The API of the request.</param>
-    /// <param name="request">The request; it is encoded before this method returns.</param>
-    /// <param name="sizeHint">The approximate size of the encoded request in bytes.</param>
-    /// <param name="receiver">Receives the answer.</param>
     /// <exception cref="BrokerLinkException"><see cref="ErrorCode.UnsupportedVersion"/></exception>
     public bool TrySend(ApiKey key, IVersionedRequest request, int sizeHint, IResponseReceiver receiver)
     {
@@ -145,7 +135,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         return true;
     }
 
-    /// <summary>Sends a request that the broker does not answer (Produce with acks=0).</summary>
+    /// <summary>Sends a request that has no response (Produce with acks=0).</summary>
     public async Task TellAsync(ApiKey key, Func<short, IRequest> request, CancellationToken cancellation)
     {
         Task sending;
@@ -304,7 +294,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         {
             // The timeout grows with each attempt, in case the network is only slow (KIP-601).
             TimeSpan connectTime = TimeSpan.FromMilliseconds(_connectTimes.After(Volatile.Read(ref _failures) + 1));
-            // Asked once for each hang-up, because a broker may hang up on the question too.
+            // Probe only once per disconnect, because a broker may disconnect on the probe too.
             bool suspectsSasl = Interlocked.Exchange(ref _hasHungUp, false) && !_hasAnswered;
             var session = await BrokerSession.OpenAsync(Node, _options, connectTime, suspectsSasl, _closing.Token).ConfigureAwait(false);
             lock (_gate)
@@ -342,7 +332,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     }
 
     /// <summary>
-    /// Closes a connection that has been idle for too long: a firewall on the way may have forgotten it, and then a request would never be answered. Called
+    /// Closes a connection that has been idle for too long: a firewall may have dropped it silently, and then a request would never get a response. Called
     /// under the lock.
     /// </summary>
     private void CloseIfIdle()
@@ -369,7 +359,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         Pause();
     }
 
-    /// <summary>Forgets the connection, and starts the back-off before the next attempt.</summary>
+    /// <summary>Forgets the connection, and starts the backoff before the next attempt.</summary>
     private void Pause()
     {
         lock (_gate)

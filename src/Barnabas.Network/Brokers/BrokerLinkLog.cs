@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Network.Brokers;
 
-/// <summary>The log messages of a <see cref="BrokerLink"/>. The event ids in between are those of a client's other messages.</summary>
+/// <summary>The log messages of a <see cref="BrokerLink"/>. The event ids in between are used by a client's other messages.</summary>
 internal static partial class BrokerLinkLog
 {
     [LoggerMessage(EventId = 1, Message = "No connection to broker {Node}: {Reason}")]

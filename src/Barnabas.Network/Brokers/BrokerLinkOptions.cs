@@ -22,10 +22,10 @@ internal sealed record BrokerLinkOptions
 
     public required ILogger Logger { get; init; }
 
-    /// <summary>The level at which the log has each failed attempt to connect. An owner that reports in its own way whom it cannot reach chooses a low one.</summary>
+    /// <summary>The log level for each failed connection attempt. An owner that reports unreachable brokers itself chooses a low one.</summary>
     public LogLevel FailureLevel { get; init; } = LogLevel.Warning;
 
-    /// <summary>The level at which the log has a refused login or TLS handshake, once until the reason changes.</summary>
+    /// <summary>The log level for a rejected login or TLS handshake, which is logged once until the reason changes.</summary>
     public LogLevel RefusalLevel { get; init; } = LogLevel.Warning;
 
     /// <summary>
@@ -33,13 +33,13 @@ internal sealed record BrokerLinkOptions
     /// </summary>
     public KafkaConnectionOptions Connection { get; init; } = new();
 
-    /// <summary>The limit for the growth of the connection timeout.</summary>
+    /// <summary>The maximum connection timeout.</summary>
     public int ConnectTimeoutMaxMs { get; init; } = 30_000;
 
-    /// <summary>The back-off after the first failed connection. It doubles up to <see cref="ReconnectBackoffMaxMs"/>, with 20% jitter.</summary>
+    /// <summary>The backoff after the first failed connection. It doubles up to <see cref="ReconnectBackoffMaxMs"/>, with 20% jitter.</summary>
     public int ReconnectBackoffMs { get; init; } = 50;
 
-    /// <summary>The longest back-off between attempts to connect.</summary>
+    /// <summary>The maximum backoff between connection attempts.</summary>
     public int ReconnectBackoffMaxMs { get; init; } = 1000;
 
     /// <summary>A connection that has been idle for longer is closed instead of reused; never if negative.</summary>

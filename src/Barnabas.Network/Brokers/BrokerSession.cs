@@ -5,17 +5,19 @@ using Barnabas.Threading;
 
 namespace Barnabas.Network.Brokers;
 
-/// <summary>A connection that is ready for requests: the API versions are known, and the client is logged in and stays so. Thread-safe.</summary>
+/// <summary>
+/// A connection that is ready for requests: the API versions are known, and the client is logged in and re-authenticates as needed. Thread-safe.
+/// </summary>
 internal sealed class BrokerSession
 {
     private readonly BrokerNode _node;
     private readonly BrokerLinkOptions _options;
     private readonly CancellationToken _closing;
 
-    /// <summary>Null if the session has no end.</summary>
+    /// <summary>Null if the session does not expire.</summary>
     private SessionRenewal? _renewal;
 
-    /// <summary>The longest time-out so far. A login gets as long, because its answers come after that of a request which the broker holds.</summary>
+    /// <summary>The longest request timeout so far. A login gets as long, because its responses queue behind any request that the broker is holding.</summary>
     private TimeSpan _patience;
 
     private BrokerSession(BrokerNode node, KafkaConnection connection, SupportedVersions versions, BrokerLinkOptions options, CancellationToken closing)
@@ -28,11 +30,11 @@ internal sealed class BrokerSession
 
     public SupportedVersions Versions { get; }
 
-    /// <param name="node">The broker.</param>
+    /// <param name="node">The broker to connect to.</param>
     /// <param name="options">How to connect and log in.</param>
     /// <param name="connectTime">How long connecting may take.</param>
-    /// <param name="suspectsSasl">Whether a client without credentials should ask if the listener wants a login.</param>
-    /// <param name="closing">Ends this login and later ones.</param>
+    /// <param name="suspectsSasl">Whether a client without credentials should check whether the listener requires a login.</param>
+    /// <param name="closing">Cancels this login and later ones.</param>
     public static async Task<BrokerSession> OpenAsync(BrokerNode node, BrokerLinkOptions options, TimeSpan connectTime, bool suspectsSasl, CancellationToken closing)
     {
         KafkaConnection connection = await options.Dialer.ConnectAsync(node.Host, node.Port, options.Connection with { ConnectTimeout = connectTime }, closing).ConfigureAwait(false);
@@ -79,7 +81,7 @@ internal sealed class BrokerSession
     public Task SendWithoutResponseAsync(MessageWriter request, CancellationToken cancellation) =>
         _renewal is null ? Connection.SendWithoutResponseAsync(request, cancellation) : TellWhenLoggedInAsync(request, cancellation);
 
-    // These three are methods of their own so that sessions without an end allocate no closures.
+    // These three are separate methods so that sessions that never expire allocate no closures.
     private void SendWhenLoggedIn(MessageWriter request, IResponseReceiver receiver) => _renewal!.Pass(() => Connection.Send(request, receiver));
 
     private Task<ResponseFrame> AskWhenLoggedInAsync(MessageWriter request, TimeSpan timeout, CancellationToken cancellation)

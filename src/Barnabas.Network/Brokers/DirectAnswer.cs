@@ -4,8 +4,8 @@ using Barnabas.Threading;
 namespace Barnabas.Network.Brokers;
 
 /// <summary>
-/// A response as a task whose continuation runs on the thread that received it. Meant for our own continuations that are short and very frequent.
-/// Failures continue elsewhere instead, because they may be detected under any lock. Thread-safe.
+/// A response as a task whose continuation runs on the thread that received it. Meant for our own continuations that are short and very frequent. Failures
+/// continue on another thread, because they may be detected under any lock. Thread-safe.
 /// </summary>
 internal sealed class DirectAnswer(Threads threads) : IResponseReceiver
 {

@@ -6,6 +6,6 @@ namespace Barnabas.Client.Clusters;
 public interface IBrokerDialer
 {
     /// <summary>Connects to an address.</summary>
-    /// <exception cref="IOException">Nothing listens there, or connecting takes longer than the options allow.</exception>
+    /// <exception cref="IOException">Nothing is listening there, or connecting takes longer than the options allow.</exception>
     Task<KafkaConnection> ConnectAsync(string host, int port, KafkaConnectionOptions options, CancellationToken cancellation);
 }

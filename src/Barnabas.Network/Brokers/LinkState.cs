@@ -9,6 +9,6 @@ internal enum LinkState
     Idle,
     Connecting,
 
-    /// <summary>In back-off after a failure: requests fail immediately.</summary>
+    /// <summary>In backoff after a failure: requests fail immediately.</summary>
     Paused,
 }

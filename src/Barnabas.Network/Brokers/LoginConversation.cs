@@ -18,7 +18,7 @@ internal sealed class LoginConversation(
 
     private SaslLogin Login => options.Login!;
 
-    /// <summary>Logs in, and returns the lifetime of the session in milliseconds; 0 if it has no end.</summary>
+    /// <summary>Logs in, and returns the lifetime of the session in milliseconds; 0 if it does not expire.</summary>
     /// <exception cref="SaslException">The broker refuses the login.</exception>
     /// <exception cref="IOException">The connection was lost.</exception>
     public async Task<long> LogInAsync()
@@ -44,9 +44,10 @@ internal sealed class LoginConversation(
     }
 
     /// <summary>
-    /// Finds out whether the listener wants a login. It would hang up on other requests without a word, but it answers a handshake with its mechanisms.
+    /// Checks that the listener does not require a login. One that does would silently disconnect on other requests, but it responds to a handshake with its
+    /// mechanisms.
     /// </summary>
-    /// <exception cref="SaslException">It does.</exception>
+    /// <exception cref="SaslException">The listener requires a login.</exception>
     public async Task RequireOpenListenerAsync()
     {
         if (versions.Find(ApiKey.SaslHandshake) is not null

@@ -1,6 +1,6 @@
 namespace Barnabas.Network.Brokers;
 
-/// <summary>A clock for back-off and deadlines that changes of the wall clock do not affect. Immutable.</summary>
+/// <summary>A clock for backoff and deadlines that changes of the wall clock do not affect. Immutable.</summary>
 internal static class MonotonicClock
 {
     extension(TimeProvider time)

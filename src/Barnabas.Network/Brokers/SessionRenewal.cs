@@ -3,16 +3,16 @@ using Barnabas.Threading;
 namespace Barnabas.Network.Brokers;
 
 /// <summary>
-/// Logs in again before a SASL session ends (KIP-368). The first request after most of the lifetime starts the login. Requests wait for it and keep their
+/// Re-authenticates before a SASL session expires (KIP-368). The first request after most of the lifetime starts the login. Requests wait for it and keep their
 /// order, so callers notice only a delay. Thread-safe; no request is sent under the lock, because sending may block.
 /// </summary>
-/// <param name="lifetimeMs">Of the session that has just begun.</param>
+/// <param name="lifetimeMs">The lifetime of the session that has just begun.</param>
 /// <param name="logIn">Returns the lifetime of the next session. Never fails: it closes the connection instead.</param>
 /// <param name="time">The clock.</param>
 /// <param name="threads">Runs the login.</param>
 internal sealed class SessionRenewal(long lifetimeMs, Func<Task<long>> logIn, TimeProvider time, Threads threads)
 {
-    /// <summary>Later than tokens are refreshed by default (0.8), so that the login has a new one.</summary>
+    /// <summary>Later than the default token refresh (0.8), so that the login uses a fresh token.</summary>
     private const double UsedShare = 0.85;
 
     private readonly Queue<Action> _waiting = new();

@@ -28,10 +28,10 @@ internal sealed class SupportedVersions
     /// <summary>Returns the range of versions that the broker supports for an API; null if it does not support the API.</summary>
     public (short Lowest, short Highest)? Find(ApiKey key) => _ranges.TryGetValue((int)key, out var range) ? (range.MinVersion, range.MaxVersion) : null;
 
-    /// <summary>Returns the highest version that both sides support.</summary>
-    /// <param name="key">The API of the request.</param>
-    /// <param name="highest">The highest version that the caller can handle.</param>
-    /// <param name="failure">Creates the exception if there is no such version: see <see cref="BrokerLinkOptions.Failure"/>.</param>
+    /// <summary>
+    /// Returns the highest version that both sides support, up to the caller's <paramref name="highest"/>. If there is none, <paramref name="failure"/> creates
+    /// the exception: see <see cref="BrokerLinkOptions.Failure"/>.
+    /// </summary>
     public short Choose(ApiKey key, short highest, Func<ErrorCode, string, Exception?, Exception> failure)
     {
         var ours = ApiTable.Find(key)!;

@@ -2,14 +2,14 @@ using Barnabas.Threading;
 
 namespace Barnabas.Network.Brokers;
 
-/// <summary>One caller at a time has the turn; the others wait in line. Thread-safe.</summary>
+/// <summary>An asynchronous first-in, first-out lock: one caller at a time has the turn, and the others queue. Thread-safe.</summary>
 internal sealed class Turn(Threads threads)
 {
     private readonly Queue<Completion> _line = new();
     private bool _isTaken;
 
     /// <summary>Completes when the caller has the turn, which it has to pass on.</summary>
-    /// <exception cref="OperationCanceledException">The caller has left the line.</exception>
+    /// <exception cref="OperationCanceledException">The caller was cancelled while waiting.</exception>
     public ValueTask TakeAsync(CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
@@ -29,7 +29,7 @@ internal sealed class Turn(Threads threads)
         return new(WaitAsync(own, cancellation));
     }
 
-    /// <summary>Gives the turn to the next in line.</summary>
+    /// <summary>Gives the turn to the next waiter.</summary>
     public void Pass()
     {
         lock (_line)
@@ -55,7 +55,7 @@ internal sealed class Turn(Threads threads)
         }
     }
 
-    /// <summary>Keeps the place of a caller that has left the line, and passes the turn on when it comes.</summary>
+    /// <summary>Keeps a cancelled caller's place in the queue, and passes the turn on when it is reached.</summary>
     private async Task PassWhenReachedAsync(Completion own)
     {
         await own.Task.ConfigureAwait(false);

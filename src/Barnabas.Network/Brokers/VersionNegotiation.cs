@@ -7,7 +7,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Network.Brokers;
 
 /// <summary>
-/// The first exchange on a connection: asks which API versions the broker supports. A broker that does not know our version of ApiVersions answers in version
+/// The first exchange on a connection: asks which API versions the broker supports. A broker that does not know our version of ApiVersions responds in version
 /// 0, usually with the versions that it knows. Then the request is repeated in the highest of them, or else in version 0. Stateless.
 /// </summary>
 internal static class VersionNegotiation
@@ -15,7 +15,7 @@ internal static class VersionNegotiation
     private const int CorrelationBytes = 4;
 
     /// <exception cref="IOException">The connection was lost.</exception>
-    /// <exception cref="InvalidDataException">The answer is not a valid ApiVersions response.</exception>
+    /// <exception cref="InvalidDataException">The response is not a valid ApiVersions response.</exception>
     public static async Task<SupportedVersions> RunAsync(KafkaConnection connection, string clientId, CancellationToken cancellation)
     {
         short version = ApiTable.Find(ApiKey.ApiVersions)!.HighestStableVersion;

@@ -5,14 +5,14 @@ using Barnabas.Threading;
 namespace Barnabas.Network.Connecting;
 
 /// <summary>
-/// Connects to the first address of a host that responds. The next address is tried as soon as one fails, or after 250 ms while the earlier attempts go on
+/// Connects to the first address of a host that responds. The next address is tried as soon as one fails, or after 250 ms while the earlier attempts continue
 /// (RFC 8305): a dead address may be silent, and Windows takes two seconds even to report a refusal. Stateless.
 /// </summary>
 internal static class AddressRace
 {
     public static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Looks a host up and connects a socket to it. Only <paramref name="cancellation"/> limits the wait.</summary>
+    /// <summary>Resolves a host and connects a socket to it. Only <paramref name="cancellation"/> limits the wait.</summary>
     /// <exception cref="SocketException">The name is unknown, or none of its addresses accepts the connection.</exception>
     public static async Task<Socket> ConnectAsync(string host, int port, TimeProvider time, CancellationToken cancellation)
     {
@@ -101,8 +101,8 @@ internal static class AddressRace
     }
 
     /// <summary>
-    /// Which failure to report. Brokers take a refusal as proof that a peer has exited, so it must not hide a timeout. It does say more than an address
-    /// that has no route.
+    /// Ranks failures, to choose which one to report. Brokers take a refused connection as proof that a peer has exited, so it must not hide a timeout. It is
+    /// more informative than an unroutable address, though.
     /// </summary>
     private static int Weight(Exception failure) => failure switch
     {

@@ -2,7 +2,7 @@ namespace Barnabas.Network.Connecting;
 
 /// <summary>
 /// Receives the response to one request without a task in between. Called once, on the connection's receive loop, or on the caller's thread if the connection
-/// has already ended, so it must be quick and must not throw.
+/// has already closed, so it must be quick and must not throw.
 /// </summary>
 public interface IResponseReceiver
 {

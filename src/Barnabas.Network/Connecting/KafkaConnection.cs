@@ -12,7 +12,7 @@ namespace Barnabas.Network.Connecting;
 
 /// <summary>
 /// A client connection to a broker. It numbers the requests, sends them in call order without waiting for earlier responses, and hands each response to its
-/// caller. The first failure (the peer closes, a response is late or does not match the oldest request) ends the connection: all pending and later requests
+/// caller. The first failure (the peer closes, a response is late or does not match the oldest request) closes the connection: all pending and later requests
 /// then fail with an <see cref="IOException"/>, and the caller has to open a new connection. Thread-safe.
 /// </summary>
 public sealed class KafkaConnection : IAsyncDisposable
@@ -43,7 +43,7 @@ public sealed class KafkaConnection : IAsyncDisposable
     private bool _sending;
     private IOException? _failure;
 
-    /// <summary>Takes ownership of a connected transport and starts to receive.</summary>
+    /// <summary>Takes ownership of a connected transport and starts receiving.</summary>
     public KafkaConnection(Transport transport, KafkaConnectionOptions options, TimeProvider time)
     {
         _transport = transport = options.Handshake is null ? transport : new TlsTransport(transport);
@@ -72,25 +72,20 @@ public sealed class KafkaConnection : IAsyncDisposable
     /// <summary>Whether no request is in flight.</summary>
     public bool IsQuiet => Volatile.Read(ref _inFlight) == 0;
 
-    /// <summary>Completes without an error when the connection has ended, for whatever reason.</summary>
+    /// <summary>Completes without an error when the connection has closed, for whatever reason.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>The TLS handshake, before whose end nothing may be sent; null without TLS.</summary>
+    /// <summary>The TLS handshake, which must complete before anything is sent; null without TLS.</summary>
     internal Task? Secured { get; }
 
     /// <exception cref="SocketException">Nothing listens at that address, or the host name is unknown.</exception>
-    /// <exception cref="TimeoutException">The peer did not answer in time.</exception>
+    /// <exception cref="TimeoutException">The peer did not respond in time.</exception>
     public static Task<KafkaConnection> ConnectAsync(string host, int port, KafkaConnectionOptions options, TimeProvider time, CancellationToken cancellationToken = default) =>
         ConnectAsync(host, new DnsEndPoint(host, port), options, time, cancellationToken);
 
-    /// <summary>Connects to one address of a host.</summary>
-    /// <param name="host">The name that resolved to the address: see <see cref="Host"/>.</param>
-    /// <param name="endPoint">The address.</param>
-    /// <param name="options">Limits.</param>
-    /// <param name="time">For time-outs.</param>
-    /// <param name="cancellationToken">Cancels the attempt.</param>
+    /// <summary>Connects to one address of a host. <paramref name="host"/> is the name that resolved to the address: see <see cref="Host"/>.</summary>
     /// <exception cref="SocketException">Nothing listens at that address.</exception>
-    /// <exception cref="TimeoutException">The peer did not answer in time.</exception>
+    /// <exception cref="TimeoutException">The peer did not respond in time.</exception>
     public static async Task<KafkaConnection> ConnectAsync(string host, EndPoint endPoint, KafkaConnectionOptions options, TimeProvider time, CancellationToken cancellationToken = default)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -106,7 +101,7 @@ public sealed class KafkaConnection : IAsyncDisposable
                 socket.ReceiveBufferSize = options.ReceiveBufferBytes;
             }
 
-            // An asynchronous connect would tie the socket to .NET's polling thread for good.
+            // An asynchronous connect would tie the socket to .NET's polling thread permanently.
             Task connecting = options.HasOwnThread
                 ? options.Threads.Run("Kafka connection", () => socket.Connect(endPoint))
                 : socket.ConnectAsync(endPoint, cancellationToken).AsTask();
@@ -141,7 +136,7 @@ public sealed class KafkaConnection : IAsyncDisposable
         Enqueue(new OutboundRequest(request, expectsResponse: true, TicksOf(_options.RequestTimeout), _options.Threads, receiver));
     }
 
-    /// <summary>Sends a request that has no response (Produce with acks=0). Completes when the transport has taken the request.</summary>
+    /// <summary>Sends a request that has no response (Produce with acks=0). Completes when the transport has accepted the request.</summary>
     public Task SendWithoutResponseAsync(MessageWriter request, CancellationToken cancellationToken = default) =>
         SendAsync(request, expectsResponse: false, _options.RequestTimeout, cancellationToken);
 
@@ -241,7 +236,7 @@ public sealed class KafkaConnection : IAsyncDisposable
     }
 
     /// <summary>
-    /// Moves as many requests into the batch as may be in flight. Their time-out starts here, so the time spent waiting for earlier responses does not count.
+    /// Moves as many requests into the batch as may be in flight. Their timeout starts here, so the time spent waiting for earlier responses does not count.
     /// </summary>
     private bool TakeUnsent()
     {
@@ -396,7 +391,7 @@ public sealed class KafkaConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>A timer throws if it is set for more than 49 days, so longer timeouts are cut to 48.</summary>
+    /// <summary>A timer throws if it is set for more than 49 days, so longer timeouts are capped at 48.</summary>
     private long TicksOf(TimeSpan timeout) => (long)(Math.Min(timeout.TotalSeconds, 48 * TimeSpan.SecondsPerDay) * _time.TimestampFrequency);
 
     private void FailIfLate()

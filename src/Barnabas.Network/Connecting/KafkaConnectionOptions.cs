@@ -6,7 +6,7 @@ namespace Barnabas.Network.Connecting;
 /// <summary>Limits of a <see cref="KafkaConnection"/>. Immutable.</summary>
 public sealed record KafkaConnectionOptions
 {
-    /// <summary>max.in.flight.requests.per.connection: requests sent but not answered yet. At this many, further requests wait.</summary>
+    /// <summary>max.in.flight.requests.per.connection: requests that are waiting for a response. At this limit, further requests wait.</summary>
     public int MaxInFlight { get; init; } = 5;
 
     /// <summary>request.timeout.ms: a response that takes longer closes the connection, because the responses behind it are delayed as well.</summary>
@@ -30,9 +30,9 @@ public sealed record KafkaConnectionOptions
     /// </summary>
     public bool HasOwnThread { get; init; }
 
-    /// <summary>Shakes hands before anything else is received; null for a connection without TLS.</summary>
+    /// <summary>Performs the TLS handshake before anything else is received; null without TLS.</summary>
     internal Func<TlsTransport, Task>? Handshake { get; init; }
 
-    /// <summary>Runs the connection, and the code that awaits its answers.</summary>
+    /// <summary>Runs the connection, and the code that awaits its responses.</summary>
     internal Threads Threads { get; init; } = Threads.System;
 }

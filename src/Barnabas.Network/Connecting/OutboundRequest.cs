@@ -3,11 +3,11 @@ using Barnabas.Threading;
 
 namespace Barnabas.Network.Connecting;
 
-/// <summary>A request on its way through a <see cref="KafkaConnection"/>. The connection's lock guards everything except the task.</summary>
+/// <summary>A request queued or in flight on a <see cref="KafkaConnection"/>. The connection's lock guards everything except the task.</summary>
 /// <param name="frame">Owned by the connection.</param>
-/// <param name="expectsResponse">Whether the broker answers the request.</param>
+/// <param name="expectsResponse">Whether the broker responds to the request.</param>
 /// <param name="timeout">In ticks of the time provider.</param>
-/// <param name="threads">For those who await the task.</param>
+/// <param name="threads">Runs the continuations of the task.</param>
 /// <param name="receiver">Receives the response instead of the task; null if the task is used.</param>
 internal sealed class OutboundRequest(MessageWriter frame, bool expectsResponse, long timeout, Threads threads, IResponseReceiver? receiver = null)
 {
@@ -22,7 +22,7 @@ internal sealed class OutboundRequest(MessageWriter frame, bool expectsResponse,
 
     public long Timeout { get; } = timeout;
 
-    /// <summary>Timestamp of the time provider: the time of sending plus the time-out.</summary>
+    /// <summary>Timestamp of the time provider: the time of sending plus the timeout.</summary>
     public long Deadline { get; set; }
 
     public int CorrelationId { get; set; }

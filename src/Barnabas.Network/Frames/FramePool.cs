@@ -3,7 +3,7 @@ using System.Numerics;
 namespace Barnabas.Network.Frames;
 
 /// <summary>
-/// Reusable, uninitialised buffers for frames. There are four size classes for each power of two, so a new buffer is at most a quarter larger than requested,
+/// Reusable, uninitialized buffers for frames. There are four size classes for each power of two, so a new buffer is at most a quarter larger than requested,
 /// and a request of 1 MiB does not take 2 MiB. An idle buffer may be used even if it is twice as large, so that varying sizes need no new memory. Buffers are
 /// reused last in, first out, because the latest is most likely still in the processor's cache. <paramref name="maxIdleBytes"/> limits the idle memory, and
 /// <see cref="Trim"/> frees what a quiet period did not need. Thread-safe: one short lock for each size class.

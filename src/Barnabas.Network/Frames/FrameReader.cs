@@ -18,8 +18,8 @@ public sealed class FrameReader(Transport transport, FramePool pool, int stageSi
     public const int LengthSize = sizeof(int);
 
     /// <summary>
-    /// The most memory that a frame gets for its claimed length alone. When these bytes have arrived, the buffer grows by a factor of <see cref="Growth"/>, so
-    /// a peer cannot reserve memory without sending data.
+    /// The maximum allocation for a frame based on its claimed length alone. When these bytes have arrived, the buffer grows by a factor of
+    /// <see cref="Growth"/>, so a peer cannot reserve memory without sending data.
     /// </summary>
     private const int FirstChunk = 64 * 1024;
     private const int Growth = 32;

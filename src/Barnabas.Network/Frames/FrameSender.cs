@@ -5,8 +5,8 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Network.Frames;
 
 /// <summary>
-/// Sends frames with few system calls: small pieces, of one frame or of several, are gathered in one buffer; large pieces are sent from where they are, and
-/// file ranges straight from the file. Owned by one send loop.
+/// Sends frames with few system calls: small pieces, of one frame or of several, are gathered in one buffer; large pieces are sent in place, and file ranges
+/// straight from the file. Owned by one send loop.
 /// </summary>
 /// <param name="transport">Where the bytes go.</param>
 /// <param name="pool">Provides the gather buffer, which is held only while sending.</param>

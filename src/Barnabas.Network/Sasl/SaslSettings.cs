@@ -35,7 +35,7 @@ internal sealed class SaslSettings
         : throw new SettingException($"{key} is '{text}': set it to a number.");
 
     /// <summary>Returns the simple name of the Kafka class that a key names; null if the key is not set.</summary>
-    /// <exception cref="SettingException">The class is not among those whose work is built in.</exception>
+    /// <exception cref="SettingException">The class is not one whose behavior is built in.</exception>
     public string? BuiltInClass(string key, params string[] known)
     {
         if (this[key] is not { } name)

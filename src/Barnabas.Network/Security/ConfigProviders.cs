@@ -19,10 +19,12 @@ internal sealed partial class ConfigProviders(Func<string, string?> textOf)
     public static bool Owns(string key) => key == Key || key.StartsWith(Key + ".", StringComparison.Ordinal);
 
     /// <summary>Returns the value of a key with its references replaced.</summary>
-    /// <exception cref="SettingException">A reference leads nowhere. Kafka would keep its text, which then becomes a password that anybody can guess.</exception>
+    /// <exception cref="SettingException">
+    /// A reference cannot be resolved. Kafka would keep its text, which then becomes a password that anybody can guess.
+    /// </exception>
     public string Resolve(string key, string value) => value.Contains("${", StringComparison.Ordinal) ? ReplaceReferences(key, value) : value;
 
-    /// <summary>A method of its own, so that a start without references does not load regular expressions.</summary>
+    /// <summary>A separate method, so that a startup without references does not load the regular expression library.</summary>
     private string ReplaceReferences(string key, string value) => Reference().Replace(value, reference =>
     {
         string provider = reference.Groups["provider"].Value;

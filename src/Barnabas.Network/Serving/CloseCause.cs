@@ -1,6 +1,6 @@
 namespace Barnabas.Network.Serving;
 
-/// <summary>Why a connection ended. Used as a tag of the metric that counts closed connections.</summary>
+/// <summary>Why a connection was closed. Used as a tag of the metric that counts closed connections.</summary>
 internal enum CloseCause : byte
 {
     /// <summary>The peer closed the connection between two frames.</summary>
@@ -33,7 +33,7 @@ internal enum CloseCause : byte
     /// <summary>A response could not be sent: the peer is gone, or the file behind the response could not be read.</summary>
     SendFailed,
 
-    /// <summary>The server wants the peer to try another one.</summary>
+    /// <summary>The server wants the peer to reconnect to another server.</summary>
     SentAway,
 
     /// <summary>The server stopped.</summary>

@@ -28,19 +28,19 @@ public sealed class ConnectionContext
 
     public EndPoint? RemoteEndPoint { get; }
 
-    /// <summary>Cancelled when the connection is closed, because nobody waits for the pending responses any more.</summary>
+    /// <summary>Cancelled when the connection is closed, because the pending responses are no longer needed.</summary>
     public CancellationToken Closed { get; }
 
-    /// <summary>Who the peer is. TLS and SASL set it before the first request that depends on it.</summary>
+    /// <summary>The peer's identity. TLS and SASL set it before the first request that depends on it.</summary>
     internal KafkaPrincipal Principal { get; set; } = KafkaPrincipal.Anonymous;
 
-    /// <summary>Whether the peer has yet to log in by SASL. Until then its frames must be small, and its time is limited.</summary>
+    /// <summary>Whether the peer has yet to log in with SASL. Until then its frames must be small, and its time is limited.</summary>
     internal bool AwaitsLogin { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>State of the SASL exchange.</summary>
     internal object? Login { get; set; }
 
-    /// <summary>No further request is read until this task has ended: the client is over a quota. Set from any thread.</summary>
+    /// <summary>No further request is read until this task completes, because the client is over a quota. Set from any thread.</summary>
     internal Task? Pause { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>State of the request processor, such as the client's software name.</summary>

@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Barnabas.Network.Serving;
 
 /// <summary>
-/// Holds new connections to their <see cref="ConnectionRateLimits"/>. Each connection costs the inverse of a rate in time, and each account is the moment when
-/// its connections so far are paid for. An account may be one window ahead of the clock. Thread-safe: one short lock.
+/// Throttles new connections to their <see cref="ConnectionRateLimits"/>. Each connection costs the inverse of a rate in time, and each account is the moment
+/// when its connections so far are paid for. An account may be one window ahead of the clock. Thread-safe: one short lock.
 /// </summary>
 internal sealed class ConnectionRates(Func<ConnectionRateLimits> limits, TimeProvider time)
 {
@@ -52,7 +52,7 @@ internal sealed class ConnectionRates(Func<ConnectionRateLimits> limits, TimePro
         }
     }
 
-    /// <summary>Forgets the addresses that owe nothing.</summary>
+    /// <summary>Forgets the addresses whose accounts are no longer ahead of the clock.</summary>
     public void Trim()
     {
         lock (_gate)
@@ -65,7 +65,9 @@ internal sealed class ConnectionRates(Func<ConnectionRateLimits> limits, TimePro
         }
     }
 
-    /// <summary>Returns how far the account is ahead of the clock then. As in Kafka, no rate holds a connection up for more than a second.</summary>
+    /// <summary>
+    /// Charges one connection, and returns how far the account is then ahead of the clock. As in Kafka, no rate delays a connection for more than a second.
+    /// </summary>
     private TimeSpan Charge(ref TimeSpan account, double rate)
     {
         TimeSpan now = Now;

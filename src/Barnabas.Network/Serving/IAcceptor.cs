@@ -9,7 +9,7 @@ internal interface IAcceptor : IDisposable
     /// <summary>The endpoint with the port that was actually bound.</summary>
     ListenerEndpoint Endpoint { get; }
 
-    /// <summary>Starts to listen: from here on clients can connect, and wait until they are accepted.</summary>
+    /// <summary>Starts listening. From then on clients can connect, and wait until they are accepted.</summary>
     /// <exception cref="System.Net.Sockets.SocketException">Another socket has started to listen on the port since this one was bound.</exception>
     void Listen();
 

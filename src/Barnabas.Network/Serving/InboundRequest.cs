@@ -4,9 +4,9 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Network.Serving;
 
 /// <summary>
-/// A received request, and the way to answer it. Complete it exactly once, from any thread, with <see cref="Complete"/>, <see cref="CompleteWithoutResponse"/>
-/// or <see cref="CloseConnection"/>. Responses are sent in the order of the requests, whatever the order of completion. The processor may read and overwrite
-/// the request's bytes until it completes or releases the request.
+/// A received request, and the means to respond to it. Complete it exactly once, from any thread, with <see cref="Complete"/>,
+/// <see cref="CompleteWithoutResponse"/> or <see cref="CloseConnection"/>. Responses are sent in the order of the requests, whatever the order of completion.
+/// The processor may read and overwrite the request's bytes until it completes or releases the request.
 /// </summary>
 public sealed class InboundRequest
 {
@@ -37,11 +37,11 @@ public sealed class InboundRequest
 
     internal string? CloseReason { get; private set; }
 
-    /// <summary>The work that must end before the connection's next request is processed; null if there is none.</summary>
+    /// <summary>The work that must complete before the connection's next request is processed; null if there is none.</summary>
     internal Task? Ahead { get; private set; }
 
     /// <summary>
-    /// Delays the next request of this connection until <paramref name="work"/> has ended. For work that is slow, and therefore runs on another thread, but
+    /// Delays the next request of this connection until <paramref name="work"/> has completed. For work that is slow, and therefore runs on another thread, but
     /// must not be overtaken by later requests. Call it within <see cref="IRequestProcessor.Process"/>, once for each piece of work.
     /// </summary>
     public void HoldNextUntil(Task work) => Ahead = Ahead is { } earlier ? Task.WhenAll(earlier, work) : work;
@@ -60,7 +60,7 @@ public sealed class InboundRequest
     }
 
     /// <summary>
-    /// Answers the request. The writer holds four bytes, which are overwritten with the frame length, then the response header and the body. The connection
+    /// Responds to the request. The writer holds four bytes, which are overwritten with the frame length, then the response header and the body. The connection
     /// takes ownership of the writer and of the file ranges in it, whether or not the response can be sent.
     /// </summary>
     public void Complete(MessageWriter response)
@@ -89,7 +89,7 @@ public sealed class InboundRequest
         _owner.Responses.Completed(this, RequestOutcome.NoResponse);
     }
 
-    /// <summary>Closes the connection once the earlier requests are answered, and logs <paramref name="reason"/>.</summary>
+    /// <summary>Closes the connection once the earlier responses are sent, and logs <paramref name="reason"/>.</summary>
     public void CloseConnection(string reason)
     {
         CompleteOnce();
@@ -97,7 +97,7 @@ public sealed class InboundRequest
         _owner.Responses.Completed(this, RequestOutcome.Close);
     }
 
-    /// <summary>Answers the request like <see cref="Complete"/>, then closes the connection and logs <paramref name="reason"/>.</summary>
+    /// <summary>Responds like <see cref="Complete"/>, then closes the connection and logs <paramref name="reason"/>.</summary>
     internal void CompleteAndClose(MessageWriter response, string reason)
     {
         CloseReason = reason;

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace Barnabas.Network.Serving;
 
-/// <summary>Adds to a socket error which listener could not be opened and what to do about it, because the system's message says neither. Stateless.</summary>
+/// <summary>Adds the listener's name and a remedy to a socket error, because the system's message has neither. Stateless.</summary>
 internal static class ListenFailure
 {
     private const string Advice = "listeners says where the broker listens, advertised.listeners what clients are told";

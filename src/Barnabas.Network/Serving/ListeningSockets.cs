@@ -32,7 +32,7 @@ internal sealed class ListeningSockets : IDisposable
 
     public bool HasSecond => _second is not null;
 
-    /// <summary>Whether another process has the port on the second address.</summary>
+    /// <summary>Whether another process is using the port on the second address.</summary>
     public bool IsSecondTaken { get; private set; }
 
     /// <exception cref="SocketException">The first address cannot be bound.</exception>

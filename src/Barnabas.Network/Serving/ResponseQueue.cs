@@ -6,8 +6,8 @@ namespace Barnabas.Network.Serving;
 
 /// <summary>
 /// The unanswered requests of one connection, in order, and the loop that sends their responses. The receive loop adds requests, and any thread may complete
-/// them. The thread that completes the first in line also sends, unless another thread is sending already, or the receive loop holds responses back because
-/// more requests are at hand and several responses can then be sent together. Thread-safe: one short lock.
+/// them. The thread that completes the request at the head of the queue also sends, unless another thread is sending already, or the receive loop holds
+/// responses back because more requests are ready and several responses can then be sent together. Thread-safe: one short lock.
 /// </summary>
 internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions options, NetworkMetrics metrics, Action<CloseCause, string, Exception?> close)
 {
@@ -30,7 +30,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
     private Completion? _room;
     private Completion? _drained;
 
-    /// <summary>Whether the first request in line is still being processed.</summary>
+    /// <summary>Whether the request at the head of the queue is still being processed.</summary>
     public bool IsProcessing
     {
         get
@@ -124,7 +124,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
         }
     }
 
-    /// <summary>Completes when every request so far has been answered, or the connection is gone.</summary>
+    /// <summary>Completes when every request so far has had its response sent, or the connection is gone.</summary>
     public Task DrainAsync()
     {
         lock (_gate)

@@ -20,7 +20,7 @@ internal sealed class ServerConnection
     /// <summary>Responses are not held back for a request larger than this, because it takes too long to arrive.</summary>
     private const int LargestRequestToHoldFor = 32 * 1024;
 
-    /// <summary>The longest that a refused connection stays open.</summary>
+    /// <summary>The maximum time that a refused connection stays open.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
     private readonly SocketServer _server;
@@ -109,7 +109,7 @@ internal sealed class ServerConnection
         _ended.Complete();
     }
 
-    /// <summary>Starts no further requests, and closes the connection when those in progress are answered.</summary>
+    /// <summary>Starts no further requests, and closes the connection when those in progress are complete.</summary>
     public async Task StopAsync()
     {
         _stopping = true;
@@ -154,7 +154,7 @@ internal sealed class ServerConnection
     /// </summary>
     public bool IsIdle(TimeProvider time, TimeSpan limit)
     {
-        // Bytes that trickle in but never complete a frame are no progress.
+        // Bytes that trickle in but never complete a frame do not count as progress.
         long progress = Volatile.Read(ref _framesReceived) + _transport.BytesSent;
         if (progress == _progressSeen && !Responses.IsProcessing)
         {
@@ -174,12 +174,12 @@ internal sealed class ServerConnection
         _server.Requests.Return(1);
     }
 
-    /// <summary>Applies the quota of the peer's address, and shakes hands. Returns whether requests may follow.</summary>
+    /// <summary>Applies the quota of the peer's address, and performs the TLS handshake. Returns whether requests may follow.</summary>
     private async ValueTask<bool> AdmitAsync()
     {
         if (_isOverRate)
         {
-            // A peer that is sent away at once comes back at once.
+            // A peer that is disconnected immediately would reconnect immediately.
             await _threads.Delay(Linger, _server.Time, _closed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Close(CloseCause.ConnectionRate, "its address connects more often than its quota connection_creation_rate allows", null);
             return false;

@@ -6,9 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Network.Serving;
 
 /// <summary>
-/// The listeners of a broker and their connections. <see cref="Bind"/> reserves the ports, <see cref="Start"/> lets clients in, <see cref="StopAsync"/> lets
-/// requests in progress finish, and <see cref="DisposeAsync"/> ends everything at once. One owner must call these four in this order; everything else is
-/// thread-safe.
+/// The listeners of a broker and their connections. <see cref="Bind"/> reserves the ports, <see cref="Start"/> starts accepting clients,
+/// <see cref="StopAsync"/> lets requests in progress finish, and <see cref="DisposeAsync"/> closes everything immediately. One owner must call these four in
+/// this order; everything else is thread-safe.
 /// </summary>
 public sealed class SocketServer : IAsyncDisposable
 {
@@ -153,7 +153,7 @@ public sealed class SocketServer : IAsyncDisposable
     /// </summary>
     public int Disconnect(Func<ConnectionContext, bool> isMeant, string reason) => Disconnect(isMeant, CloseCause.Processor, reason);
 
-    /// <summary>The cause decides whether each connection is worth a warning.</summary>
+    /// <summary>Closes the matching connections. The cause determines whether each one is logged as a warning.</summary>
     internal int Disconnect(Func<ConnectionContext, bool> isMeant, CloseCause cause, string reason)
     {
         int closed = 0;
@@ -170,7 +170,7 @@ public sealed class SocketServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Stops accepting connections and starting requests, waits up to <paramref name="patience"/> until the requests in progress are answered, and closes all
+    /// Stops accepting connections and starting requests, waits up to <paramref name="patience"/> for the requests in progress to complete, and closes all
     /// connections.
     /// </summary>
     public async Task StopAsync(TimeSpan patience)
@@ -195,14 +195,16 @@ public sealed class SocketServer : IAsyncDisposable
         Metrics.Dispose();
     }
 
-    /// <summary>Called once for each connection when it closes. Frees its place for another one.</summary>
+    /// <summary>Called once for each connection when it closes. Frees its slot for another one.</summary>
     internal void Closed(ServerConnection connection, CloseCause cause)
     {
         _quotas.Remove(connection.Context.Listener, connection.Context.RemoteEndPoint);
         Metrics.Closed(cause);
     }
 
-    /// <summary>Called when a closed connection's loop has ended and holds no resources of the server. Until then, stopping waits for the connection.</summary>
+    /// <summary>
+    /// Called when a closed connection's loop has exited and holds no resources of the server. Until then, stopping waits for the connection.
+    /// </summary>
     internal void Ended(ServerConnection connection) => _connections.TryRemove(connection.Index, out _);
 
     internal void BudgetExhausted() => Interlocked.Increment(ref _budgetWaits);

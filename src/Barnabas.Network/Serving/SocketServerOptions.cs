@@ -9,7 +9,7 @@ public sealed record SocketServerOptions
     /// <summary>socket.request.max.bytes: a peer that announces a larger frame is disconnected.</summary>
     public int SocketRequestMaxBytes { get; init; } = 100 * 1024 * 1024;
 
-    /// <summary>max.connections: at this many, the listeners stop accepting until a connection closes.</summary>
+    /// <summary>max.connections: at this limit, the listeners stop accepting until a connection closes.</summary>
     public int MaxConnections { get; init; } = int.MaxValue;
 
     /// <summary>listener.name.{listener}.max.connections, by listener name: like <see cref="MaxConnections"/>, but for one listener.</summary>
@@ -28,8 +28,8 @@ public sealed record SocketServerOptions
     public TimeSpan ConnectionsMaxIdle { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// queued.max.requests: requests that were handed to the processor and are neither answered nor released (<see cref="InboundRequest.Release"/>). At this
-    /// many, no further request is started.
+    /// queued.max.requests: requests that were handed to the processor and are neither completed nor released (<see cref="InboundRequest.Release"/>). At this
+    /// limit, no further request is started.
     /// </summary>
     public int QueuedMaxRequests { get; init; } = 500;
 
@@ -45,18 +45,20 @@ public sealed record SocketServerOptions
     /// <summary>socket.listen.backlog.size</summary>
     public int SocketListenBacklogSize { get; init; } = 50;
 
-    /// <summary>Unanswered requests of one connection. At this many, the server stops reading from it.</summary>
+    /// <summary>Unanswered requests of one connection. At this limit, the server stops reading from it.</summary>
     public int MaxInFlightPerConnection { get; init; } = 64;
 
     /// <summary>
-    /// Response bytes in memory that the peer of one connection has not taken yet. At this many, the server stops reading from the connection.
+    /// Response bytes in memory that the peer of one connection has not read yet. At this limit, the server stops reading from the connection.
     /// </summary>
     public long MaxUnsentBytesPerConnection { get; init; } = 4L << 20;
 
     /// <summary>Size of a connection's staging buffer, in bytes: it lets one system call receive several small frames.</summary>
     public int StageBytes { get; init; } = 1024;
 
-    /// <summary>Most responses held back while further requests can be read without waiting, so that one system call sends them together.</summary>
+    /// <summary>
+    /// The maximum number of responses held back while further requests can be read without waiting, so that one system call sends them together.
+    /// </summary>
     public int MaxCoalescedResponses { get; init; } = 8;
 
     /// <summary>File ranges up to this size are copied into the send buffer; longer ones are sent straight from the file.</summary>
@@ -68,13 +70,13 @@ public sealed record SocketServerOptions
     /// <summary>How long a new connection may take for its TLS handshake and its SASL login together.</summary>
     internal TimeSpan LoginTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Returns the present TLS of a listener, by its name. Needed if a listener has TLS.</summary>
+    /// <summary>Returns a listener's current TLS configuration by listener name. Required if a listener uses TLS.</summary>
     internal Func<string, TlsServer>? Tls { get; init; }
 
-    /// <summary>Whether the processor makes clients log in. Needed if a listener has SASL.</summary>
+    /// <summary>Whether the processor authenticates clients. Required if a listener uses SASL.</summary>
     internal bool ChecksLogins { get; init; }
 
-    /// <summary>How fast new connections may come.</summary>
+    /// <summary>The connection creation rate limits.</summary>
     internal ConnectionRateLimits Rates { get; init; } = new();
 
     /// <summary>Binds a listener.</summary>

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Barnabas.Network.Tls;
 
-/// <summary>What checks and messages need to know about a certificate.</summary>
+/// <summary>Extracts the properties of a certificate that checks and messages need.</summary>
 internal static class CertificateFacts
 {
     extension(X509Certificate2 certificate)

@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Barnabas.Network.Tls;
 
 /// <summary>
-/// What Java 17 demands of the certificates of a chain, and the systems' own checks do not or do differently: minimum algorithms and key sizes, and the uses
-/// that a certificate was issued for. A fault is what follows "The certificate" in a sentence. Stateless.
+/// Java 17's requirements for the certificates of a chain, which the operating systems do not check or check differently: minimum algorithms and key sizes, and
+/// the uses that a certificate was issued for. A fault is what follows "The certificate" in a sentence. Stateless.
 /// </summary>
 internal static class CertificatePolicy
 {
@@ -14,7 +14,7 @@ internal static class CertificatePolicy
     private const string NetscapeType = "2.16.840.1.113730.1.1";
     private const string AnyUsage = "2.5.29.37.0", ServerAuth = "1.3.6.1.5.5.7.3.1", ClientAuth = "1.3.6.1.5.5.7.3.2";
 
-    /// <summary>Server Gated Cryptography, Microsoft's and Netscape's, which Java still takes for serverAuth.</summary>
+    /// <summary>Server Gated Cryptography, Microsoft's and Netscape's, which Java still accepts as serverAuth.</summary>
     private static readonly string[] ServerUsages = [ServerAuth, AnyUsage, "1.3.6.1.4.1.311.10.3.3", "2.16.840.1.113730.4.1"];
     private static readonly string[] ClientUsages = [ClientAuth, AnyUsage];
 
@@ -25,7 +25,7 @@ internal static class CertificatePolicy
 
     /// <summary>Returns the first fault of a chain; null if it has none.</summary>
     /// <param name="chain">From the peer's certificate to the trusted one, which may be the same.</param>
-    /// <param name="role">Of the peer.</param>
+    /// <param name="role">The peer's role.</param>
     /// <param name="isPublic">Whether the chain ends in one of the system's authorities.</param>
     public static string? FaultOf(IReadOnlyList<X509Certificate2> chain, TlsRole role, bool isPublic)
     {
@@ -45,7 +45,7 @@ internal static class CertificatePolicy
     {
         try
         {
-            // A trusted certificate needs no signature, and one that the peer shows as its own was put into the trust store for this use.
+            // A trusted certificate needs no signature, and one that the peer presents as its own was put into the trust store for this use.
             return certificate.FaultOfDates()
                 ?? FaultOfKey(certificate.PublicKey)
                 ?? (isTrusted ? null : FaultOfSignature(certificate, allowsSha1))
@@ -100,7 +100,7 @@ internal static class CertificatePolicy
 
     private static string? FaultOfIssuer(X509Certificate2 issuer, bool isTrusted)
     {
-        // Certificates before version 3 have no extensions, and some old roots are such.
+        // Certificates before version 3 have no extensions, and some old roots are that old.
         bool isAuthority = (isTrusted && issuer.Version < 3) || Find<X509BasicConstraintsExtension>(issuer) is { CertificateAuthority: true };
         return !isAuthority ? "is not a certificate authority: only a certificate with the basic constraint CA:TRUE may issue others"
             : !Allows(issuer, X509KeyUsageFlags.KeyCertSign) ? "may not issue certificates: its key usage lacks keyCertSign"

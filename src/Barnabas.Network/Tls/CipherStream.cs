@@ -22,20 +22,20 @@ internal sealed class CipherStream(Transport transport) : Stream
     private ReadOnlyMemory<byte> _unread;
     private RecordPortions _portions;
 
-    // Guarded by the lock, because on some platforms reading may write an answer.
+    // Guarded by the lock, because on some platforms reading may write a reply.
     private byte[] _collected = [];
     private int _collectedBytes;
 
     /// <summary>During the handshake every write is sent at once.</summary>
     public bool IsShakingHands { get; set; } = true;
 
-    /// <summary>Where the handshake goes on whenever the peer has sent something; null for the thread that received it.</summary>
+    /// <summary>The scheduler on which the handshake continues after each receive; null to stay on the receiving thread.</summary>
     public Action<Action>? HandshakeThreads { get; set; }
 
     /// <summary>How many decrypted bytes the reader is waiting for.</summary>
     public int Expected { get; set; }
 
-    /// <summary>Whether the peer began as TLS does; null while it has sent nothing.</summary>
+    /// <summary>Whether the peer's first bytes look like TLS; null until it has sent something.</summary>
     public bool? PeerSpeaksTls { get; private set; }
 
     /// <summary>Whether the peer has closed its sending side.</summary>

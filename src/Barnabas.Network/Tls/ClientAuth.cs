@@ -6,9 +6,9 @@ internal enum ClientAuth
     /// <summary>Clients are not asked for a certificate.</summary>
     None,
 
-    /// <summary>A client without a certificate is anonymous; one with a bad certificate is refused.</summary>
+    /// <summary>A client without a certificate is anonymous; one with an invalid certificate is refused.</summary>
     Requested,
 
-    /// <summary>Every client needs a good certificate.</summary>
+    /// <summary>Every client needs a valid certificate.</summary>
     Required,
 }

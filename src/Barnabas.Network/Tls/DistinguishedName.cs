@@ -5,7 +5,8 @@ using System.Text;
 namespace Barnabas.Network.Tls;
 
 /// <summary>
-/// Writes a name as Java does (RFC 2253), because ACLs compare principals letter by letter. .NET's own text differs in blanks, keywords and escapes. Stateless.
+/// Writes a name as Java does (RFC 2253), because ACLs compare principals character by character. .NET's own text differs in spaces, keywords and escapes.
+/// Stateless.
 /// </summary>
 internal static class DistinguishedName
 {
@@ -22,7 +23,7 @@ internal static class DistinguishedName
         }
     }
 
-    /// <summary>The name for a message. Strangers choose it, so it must neither forge lines of the log nor fill it.</summary>
+    /// <summary>The name, made safe for a message. It is untrusted input, so it must not be able to forge log lines or flood the log.</summary>
     public static string Quote(X500DistinguishedName name) =>
         Format(name) is { } text ? $"'{string.Concat(text.Take(300).Select(static letter => char.IsControl(letter) ? '?' : letter))}'" : "(a malformed name)";
 

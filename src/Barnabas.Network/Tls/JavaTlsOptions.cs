@@ -23,7 +23,7 @@ internal static class JavaTlsOptions
         ("ssl.trustmanager.algorithm", ["PKIX", "SunPKIX", "X509", "X.509", "SunX509", "IbmX509", "IbmPKIX"]),
     ];
 
-    /// <summary>Each switch, the value that asks for protection, and why it cannot be given.</summary>
+    /// <summary>Each switch, the value that asks for protection, and why it cannot be provided.</summary>
     private static readonly (string Name, string Value, string Reason)[] Switches =
     [
         ("com.sun.net.ssl.checkRevocation", "true", Revocation),
@@ -34,11 +34,11 @@ internal static class JavaTlsOptions
         ("jdk.tls.allowLegacyResumption", "false", "the system's TLS library decides on the extended master secret"),
     ];
 
-    /// <summary>The ends of the names of options that rule out algorithms or limit what a peer may show.</summary>
+    /// <summary>The name suffixes of options that disable algorithms or limit what a peer may present.</summary>
     private static readonly string[] Restrictions =
         [".disabledAlgorithms", ".namedGroups", ".namedCurves", ".SignatureSchemes", "CertificateChainLength", ".disabledMechanisms", ".caDistrustPolicies"];
 
-    /// <summary>The entries of a list of disabled algorithms that hold here anyway, without their spaces.</summary>
+    /// <summary>The entries of a list of disabled algorithms that are always disabled here, without their spaces.</summary>
     private static readonly string[] AlwaysDisabled =
     [
         "SSLv2Hello", "SSLv3", "TLSv1", "TLSv1.1", "DTLSv1.0", "RC4", "DES", "3DES_EDE_CBC", "anon", "NULL", "ECDH", "MD2", "MD5", "MD5withRSA",
@@ -47,7 +47,7 @@ internal static class JavaTlsOptions
 
     /// <summary>Java's defaults for the keys that are not set, under the names of those keys.</summary>
     /// <param name="properties">The <c>-D</c> options.</param>
-    /// <param name="prefix">Of the options <c>protocols</c> and <c>cipherSuites</c>.</param>
+    /// <param name="prefix">The prefix of the options <c>protocols</c> and <c>cipherSuites</c>.</param>
     public static TlsSettings DefaultsOf(SystemProperties properties, string prefix = "jdk.tls.client.")
     {
         return new(key => OptionOf(key) is { } option ? properties[option] : null, key => OptionOf(key) is { } option ? $"-D{option}" : key, properties);
@@ -62,8 +62,8 @@ internal static class JavaTlsOptions
         };
     }
 
-    /// <summary>For settings without a trust store, where Java's default one would be used.</summary>
-    /// <exception cref="SettingException">That is not a file.</exception>
+    /// <summary>Checks settings that have no trust store, for which Java would use its default one.</summary>
+    /// <exception cref="SettingException">The default trust store is not a file.</exception>
     public static void RequireTrustInFile(SystemProperties properties)
     {
         if (properties[TrustStore + "Type"] is { Length: > 0 } type && type.ToUpperInvariant() is not ("JKS" or "PKCS12"))
@@ -76,7 +76,7 @@ internal static class JavaTlsOptions
     public static bool NamesOtherProvider(string key, string? value) => !JavaText.IsBlank(value)
         && Array.Exists(Providers, entry => entry.Key == key && !entry.BuiltIn.Contains(JavaText.Trim(value), StringComparer.OrdinalIgnoreCase));
 
-    /// <exception cref="SettingException">A setting asks for protection that cannot be given.</exception>
+    /// <exception cref="SettingException">A setting asks for protection that cannot be provided.</exception>
     public static void RefuseWhatIsNotApplied(TlsSettings settings)
     {
         foreach ((string key, string[] builtIn) in Providers)

@@ -1,12 +1,12 @@
 namespace Barnabas.Network.Tls;
 
-/// <summary>The object identifiers of the kinds of keys. Stateless.</summary>
+/// <summary>The object identifiers of the key algorithms. Stateless.</summary>
 internal static class KeyKinds
 {
     public const string Rsa = "1.2.840.113549.1.1.1", RsaPss = "1.2.840.113549.1.1.10", Dsa = "1.2.840.10040.4.1", Ec = "1.2.840.10045.2.1";
     public const string Ed25519 = "1.3.101.112", Ed448 = "1.3.101.113";
 
-    /// <summary>Whether .NET can shake hands with a private key of this kind.</summary>
+    /// <summary>Whether .NET can perform a TLS handshake with a private key of this type.</summary>
     public static bool IsSupported(string kind) => kind is Rsa or Ec;
 
     public static string NameOf(string kind) => kind switch

@@ -45,8 +45,9 @@ internal sealed partial class PrincipalRules
 
     /// <summary>Returns the user name; null if the subject gets none.</summary>
     /// <param name="subject">As <see cref="DistinguishedName"/> formats it.</param>
-    /// <param name="failure">Why a rule could not be evaluated. Later rules are not tried then, because they might name another user than Apache Kafka
-    /// does.</param>
+    /// <param name="failure">
+    /// Why a rule could not be evaluated. Later rules are not tried then, because they might map to a different user than Apache Kafka does.
+    /// </param>
     public string? Apply(string subject, out string? failure)
     {
         try

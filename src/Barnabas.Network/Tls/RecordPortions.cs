@@ -17,7 +17,7 @@ internal struct RecordPortions
     /// <summary>The last two bytes of a header are the length of the body.</summary>
     private ushort _lastTwo;
 
-    /// <summary>Returns how many of the next bytes to hand on: at least one, if there are any.</summary>
+    /// <summary>Returns how many of the next bytes to pass on: at least one, if there are any.</summary>
     public int Take(ReadOnlySpan<byte> bytes)
     {
         int taken = 0;

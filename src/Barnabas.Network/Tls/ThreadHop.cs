@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Barnabas.Network.Tls;
 
-/// <summary>Continues whoever awaits it on the threads behind a queue.</summary>
+/// <summary>An awaitable that resumes its caller on the threads that serve a queue.</summary>
 internal readonly struct ThreadHop(Action<Action> queue) : INotifyCompletion
 {
     public bool IsCompleted => false;

@@ -4,16 +4,16 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Barnabas.Network.Tls;
 
-/// <summary>The connecting end of TLS, for a client or for a node's links to other nodes. Thread-safe.</summary>
-/// <param name="settings">Versions, cipher suites and the check of host names.</param>
-/// <param name="identity">Shown to brokers that ask for a certificate.</param>
-/// <param name="trust">Judges the certificates of brokers.</param>
+/// <summary>The client side of TLS, for a client or for a node's links to other nodes. Thread-safe.</summary>
+/// <param name="settings">Versions, cipher suites and host name verification.</param>
+/// <param name="identity">Presented to brokers that ask for a certificate.</param>
+/// <param name="trust">Validates brokers' certificates.</param>
 internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, TlsTrust trust)
 {
     private readonly SslStreamCertificateContext? _context = identity?.CreateContext(trust.ForContext(announces: false));
     private readonly TlsOffer _offer = TlsOffer.Of(settings, TlsRole.Client);
 
-    /// <summary>Has the last word on a broker's certificate.</summary>
+    /// <summary>Makes the final decision on a broker's certificate.</summary>
     public RemoteCertificateValidationCallback? Validation { get; init; }
 
     /// <summary>Returns the options of one connection. The caller adds the host, and a callback that asks <see cref="TlsTrust"/>.</summary>
@@ -23,12 +23,12 @@ internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, Tls
         EnabledSslProtocols = _offer.Protocols,
         CipherSuitesPolicy = _offer.CipherSuites,
         AllowRenegotiation = false,
-        // .NET keeps sessions for the whole process, where clients with different rights may live side by side.
+        // .NET keeps sessions for the whole process, where clients with different permissions may coexist.
         AllowTlsResume = false,
         CertificateChainPolicy = trust.PolicyFor(TlsRole.Server),
     };
 
-    /// <summary>Shakes hands. Disposing the transport ends the wait.</summary>
+    /// <summary>Performs the TLS handshake. Disposing the transport cancels it.</summary>
     /// <exception cref="AuthenticationException">One end has refused the other, and would do so again.</exception>
     /// <exception cref="IOException">The connection was lost.</exception>
     public async Task ConnectAsync(TlsTransport transport, string host, int port)

@@ -3,10 +3,10 @@ using Barnabas.Network.Connecting;
 
 namespace Barnabas.Network.Tls;
 
-/// <summary>Protects the connections of another dialer with TLS, and hands them out when the handshake is done. Thread-safe.</summary>
-/// <param name="inner">Opens the connections.</param>
-/// <param name="current">Asked for each connection, because certificates are renewed.</param>
-/// <param name="time">For the time-out.</param>
+/// <summary>
+/// Protects the connections of another dialer with TLS, and returns them once the handshake is complete. <paramref name="current"/> is called for each
+/// connection, because certificates are renewed. Thread-safe.
+/// </summary>
 internal sealed class TlsDialer(IBrokerDialer inner, Func<TlsClient> current, TimeProvider time) : IBrokerDialer
 {
     /// <exception cref="System.Security.Authentication.AuthenticationException">One end has refused the other, and would do so again.</exception>

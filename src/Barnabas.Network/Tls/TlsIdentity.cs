@@ -6,8 +6,8 @@ using Barnabas.Network.Tls.Stores;
 
 namespace Barnabas.Network.Tls;
 
-/// <summary>The certificate that one end shows. Immutable.</summary>
-/// <param name="Certificate">With its private key.</param>
+/// <summary>The certificate that one side presents. Immutable.</summary>
+/// <param name="Certificate">Includes its private key.</param>
 /// <param name="Issuers">Other certificates, from which its chain is built.</param>
 /// <param name="Source">The key and the file, for messages.</param>
 internal sealed record TlsIdentity(X509Certificate2 Certificate, IReadOnlyList<X509Certificate2> Issuers, string Source)
@@ -56,18 +56,18 @@ internal sealed record TlsIdentity(X509Certificate2 Certificate, IReadOnlyList<X
         }
     }
 
-    /// <summary>Says what every peer would hold against the certificate itself, unless it is in their trust store; null if nothing.</summary>
+    /// <summary>Returns why any peer would reject the certificate itself unless it is in that peer's trust store; null if there is no such reason.</summary>
     public string? FaultAs(TlsRole role) => CertificatePolicy.FaultOf(Certificate, role);
 
     public override string ToString() => $"{Certificate.Label} in {Source}";
 
-    /// <summary>Returns the certificate with the key; null if the key is that of another one.</summary>
+    /// <summary>Returns the certificate with the key; null if the key belongs to another certificate.</summary>
     private static X509Certificate2? Join(X509Certificate2 certificate, AsymmetricAlgorithm key)
     {
         try
         {
             X509Certificate2 joined = key is RSA rsa ? certificate.CopyWithPrivateKey(rsa) : certificate.CopyWithPrivateKey((ECDsa)key);
-            // Windows shakes hands in another process, which cannot use a key that is only in this one's memory.
+            // Windows performs handshakes in another process, which cannot use a key that is only in this one's memory.
             return OperatingSystem.IsWindows() ? X509CertificateLoader.LoadPkcs12(joined.Export(X509ContentType.Pkcs12), null) : joined;
         }
         catch (ArgumentException)

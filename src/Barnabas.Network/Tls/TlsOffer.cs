@@ -17,9 +17,7 @@ internal sealed record TlsOffer(SslProtocols Protocols, CipherSuitesPolicy? Ciph
     /// <summary>Parts of the names of suites that Java 17 skips even if they are listed (<c>jdk.tls.disabledAlgorithms</c>).</summary>
     private static readonly string[] Disabled = ["_NULL_", "_anon_", "_RC4_", "_DES_", "_DES40_", "_3DES_", "_EXPORT_", "TLS_ECDH_"];
 
-    /// <param name="settings">Of this end.</param>
-    /// <param name="role">Of this end.</param>
-    /// <exception cref="SettingException">Nothing is left to offer, or a setting asks for protection that cannot be given.</exception>
+    /// <exception cref="SettingException">Nothing is left to offer, or a setting asks for protection that cannot be provided.</exception>
     public static TlsOffer Of(TlsSettings settings, TlsRole role)
     {
         JavaTlsOptions.RefuseWhatIsNotApplied(settings);

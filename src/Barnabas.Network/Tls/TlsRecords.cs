@@ -1,6 +1,6 @@
 namespace Barnabas.Network.Tls;
 
-/// <summary>The little of TLS's record format that is needed to tell it from Kafka's frames, and to turn a peer away. Stateless.</summary>
+/// <summary>Just enough of the TLS record format to distinguish it from Kafka's frames, and to reject a peer. Stateless.</summary>
 internal static class TlsRecords
 {
     private const byte Alert = 21, Handshake = 22, MajorVersion = 3, Fatal = 2;
@@ -10,7 +10,10 @@ internal static class TlsRecords
 
     public static ReadOnlyMemory<byte> BadCertificate { get; } = new byte[] { Alert, MajorVersion, 3, 0, 2, Fatal, 42 };
 
-    /// <summary>For a peer that speaks TLS to a listener without it. These bytes are no record, so the peer gives up at once; after a mere close it would try again.</summary>
+    /// <summary>
+    /// For a peer that speaks TLS to a listener without it. These bytes are not a valid record, so the peer gives up at once; after a plain close it would
+    /// retry.
+    /// </summary>
     public static ReadOnlyMemory<byte> NoTlsHere { get; } = "\0\0\0\0This listener has no TLS.\n"u8.ToArray();
 
     /// <summary>Whether a peer that speaks TLS can begin with this byte.</summary>

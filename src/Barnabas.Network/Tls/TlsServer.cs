@@ -5,7 +5,7 @@ using Barnabas.Network.Security;
 
 namespace Barnabas.Network.Tls;
 
-/// <summary>The accepting end of TLS for one listener. A reload replaces it by a new one. Thread-safe.</summary>
+/// <summary>The server side of TLS for one listener. A reload replaces it with a new one. Thread-safe.</summary>
 internal sealed class TlsServer
 {
     private readonly TlsSettings _settings;
@@ -16,10 +16,10 @@ internal sealed class TlsServer
     private readonly TlsOffer _offer;
 
     /// <param name="settings">Versions and cipher suites.</param>
-    /// <param name="identity">Shown to clients.</param>
-    /// <param name="trust">Judges the certificates of clients.</param>
-    /// <param name="clientAuth">Whether they need one.</param>
-    /// <param name="rules">Name the user of a certificate; null if SASL names the user.</param>
+    /// <param name="identity">Presented to clients.</param>
+    /// <param name="trust">Validates clients' certificates.</param>
+    /// <param name="clientAuth">Whether clients need a certificate.</param>
+    /// <param name="rules">Map a certificate to a user name; null if SASL determines the user.</param>
     /// <exception cref="SettingException">A setting cannot be used.</exception>
     public TlsServer(TlsSettings settings, TlsIdentity identity, TlsTrust trust, ClientAuth clientAuth, PrincipalRules? rules)
     {
@@ -28,7 +28,7 @@ internal sealed class TlsServer
         _offer = TlsOffer.Of(settings, TlsRole.Server);
     }
 
-    /// <summary>Shakes hands, and returns who the client is. Disposing the transport ends the wait.</summary>
+    /// <summary>Performs the TLS handshake, and returns the client's principal. Disposing the transport cancels it.</summary>
     /// <exception cref="TlsRefusalException">One end has refused the other.</exception>
     /// <exception cref="IOException">The connection was lost.</exception>
     public async Task<KafkaPrincipal> AcceptAsync(TlsTransport transport, Action<Action> threads)
@@ -58,7 +58,7 @@ internal sealed class TlsServer
         }
         catch (AuthenticationException) when (verdict.Fault is not null)
         {
-            // .NET on Linux sends no alert for a refused certificate, and clients would retry in silence. Any record but the expected one stops them.
+            // .NET on Linux sends no alert for a refused certificate, and clients would retry silently. Any record but the expected one stops them.
             throw new TlsRefusalException(verdict.Fault, TlsRecords.BadCertificate);
         }
         catch (AuthenticationException e)

@@ -29,7 +29,7 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
     public const string ChainFile = "ssl.certificate.location";
     public const string TrustedFile = "ssl.ca.location";
 
-    /// <summary>The value of <see cref="TrustedFile"/> that stands for the authorities of the system.</summary>
+    /// <summary>The value of <see cref="TrustedFile"/> that stands for the system's certificate authorities.</summary>
     public const string SystemTrust = "probe";
 
     private static readonly string[] Files = [KeyStore, TrustStore, KeyFile, ChainFile, TrustedFile];
@@ -43,7 +43,7 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
 
     public string NameOf(string key) => nameOf(key);
 
-    /// <summary>Whether a key holds the name of an algorithm, which Java trims and compares without case.</summary>
+    /// <summary>Whether a key holds the name of an algorithm, which Java trims and compares case-insensitively.</summary>
     public bool Is(string key, string name) => JavaText.Trim(this[key] ?? "").Equals(name, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The items of a list, which librdkafka separates by colons.</summary>
@@ -53,7 +53,7 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
     public string Describe(string key) => Files.Contains(key) ? $"{nameOf(key)}={this[key]}" : nameOf(key);
 
     /// <summary>The one of several alternative keys that is set; null if none is.</summary>
-    /// <exception cref="SettingException">Several are.</exception>
+    /// <exception cref="SettingException">More than one is set.</exception>
     public string? OneOf(params string[] keys) => Array.FindAll(keys, key => this[key] is not null) switch
     {
         [] => null,
@@ -73,7 +73,7 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
     }
 
     /// <summary>
-    /// A text that changes when one of the files is replaced; null if one is missing. It follows links, because that is how Kubernetes replaces a mounted
+    /// A string that changes when one of the files is replaced; null if one is missing. It follows links, because that is how Kubernetes replaces a mounted
     /// secret.
     /// </summary>
     public string? FileVersions()
@@ -84,7 +84,7 @@ internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, str
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
-            // Whoever reads the file reports what is wrong with it.
+            // The code that reads the file reports the error.
             return null;
         }
     }

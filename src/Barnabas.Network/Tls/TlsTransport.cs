@@ -8,7 +8,7 @@ using Barnabas.Network.Transports;
 namespace Barnabas.Network.Tls;
 
 /// <summary>
-/// TLS over another transport, which it owns. A <see cref="TlsServer"/> or <see cref="TlsClient"/> shakes hands first; after that the thread rules of
+/// TLS over another transport, which it owns. A <see cref="TlsServer"/> or <see cref="TlsClient"/> performs the handshake first; after that the thread rules of
 /// <see cref="Transport"/> apply.
 /// </summary>
 internal sealed class TlsTransport : Transport
@@ -42,9 +42,9 @@ internal sealed class TlsTransport : Transport
 
     internal override bool BlocksWhileReceiving => _inner.BlocksWhileReceiving;
 
-    /// <summary>Shakes hands as the server.</summary>
-    /// <param name="options">Of this connection alone.</param>
-    /// <param name="threads">Do the arithmetic, which would hold up the other connections of the thread that polls the socket.</param>
+    /// <summary>Performs the handshake as the server.</summary>
+    /// <param name="options">The options for this connection only.</param>
+    /// <param name="threads">Runs the cryptography, which would otherwise delay the other connections of the thread that polls the socket.</param>
     public async Task AcceptAsync(SslServerAuthenticationOptions options, Action<Action> threads)
     {
         _cipher.HandshakeThreads = threads;
@@ -52,9 +52,11 @@ internal sealed class TlsTransport : Transport
         _cipher.IsShakingHands = false;
     }
 
-    /// <summary>Shakes hands as the client.</summary>
-    /// <param name="options">Of this connection alone.</param>
-    /// <param name="explainRefusal">Creates the exception for an alert in place of the first answer: in TLS 1.3 a client is done before the server has judged it.</param>
+    /// <summary>Performs the handshake as the client.</summary>
+    /// <param name="options">The options for this connection only.</param>
+    /// <param name="explainRefusal">
+    /// Creates the exception for an alert in place of the first response: in TLS 1.3 a client finishes before the server has validated its certificate.
+    /// </param>
     public async Task ConnectAsync(SslClientAuthenticationOptions options, Func<Exception, Exception> explainRefusal)
     {
         _explainRefusal = explainRefusal;
@@ -92,7 +94,9 @@ internal sealed class TlsTransport : Transport
 
     internal override Task TurnAwayAsync(ReadOnlyMemory<byte> lastWords) => _inner.TurnAwayAsync(lastWords);
 
-    /// <summary>Sends no close_notify, which cannot be made while another thread decrypts. Frames have lengths, so the peer notices a cut anyway.</summary>
+    /// <summary>
+    /// Sends no close_notify, which cannot be created while another thread decrypts. Frames have lengths, so the peer notices a truncation anyway.
+    /// </summary>
     public override void Dispose()
     {
         _inner.Dispose();

@@ -6,8 +6,8 @@ using Barnabas.Network.Tls.Stores;
 namespace Barnabas.Network.Tls;
 
 /// <summary>
-/// Decides whether to believe a peer's certificate. As in Java, any certificate of a trust store ends a chain, whether it is a root or not. The system builds
-/// the chain and checks its signatures, and <see cref="CertificatePolicy"/> does the rest. Nothing is ever downloaded, neither issuers nor revocation lists.
+/// Decides whether to trust a peer's certificate. As in Java, any certificate of a trust store ends a chain, whether it is a root or not. The system builds the
+/// chain and checks its signatures, and <see cref="CertificatePolicy"/> does the rest. Nothing is ever downloaded, neither issuers nor revocation lists.
 /// Immutable.
 /// </summary>
 /// <param name="anchors">The trusted certificates; null for those of the system.</param>
@@ -52,7 +52,7 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
     }
 
     /// <summary>The trusted certificates for a certificate context.</summary>
-    /// <param name="announces">Whether a server names them to its clients, so that one with several certificates can choose.</param>
+    /// <param name="announces">Whether a server sends their names to its clients, so that a client with several certificates can choose one.</param>
     public SslCertificateTrust? ForContext(bool announces) =>
         anchors is null ? null : SslCertificateTrust.CreateForX509Collection([.. anchors], announces && anchors.Count <= MostAnnounced && !OperatingSystem.IsWindows());
 
@@ -67,12 +67,12 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
             ApplicationPolicy = { CertificatePolicy.UsageOf(peer) },
         };
         policy.CustomTrustStore.AddRange(anchors?.ToArray() ?? []);
-        // These come before the peer's certificates, so that a trusted intermediate is preferred to another edition of it with the same key.
+        // These come before the peer's certificates, so that a trusted intermediate is preferred to another version of it with the same key.
         policy.ExtraStore.AddRange(_intermediates);
         return policy;
     }
 
-    /// <summary>Says what a peer with this trust would hold against an identity; null if nothing.</summary>
+    /// <summary>Returns why a peer with this trust store would reject an identity; null if it would accept it.</summary>
     public string? FaultOf(TlsIdentity identity, TlsRole role)
     {
         using var chain = new X509Chain { ChainPolicy = PolicyFor(role) };
@@ -81,7 +81,9 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
         return FaultOf(chain, role);
     }
 
-    /// <summary>Judges a chain that was built by <see cref="PolicyFor"/>. Returns null if it is good, or else what follows "The certificate" in a sentence.</summary>
+    /// <summary>
+    /// Validates a chain that was built by <see cref="PolicyFor"/>. Returns null if it is valid, or else what follows "The certificate" in a sentence.
+    /// </summary>
     public string? FaultOf(X509Chain chain, TlsRole role)
     {
         X509ChainElement[] elements = [.. chain.ChainElements];

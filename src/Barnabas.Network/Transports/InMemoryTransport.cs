@@ -39,7 +39,7 @@ public sealed class InMemoryTransport : Transport
         CountSent(bytes.Length);
     }
 
-    /// <summary>Closes only the sending side: the peer reads to the end and may still answer.</summary>
+    /// <summary>Closes only the sending side: the peer reads to the end and may still respond.</summary>
     public void CompleteSending() => _outgoing.Complete();
 
     public override void Dispose()

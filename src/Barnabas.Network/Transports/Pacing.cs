@@ -35,7 +35,7 @@ internal sealed class Pacing
                 return null;
             }
 
-            // Tries the way back first, because BBR must not be turned off if it cannot be restored.
+            // Tests restoring it first, because BBR must not be turned off if it cannot be restored.
             listener.SetRawSocketOption(TcpLevel, TcpCongestion, "reno"u8);
             listener.SetRawSocketOption(TcpLevel, TcpCongestion, ofSystem);
             listener.SetRawSocketOption(TcpLevel, TcpCongestion, "reno"u8);

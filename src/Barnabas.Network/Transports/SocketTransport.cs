@@ -6,11 +6,13 @@ namespace Barnabas.Network.Transports;
 
 /// <summary>
 /// A plaintext TCP connection. On Linux, file ranges are sent with sendfile(2) until the socket's buffer is full. Then one chunk goes out with an ordinary
-/// awaited send, whose completion tells that there is room again. Owns the socket. The thread rules of <see cref="Transport"/> apply.
+/// awaited send, whose completion signals that there is room again. Owns the socket. The thread rules of <see cref="Transport"/> apply.
 /// </summary>
 public sealed class SocketTransport : Transport
 {
-    /// <summary>Bytes sent by copying when the socket's buffer is full. Kept small, because that send only serves to wait until sendfile can go on.</summary>
+    /// <summary>
+    /// Bytes sent by copying when the socket's buffer is full. Kept small, because that send only serves to wait until sendfile can continue.
+    /// </summary>
     private const int ChunkAfterFull = 4 * 1024;
 
     private readonly Socket _socket;

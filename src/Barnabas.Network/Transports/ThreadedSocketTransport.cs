@@ -45,7 +45,7 @@ internal sealed class ThreadedSocketTransport(Socket socket) : Transport
     {
         try
         {
-            // Ends the blocking receive on the connection's thread.
+            // Interrupts the blocking receive on the connection's thread.
             socket.Shutdown(SocketShutdown.Both);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)

@@ -19,7 +19,7 @@ public abstract class Transport : IDisposable
 
     public abstract EndPoint? RemoteEndPoint { get; }
 
-    /// <summary>Bytes that the layer below has taken so far. Grows while a long send makes progress. Readable from any thread.</summary>
+    /// <summary>Bytes that the layer below has accepted so far. Grows while a long send makes progress. Readable from any thread.</summary>
     public long BytesSent => Volatile.Read(ref _bytesSent);
 
     /// <summary>Whether <see cref="ReceiveAsync"/> blocks the calling thread, which must then serve this connection alone.</summary>
@@ -48,7 +48,7 @@ public abstract class Transport : IDisposable
     public abstract void Dispose();
 
     /// <summary>
-    /// Sends some last bytes as they are, and waits until the peer has closed the connection or sent a good deal more. Closing at once, with bytes unread, would
+    /// Sends a final message unchanged, and waits until the peer has closed the connection or sent a good deal more. Closing at once, with bytes unread, would
     /// reset the connection, and the peer might never see these. The caller limits the time.
     /// </summary>
     internal virtual async Task TurnAwayAsync(ReadOnlyMemory<byte> lastWords)

@@ -33,10 +33,10 @@ public static class JavaProperties
         return properties;
     }
 
-    /// <summary>Lines without comments, blank lines and continuations, each with the number of the line that it begins on.</summary>
+    /// <summary>Returns the logical lines, with comments and blank lines removed and continuations joined, each with its starting line number.</summary>
     private static IEnumerable<(int Number, string Line)> LogicalLines(string text)
     {
-        // Java knows these three ends of lines; .NET's own readers also break at others, such as a form feed, which is a blank here.
+        // Java recognizes only these three line endings. .NET's own readers also break at others, such as a form feed, which is white space here.
         string[] lines = text.Split(["\r\n", "\n", "\r"], StringSplitOptions.None);
         StringBuilder continued = new();
         int first = 0;

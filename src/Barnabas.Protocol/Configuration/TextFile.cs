@@ -7,8 +7,8 @@ namespace Barnabas.Protocol.Configuration;
 internal static class TextFile
 {
     /// <summary>
-    /// A byte-order mark names the encoding (UTF-8, UTF-16 or UTF-32). Without one the text is UTF-8, but for lines that are not valid UTF-8: those are ISO-8859-1. One
-    /// byte of another encoding, in a comment for example, thus does not change what the rest says.
+    /// A byte-order mark names the encoding (UTF-8, UTF-16 or UTF-32). Without one the text is UTF-8, except for lines that are not valid UTF-8: those are
+    /// ISO-8859-1. So one byte in another encoding, in a comment for example, does not change how the rest is read.
     /// </summary>
     public static string Decode(ReadOnlySpan<byte> file)
     {
@@ -36,7 +36,7 @@ internal static class TextFile
 
     private static Encoding? MarkedEncoding(ReadOnlySpan<byte> file)
     {
-        // The mark of UTF-32 begins with that of UTF-16, so it is looked for first.
+        // The UTF-32 mark begins with the UTF-16 mark, so it is checked first.
         foreach (Encoding encoding in (ReadOnlySpan<Encoding>)[Encoding.UTF8, Encoding.UTF32, Encoding.Unicode, Encoding.BigEndianUnicode])
         {
             if (file.StartsWith(encoding.Preamble))

@@ -147,7 +147,7 @@ public static class ErrorTable
     /// <summary>All codes in ascending order, from -1 and without gaps.</summary>
     public static IReadOnlyList<ErrorFacts> All => Facts;
 
-    /// <summary>The details of <paramref name="code"/>. A code that only newer servers know has those of an unknown server error.</summary>
+    /// <summary>The details of <paramref name="code"/>. A code that only newer servers know gets the details of an unknown server error.</summary>
     public static ErrorFacts Get(ErrorCode code)
     {
         int index = (int)code - FirstCode;

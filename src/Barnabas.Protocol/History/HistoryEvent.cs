@@ -15,9 +15,9 @@ internal sealed record HistoryEvent(long TimeMs, int NodeId, string Text)
     /// <summary>The partition concerned, or -1.</summary>
     public int Partition { get; init; } = -1;
 
-    /// <summary>How many events of this sort came in a row. The text is that of the last.</summary>
+    /// <summary>How many events of this kind occurred in a row. The text is that of the last.</summary>
     public long Count { get; init; } = 1;
 
-    /// <summary>Where a controller's decision is in the metadata log, which identifies it on every broker; otherwise -1.</summary>
+    /// <summary>The metadata log offset of a controller's decision, which identifies it on every broker; otherwise -1.</summary>
     public long MetadataOffset { get; init; } = -1;
 }

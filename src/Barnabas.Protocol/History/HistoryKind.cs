@@ -1,6 +1,6 @@
 namespace Barnabas.Protocol.History;
 
-/// <summary>The kinds of things whose last events brokers remember, numbered as on the wire.</summary>
+/// <summary>The kinds of resources whose recent events brokers keep, numbered as on the wire.</summary>
 internal enum HistoryKind : sbyte
 {
     /// <summary>A topic and its partitions.</summary>

@@ -4,8 +4,8 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.History;
 
 /// <summary>
-/// Asks a broker for the last events of something, in the whole cluster. It travels as a tagged field of DescribeCluster, which Apache Kafka ignores.
-/// Later releases may append to the field. Immutable.
+/// Asks a broker for a resource's recent events across the whole cluster. It travels as a tagged field of DescribeCluster, which Apache Kafka ignores. Later
+/// releases may append to the field. Immutable.
 /// </summary>
 /// <param name="Kind">What the name stands for.</param>
 /// <param name="Name">A topic, group id, producer id or transactional id.</param>
@@ -15,7 +15,7 @@ internal sealed record HistoryQuery(HistoryKind Kind, string Name, int Partition
     /// <summary>Far above the tags of Apache Kafka, which count from 0.</summary>
     public const int Tag = 0xBA4A;
 
-    /// <summary>Set between brokers: the receiver answers for itself and asks nobody else.</summary>
+    /// <summary>Set between brokers: the receiver returns only its own events, and does not query other brokers.</summary>
     public bool IsLocal { get; init; }
 
     /// <summary>Returns the query in a request, or null if it has none.</summary>

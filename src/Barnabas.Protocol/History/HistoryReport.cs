@@ -4,15 +4,15 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.History;
 
-/// <summary>The answer to a <see cref="HistoryQuery"/>. Later releases may append to its field. Immutable.</summary>
+/// <summary>The response to a <see cref="HistoryQuery"/>. Later releases may append to its field. Immutable.</summary>
 /// <param name="Error">Why the query was refused.</param>
 /// <param name="Events">Oldest first.</param>
-/// <param name="UnknownNodes">The brokers whose events are missing, because they did not answer or keep none.</param>
+/// <param name="UnknownNodes">The brokers whose events are missing, because they did not respond or keep none.</param>
 internal sealed record HistoryReport(ErrorCode Error, IReadOnlyList<HistoryEvent> Events, IReadOnlyList<int> UnknownNodes)
 {
     private const int SmallestEvent = 34;
 
-    /// <summary>Returns the report in a response, or null if the broker does not know such queries.</summary>
+    /// <summary>Returns the report in a response, or null if the broker does not support such queries.</summary>
     /// <exception cref="ProtocolException">The field is malformed.</exception>
     public static HistoryReport? Of(DescribeClusterResponse response)
     {

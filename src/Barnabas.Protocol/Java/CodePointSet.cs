@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Barnabas.Protocol.Java;
 
-/// <summary>A set of Unicode code points, as sorted ranges that do not touch. Immutable.</summary>
+/// <summary>A set of Unicode code points, as sorted ranges that neither overlap nor adjoin. Immutable.</summary>
 internal sealed class CodePointSet
 {
     public const int Last = 0x10FFFF;

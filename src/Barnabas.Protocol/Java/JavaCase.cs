@@ -36,7 +36,7 @@ internal static partial class JavaCase
     public static string ToLower(string text) =>
         (text.Contains('Σ') ? Word().Replace(text, WithFinalSigma) : text).Replace("\u0130", "i\u0307", StringComparison.Ordinal).ToLowerInvariant();
 
-    /// <summary>A sigma has another form if it is the last letter of a word, but not the only one.</summary>
+    /// <summary>A sigma has a different form if it is the last letter of a word, but not the only one.</summary>
     private static string WithFinalSigma(Match word) =>
         word.Value.LastIndexOf('Σ') is var sigma and > 0 && HasCase(word.Value[..sigma]) && !HasCase(word.Value[(sigma + 1)..])
         ? $"{word.ValueSpan[..sigma]}ς{word.ValueSpan[(sigma + 1)..]}"

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Barnabas.Protocol.Java;
 
 /// <summary>
-/// A regular expression with the meaning that it has in Java 17. It gives Java's result or throws; it never gives another result. Unicode's categories come
-/// from .NET's tables, which know more recent characters. Thread-safe.
+/// A regular expression with the meaning that it has in Java 17. It gives Java's result or throws; it never gives a different result. Unicode's categories come
+/// from .NET's tables, which include more recent characters. Thread-safe.
 /// </summary>
 internal sealed class JavaPattern
 {

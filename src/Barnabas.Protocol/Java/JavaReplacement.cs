@@ -2,13 +2,15 @@ using System.Text.RegularExpressions;
 
 namespace Barnabas.Protocol.Java;
 
-/// <summary>A replacement string of Java: <c>$1</c> and <c>${name}</c> refer to groups, and a backslash escapes any character. Immutable.</summary>
+/// <summary>A Java replacement string: <c>$1</c> and <c>${name}</c> refer to groups, and a backslash escapes any character. Immutable.</summary>
 internal sealed class JavaReplacement
 {
     /// <summary>Each is a group's number, or a literal character if the number is null.</summary>
     private readonly List<(int? Group, char Literal)> _parts = [];
 
-    /// <exception cref="FormatException">Java would fail on every match, or a group may have another value there. The message starts with "it has".</exception>
+    /// <exception cref="FormatException">
+    /// Java would fail on every match, or a group may have a different value in Java. The message starts with "it has".
+    /// </exception>
     public JavaReplacement(string text, JavaPattern pattern)
     {
         for (int i = 0; i < text.Length;)

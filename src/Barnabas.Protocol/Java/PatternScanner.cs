@@ -4,7 +4,7 @@ using System.Text;
 namespace Barnabas.Protocol.Java;
 
 /// <summary>
-/// A cursor in one of Java's regular expressions, which also reads everything that stands for a single character: literals, escapes and classes. Used once.
+/// A cursor in a Java regular expression, which also reads everything that stands for a single character: literals, escapes and classes. Used once.
 /// </summary>
 internal sealed class PatternScanner(string pattern)
 {
@@ -32,7 +32,7 @@ internal sealed class PatternScanner(string pattern)
         return isNext;
     }
 
-    /// <summary>Reads characters while they meet the condition, up to a number.</summary>
+    /// <summary>Reads characters while they meet the condition, up to a maximum count.</summary>
     public string Take(Func<char, bool> condition, int most = int.MaxValue)
     {
         int start = _position;
@@ -81,7 +81,7 @@ internal sealed class PatternScanner(string pattern)
         CodePointSet result = CodePointSet.Union(members);
         while (Skip("&&"))
         {
-            // Java ends the operand after its nested classes, unless other members follow. These then take every later "&&" for themselves.
+            // Java ends the operand after its nested classes, unless other members follow. Every later "&&" then applies to those members.
             List<CodePointSet> operand = [];
             while (Rest is not [']' or '&', ..])
             {

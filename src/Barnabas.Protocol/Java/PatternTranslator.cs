@@ -4,7 +4,7 @@ using static Barnabas.Protocol.Java.PatternScanner;
 namespace Barnabas.Protocol.Java;
 
 /// <summary>
-/// Rewrites a regular expression of Java 17 as one of .NET with the same matches and group numbers. The result depends on none of .NET's options or shorthands,
+/// Rewrites a Java 17 regular expression as a .NET one with the same matches and group numbers. The result depends on none of .NET's options or shorthands,
 /// because nearly all of them mean something else there. A construct without an exact equivalent is refused. Used once.
 /// </summary>
 internal sealed class PatternTranslator
@@ -266,7 +266,7 @@ internal sealed class PatternTranslator
         item.Capture?.IsFixedLoop = isLoop && item.IsFixed;
         string count = max == Unbounded ? $"{{{min},}}" : $"{{{min},{max}}}";
 
-        // In a possessive loop, Java does not even return to an earlier round to reach the minimum.
+        // In a possessive loop, Java does not even return to an earlier iteration to reach the minimum.
         string text = isPossessive ? $"(?>(?>{item.Text}{Barrier}){count}{Barrier})" : $"{item.Text}{count}{(isLazy ? "?" : "")}";
         return new(text, min == 0 || item.CanBeEmpty, item.IsFixed && min == max);
     }
@@ -274,7 +274,7 @@ internal sealed class PatternTranslator
     /// <summary>A translated part of the pattern.</summary>
     /// <param name="Text">In .NET's syntax.</param>
     /// <param name="CanBeEmpty">It may match without consuming a character.</param>
-    /// <param name="IsFixed">It has neither alternatives nor variable counts. Java repeats such a group in another way.</param>
+    /// <param name="IsFixed">It has neither alternatives nor variable counts. Java repeats such a group differently.</param>
     /// <param name="IsGroup">It is in parentheses.</param>
     /// <param name="Capture">Its own capture, if it is a capturing group.</param>
     private sealed record Fragment(string Text, bool CanBeEmpty, bool IsFixed, bool IsGroup = false, CaptureGroup? Capture = null);

@@ -21,7 +21,7 @@ public abstract class FileRegionSource : RecordsSource, IDisposable
     /// <exception cref="IOException">The disk failed.</exception>
     public abstract int Read(int offset, Span<byte> destination);
 
-    /// <summary>Like <see cref="Read"/>, but never waits for the disk: false if it would have to, and then <see cref="PrepareAsync"/> is next.</summary>
+    /// <summary>Like <see cref="Read"/>, but never waits for the disk. Returns false if it would have to; call <see cref="PrepareAsync"/> then.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public virtual bool TryRead(int offset, Span<byte> destination, out int read)
     {
@@ -30,8 +30,8 @@ public abstract class FileRegionSource : RecordsSource, IDisposable
     }
 
     /// <summary>
-    /// Gives how many bytes from <paramref name="offset"/> on can be sent without waiting for the disk, at least one: at once if they are in memory, otherwise when
-    /// they have been brought there, by a thread that may wait.
+    /// Returns the number of bytes from <paramref name="offset"/> that can be sent without waiting for the disk, at least one. Completes immediately if they
+    /// are in memory, otherwise after a thread that may block has loaded them.
     /// </summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public virtual ValueTask<int> PrepareAsync(int offset) => new(Length - offset);

@@ -11,6 +11,6 @@ public class InvalidRecordsException : Exception
     public InvalidRecordsException(string message, ErrorCode errorCode = ErrorCode.InvalidRecord, Exception? innerException = null)
         : base(message, innerException) => ErrorCode = errorCode;
 
-    /// <summary>The error code with which to answer.</summary>
+    /// <summary>The error code to respond with.</summary>
     public ErrorCode ErrorCode { get; }
 }

@@ -29,7 +29,7 @@ public static class Varint
         return i;
     }
 
-    /// <summary>Reads at <paramref name="position"/> and advances it. Returns false if the bytes end or the number has more than five.</summary>
+    /// <summary>Reads at <paramref name="position"/> and advances it. Returns false if the bytes end or the number has more than five bytes.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, ref int position, out int value)
     {
         if ((uint)position < (uint)bytes.Length && bytes[position] < 0x80)
@@ -45,7 +45,7 @@ public static class Varint
         return whole;
     }
 
-    /// <summary>Reads at <paramref name="position"/> and advances it. Returns false if the bytes end or the number has more than ten.</summary>
+    /// <summary>Reads at <paramref name="position"/> and advances it. Returns false if the bytes end or the number has more than ten bytes.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, ref int position, out long value)
     {
         bool whole = TryRead(bytes, ref position, MaxBytes64, out ulong zigzag);

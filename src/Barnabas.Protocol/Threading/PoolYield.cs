@@ -3,8 +3,8 @@ using System.Threading.Tasks.Sources;
 namespace Barnabas.Threading;
 
 /// <summary>
-/// A wait that is never over before somebody waits for it, however long the caller takes. So the rest of an asynchronous method always runs on the thread pool,
-/// never within the call, which may hold a lock. Await it at once; it cannot become a <see cref="Task"/>. Stateless.
+/// An awaitable that never completes before it is awaited, however long the caller takes. So the rest of an async method always runs on the thread pool, never
+/// inline in the caller, which may hold a lock. Await it immediately; it cannot be converted to a <see cref="Task"/>. Stateless.
 /// </summary>
 internal sealed class PoolYield : IValueTaskSource
 {
@@ -17,6 +17,6 @@ internal sealed class PoolYield : IValueTaskSource
 
     public void GetResult(short token)
     {
-        // There is none.
+        // There is no result.
     }
 }

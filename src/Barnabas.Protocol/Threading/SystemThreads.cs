@@ -1,6 +1,6 @@
 namespace Barnabas.Threading;
 
-/// <summary>The runtime's thread pool, and dedicated threads for what waits for disks.</summary>
+/// <summary>The runtime's thread pool, and dedicated threads for work that blocks on disks.</summary>
 internal sealed class SystemThreads : Threads
 {
     public override void Post(Action work) => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false);

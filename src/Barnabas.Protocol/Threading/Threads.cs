@@ -1,15 +1,15 @@
 namespace Barnabas.Threading;
 
 /// <summary>
-/// Starts everything that runs beside the caller: loops, work that waits for a disk, and the code that awaits a <see cref="Completion"/>. Injected like the clock,
-/// so that a simulation can run whole brokers on one thread and decide what comes next. Thread-safe.
+/// Starts everything that runs concurrently with the caller: loops, work that waits for a disk, and the code that awaits a <see cref="Completion"/>. Injected
+/// like the clock, so that a simulation can run whole brokers on one thread and decide what runs next. Thread-safe.
 /// </summary>
 internal abstract class Threads
 {
-    /// <summary>The threads of the machine.</summary>
+    /// <summary>The real threads, as opposed to a simulation's.</summary>
     public static Threads System { get; } = new SystemThreads();
 
-    /// <summary>Where completions go if the code that awaits them must not continue on the runtime's thread pool; null if it may.</summary>
+    /// <summary>The scheduler for completions if the code that awaits them must not continue on the runtime's thread pool; null if it may.</summary>
     public virtual Action<Action>? Completions => null;
 
     /// <summary>Runs short work soon, but not within this call. The work must catch its exceptions: one that escapes stops the process.</summary>
@@ -17,11 +17,11 @@ internal abstract class Threads
 
     /// <summary>Returns a queue for work that may wait for a disk. The work must catch its exceptions: one that escapes stops the process.</summary>
     /// <param name="name">The name of its threads in debuggers and <c>top</c>.</param>
-    /// <param name="limit">How many threads there may be. Called for each piece of work, so that the limit can change.</param>
+    /// <param name="limit">Returns the maximum number of threads. Called for each piece of work, so that the limit can change.</param>
     public abstract Action<Action> Pool(string name, Func<int> limit);
 
     /// <summary>
-    /// Runs a loop on a thread of its own, which may wait for a disk. To wait for anything else, the loop yields a task, and goes on when that has completed. The
+    /// Runs a loop on a thread of its own, which may wait for a disk. To wait for anything else, the loop yields a task, and resumes when it completes. The
     /// returned task fails if the loop or one of these tasks does.
     /// </summary>
     public abstract Task Run(string name, IEnumerable<Task> loop);
@@ -30,25 +30,25 @@ internal abstract class Threads
     /// <exception cref="AggregateException">The work failed for some of the items.</exception>
     public abstract void ForEach<T>(IEnumerable<T> items, int limit, Action<T> work);
 
-    /// <summary>Lets other work go first.</summary>
+    /// <summary>Lets other work run first.</summary>
     public abstract ValueTask Yield();
 
-    /// <summary>Completes after a time, or is cancelled before.</summary>
+    /// <summary>Completes after a delay, unless it is cancelled first.</summary>
     public abstract Task Delay(TimeSpan delay, TimeProvider time, CancellationToken cancellation);
 
     /// <summary>Cancels a source without running its callbacks within this call. Completes when they have run.</summary>
     public abstract Task CancelAsync(CancellationTokenSource source);
 
     /// <summary>
-    /// Returns a task for one more caller that awaits the same one. If several callers await a task, the runtime continues only the first within the call that
-    /// completes it, and the others on its thread pool, where a simulation cannot have them.
+    /// Returns a separate task for each additional caller that awaits the same task. If several callers await a task, the runtime continues only the first
+    /// within the call that completes it, and the others on its thread pool, where a simulation cannot control them.
     /// </summary>
     public virtual Task<T> Share<T>(Task<T> task) => task;
 
     /// <inheritdoc cref="Share{T}(Task{T})"/>
     public virtual Task Share(Task task) => task;
 
-    /// <summary>Runs work that takes long, or waits for a disk, on a thread of its own.</summary>
+    /// <summary>Runs slow or disk-bound work on a dedicated thread.</summary>
     public Task Run(string name, Action work)
     {
         return Run(name, Once());
@@ -60,7 +60,7 @@ internal abstract class Threads
         }
     }
 
-    /// <summary>Runs asynchronous work beside the caller.</summary>
+    /// <summary>Runs asynchronous work in the background.</summary>
     public async Task Run(Func<Task> work)
     {
         await Yield().ConfigureAwait(false);

@@ -4,7 +4,7 @@ namespace Barnabas.Threading;
 
 /// <summary>
 /// Threads for work that may wait for the disk, so that it blocks neither the network threads nor the thread pool. Started on demand, at most
-/// <paramref name="limit"/> at a time, and ended after some seconds without work. Work is queued while all threads are busy. Thread-safe.
+/// <paramref name="limit"/> at a time, and stopped after a few seconds without work. Work is queued while all threads are busy. Thread-safe.
 /// </summary>
 /// <param name="name">The name of the threads in debuggers and <c>top</c>.</param>
 /// <param name="limit">Called for each piece of work, so that the limit can change.</param>
@@ -48,7 +48,7 @@ internal sealed class WorkerThreads(string name, Func<int> limit)
         }
         catch (Exception failure) when (failure is OutOfMemoryException or ThreadStartException)
         {
-            // The process is at its limit of threads. The work is queued and the thread is counted, so one from the pool has to stand in.
+            // The process is at its thread limit. The work is queued and the thread is counted, so one from the pool has to stand in.
             ThreadPool.UnsafeQueueUserWorkItem(static threads => threads.Work(), this, preferLocal: false);
         }
     }
@@ -61,7 +61,7 @@ internal sealed class WorkerThreads(string name, Func<int> limit)
         }
     }
 
-    /// <summary>Takes the next piece of work. Returns false if this thread must end.</summary>
+    /// <summary>Takes the next piece of work. Returns false if this thread must exit.</summary>
     private bool TryTake([NotNullWhen(true)] out Action? work)
     {
         lock (_work)

@@ -6,7 +6,7 @@ internal enum LongStrings
     /// <summary>Throws. For requests and new records.</summary>
     Refuse,
 
-    /// <summary>Writes <see cref="StringLimit.Shorten"/> of it. For responses, which must arrive even if an error message repeats long input.</summary>
+    /// <summary>Truncates it with <see cref="StringLimit.Shorten"/>. For responses, which must arrive even if an error message repeats long input.</summary>
     Shorten,
 
     /// <summary>Writes it whole if the version is flexible. For metadata that earlier releases stored, which snapshots must preserve.</summary>

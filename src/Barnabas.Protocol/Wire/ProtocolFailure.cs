@@ -15,7 +15,7 @@ public enum ProtocolFailure
     /// <summary>The message is not defined in this version.</summary>
     UnknownVersion,
 
-    /// <summary>The message ended before its bytes did.</summary>
+    /// <summary>Bytes remain after the end of the message.</summary>
     TrailingBytes,
 
     /// <summary>A field is null that must not be null in this version.</summary>

@@ -18,8 +18,8 @@ internal static class StringLimit
     public static bool IsExceededBy([NotNullWhen(true)] string? text) => text is { Length: > MaxBytes / MaxBytesPerChar } && Encoding.UTF8.GetByteCount(text) > MaxBytes;
 
     /// <summary>
-    /// Replaces the middle of a string that exceeds the limit by its size and checksum. The result identifies the string, so an operator can use it to name what
-    /// a request cannot hold. A string within the limit is returned unchanged.
+    /// Replaces the middle of a string that exceeds the limit with its size and checksum. The result identifies the string, so an operator can use it to name
+    /// what a request cannot hold. A string within the limit is returned unchanged.
     /// </summary>
     public static string Shorten(string text)
     {

@@ -2,10 +2,10 @@ using Barnabas.Network.Security;
 
 namespace Barnabas.Network.Sasl.Jaas;
 
-/// <summary>One login module with its options. Not a record, because the options hold passwords. Immutable.</summary>
-/// <param name="module">The Java class.</param>
-/// <param name="options">The options by name.</param>
-/// <param name="source">The key or file that holds the entry, for messages.</param>
+/// <summary>
+/// One login module with its options. Not a record, because the options hold passwords. Immutable. <paramref name="module"/> is the Java class, and
+/// <paramref name="source"/> is the key or file that holds the entry, for messages.
+/// </summary>
 internal sealed class JaasEntry(string module, IReadOnlyDictionary<string, string> options, string source)
 {
     public string Module { get; } = module;

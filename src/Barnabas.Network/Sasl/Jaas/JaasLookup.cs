@@ -10,11 +10,11 @@ internal static class JaasLookup
     private const string Allowed = "org.apache.kafka.allowed.login.modules";
     private const string Disallowed = "org.apache.kafka.disallowed.login.modules";
 
-    /// <summary>Returns null if there is neither a text nor a file with one of the sections.</summary>
+    /// <summary>Returns null if there is neither a configured value nor a file with one of the sections.</summary>
     /// <param name="mechanism">One of <see cref="SaslMechanisms"/>.</param>
     /// <param name="key">The configuration key.</param>
     /// <param name="text">Its value, if it is set.</param>
-    /// <param name="properties">Name the file, and limit the modules.</param>
+    /// <param name="properties">The system properties that name the file and restrict the modules.</param>
     /// <param name="sections">The sections of the file to try, in order.</param>
     /// <exception cref="SettingException">The text or file is malformed, or has no module for the mechanism.</exception>
     public static JaasEntry? Find(string mechanism, string key, string? text, SystemProperties properties, params string[] sections)
@@ -35,7 +35,7 @@ internal static class JaasLookup
     /// <summary>
     /// Returns the entry in the text, else those of the first section that the file has, else none. The parameters are those of <see cref="Find"/>.
     /// </summary>
-    /// <exception cref="SettingException">The text or file is malformed, or names a module that is ruled out.</exception>
+    /// <exception cref="SettingException">The text or file is malformed, or names a module that is disallowed.</exception>
     public static List<JaasEntry> FindAll(string key, string? text, SystemProperties properties, params string[] sections)
     {
         List<JaasEntry> entries = string.IsNullOrWhiteSpace(text) ? InFile(properties, sections) ?? [] : [JaasParser.ParseProperty(text, key)];

@@ -85,7 +85,7 @@ internal sealed class JaasScanner(string text, string source)
             _position++;
         }
 
-        // Java would drop the rest of the line without a word, and so cut a password or a path short.
+        // Java would drop the rest of the line silently, truncating a password or a path.
         return text.AsSpan(_position) is ['/', not ('/' or '*'), ..] ? throw Error("a value contains a slash: put it in double quotes") : text[start.._position];
     }
 

@@ -88,6 +88,6 @@ internal sealed class KerberosLogin : SaslLogin
         }
     }
 
-    /// <summary>Once the settings have worked, a failure is probably an outage of the KDC, and worth another attempt.</summary>
+    /// <summary>Once the settings have worked, a failure is probably a KDC outage, and worth another attempt.</summary>
     private Exception NoTicket(string message) => _hasHadTicket ? new IOException(message) : new SaslException(message);
 }

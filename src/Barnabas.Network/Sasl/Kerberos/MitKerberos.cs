@@ -5,7 +5,7 @@ using Barnabas.Network.Security;
 namespace Barnabas.Network.Sasl.Kerberos;
 
 /// <summary>
-/// Tells MIT Kerberos, which .NET uses on Linux, which keytab and ticket cache to take. .NET has no way to do that: it knows only the default credentials of
+/// Tells MIT Kerberos, which .NET uses on Linux, which keytab and ticket cache to use. .NET has no way to do that: it supports only the default credentials of
 /// the process. Thread-safe.
 /// </summary>
 internal static unsafe partial class MitKerberos
@@ -27,7 +27,7 @@ internal static unsafe partial class MitKerberos
 
     public static bool IsInstalled => OperatingSystem.IsLinux() && NativeLibrary.TryLoad(Library, out _);
 
-    /// <summary>Names krb5.conf for the whole process. Variables that are set through .NET do not reach native code.</summary>
+    /// <summary>Sets the path of krb5.conf for the whole process. Variables that are set through .NET do not reach native code.</summary>
     public static void UseConfiguration(string path) => _ = SetVariable("KRB5_CONFIG", path, overwrite: 1);
 
     /// <summary>Returns <c>default_realm</c> of krb5.conf; null if it has none.</summary>
@@ -50,10 +50,10 @@ internal static unsafe partial class MitKerberos
         return realm;
     }
 
-    /// <summary>Names the keytab with which the whole process accepts logins.</summary>
+    /// <summary>Sets the keytab with which the whole process accepts logins.</summary>
     public static void AcceptWith(string keytab) => _ = RegisterAcceptor(keytab);
 
-    /// <summary>Names the ticket cache of the calling thread; null restores the default.</summary>
+    /// <summary>Sets the ticket cache of the calling thread; null restores the default.</summary>
     public static void UseCache(string? cache) => _ = SetCacheName(out _, cache, 0);
 
     /// <summary>Gets a ticket-granting ticket from the KDC unless the cache has a fresh one. Returns the reason if that fails, else null.</summary>
@@ -65,8 +65,8 @@ internal static unsafe partial class MitKerberos
     }
 
     /// <summary>
-    /// Checks that a client's first message has a ticket for the service of a principal, on any host. .NET accepts a ticket for every key in the keytab, and does
-    /// not tell which one it took. Returns the reason if the check fails, else null.
+    /// Checks that a client's first message has a ticket for the service of a principal, on any host. .NET accepts a ticket for every key in the keytab, and
+    /// does not report which one it used. Returns the reason if the check fails, else null.
     /// </summary>
     public static string? CheckTicket(ReadOnlySpan<byte> message, string principal)
     {
@@ -89,7 +89,9 @@ internal static unsafe partial class MitKerberos
         }
     }
 
-    /// <summary>Gets a credential, which the caller releases. An empty type means the name of a principal; the settings are keys and values in turn.</summary>
+    /// <summary>
+    /// Gets a credential, which the caller releases. An empty type means the name of a principal; the settings are keys and values alternating.
+    /// </summary>
     private static bool TryAcquire(string owner, ReadOnlySpan<byte> nameType, int usage, string[] settings, out nint credential, out uint minor)
     {
         byte[] nameBytes = Encoding.UTF8.GetBytes(owner);
@@ -103,7 +105,7 @@ internal static unsafe partial class MitKerberos
             {
                 Counted type = new((uint)nameType.Length, (nint)typeBytes);
                 Counted mechanism = new((uint)KerberosV5.Length, (nint)kerberos);
-                // Asking for the lifetime makes a client's library contact the KDC now.
+                // Requesting the lifetime makes a client's library contact the KDC now.
                 return ImportName(out minor, new((nuint)nameBytes.Length, (nint)nameText), nameType.IsEmpty ? null : &type, out name) == 0
                     && AcquireFrom(out minor, name, uint.MaxValue, new(1, (nint)(&mechanism)), usage, new((uint)pairs.Length / 2, (nint)store), out credential, 0, out _) == 0;
             }

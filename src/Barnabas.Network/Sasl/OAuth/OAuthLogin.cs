@@ -10,7 +10,7 @@ internal sealed class OAuthLogin(SaslSettings settings, Func<CancellationToken, 
 {
     private const char Separator = '\u0001';
 
-    /// <summary>The age from which a refused token is replaced, so that a client with wrong settings does not flood its identity provider.</summary>
+    /// <summary>The minimum age at which a rejected token is replaced, so that a client with wrong settings does not flood its identity provider.</summary>
     private static readonly TimeSpan ShortestUse = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
@@ -34,7 +34,7 @@ internal sealed class OAuthLogin(SaslSettings settings, Func<CancellationToken, 
         if (complaint.Length > 0)
         {
             _refused = token;
-            // The broker reports the failure once its complaint is acknowledged.
+            // The broker reports the failure once its error challenge is acknowledged.
             await channel.ExchangeAsync([(byte)Separator]).ConfigureAwait(false);
             throw new SaslException($"{channel.Host} refused the token: {Remedy}.");
         }
@@ -47,7 +47,7 @@ internal sealed class OAuthLogin(SaslSettings settings, Func<CancellationToken, 
         {
             DateTimeOffset now = Settings.Time.GetUtcNow();
             long nowMs = Settings.Time.MonotonicMs;
-            // The wall clock may have been set back, and the monotonic one may stand still while the machine sleeps.
+            // The wall clock may have been set back, and the monotonic one may stop while the machine sleeps.
             var age = TimeSpan.FromMilliseconds(Math.Max((now - _obtainedAt).TotalMilliseconds, nowMs - _obtainedMs));
             if (_token is not { ExpiresAt: { } end } || age >= (end - _obtainedAt) * _refreshFactor || (_token == _refused && age >= ShortestUse))
             {

@@ -38,7 +38,7 @@ internal sealed class ProviderEndpoint
 
     public bool IsFile => _url.IsFile;
 
-    /// <exception cref="IOException">The content cannot be had.</exception>
+    /// <exception cref="IOException">The content cannot be retrieved.</exception>
     public async Task<byte[]> GetAsync(CancellationToken cancellation)
     {
         if (IsFile)
@@ -61,7 +61,7 @@ internal sealed class ProviderEndpoint
     /// <exception cref="IOException">There is no response.</exception>
     public async Task<(HttpStatusCode Status, byte[] Body)> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
-        // Requests are minutes or hours apart, so there is no connection worth keeping. Redirects could lead past the list of allowed URLs.
+        // Requests are minutes or hours apart, so there is no connection worth keeping. Redirects could bypass the list of allowed URLs.
         SocketsHttpHandler handler = new() { ConnectTimeout = _connectTimeout, AllowAutoRedirect = false };
         string? fault = null;
         if (_tls is var (tls, trust))

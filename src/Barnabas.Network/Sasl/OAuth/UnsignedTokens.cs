@@ -7,7 +7,7 @@ using Barnabas.Network.Security;
 
 namespace Barnabas.Network.Sasl.OAuth;
 
-/// <summary>Makes the unsigned tokens that Kafka uses for development, from the <c>unsecuredLogin…</c> options of a JAAS entry. Immutable.</summary>
+/// <summary>Creates the unsigned tokens that Kafka uses for development, from the <c>unsecuredLogin…</c> options of a JAAS entry. Immutable.</summary>
 internal sealed class UnsignedTokens
 {
     private const string Lifetime = "unsecuredLoginLifetimeSeconds";

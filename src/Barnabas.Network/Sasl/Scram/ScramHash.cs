@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Barnabas.Network.Sasl.Scram;
 
-/// <summary>The arithmetic of SCRAM (RFC 5802) for one hash function. Like Kafka, it takes passwords as UTF-8, without SASLprep. Immutable.</summary>
+/// <summary>The cryptography of SCRAM (RFC 5802) for one hash function. Like Kafka, it takes passwords as UTF-8, without SASLprep. Immutable.</summary>
 internal sealed class ScramHash
 {
     public const int FewestIterations = 4096;

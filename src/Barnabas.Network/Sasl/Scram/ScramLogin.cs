@@ -15,7 +15,7 @@ internal sealed class ScramLogin(SaslSettings settings) : SaslLogin(settings)
     private readonly string _password = settings.Jaas.Require("password");
     private readonly bool _isToken = settings.Jaas.IsTrue("tokenauth");
 
-    /// <summary>All brokers name the same salt, so the password is hashed once, not for each connection.</summary>
+    /// <summary>All brokers send the same salt, so the password is hashed once, not for each connection.</summary>
     private volatile Salted? _last;
 
     public Func<string> Nonces { get; init; } = ScramHash.NewNonce;

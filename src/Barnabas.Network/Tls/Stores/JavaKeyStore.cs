@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Barnabas.Network.Tls.Stores;
 
-/// <summary>Reads Java's own store format, JKS, which .NET does not know. The format dictates SHA-1. Stateless.</summary>
+/// <summary>Reads Java's own store format, JKS, which .NET does not support. The format dictates SHA-1. Stateless.</summary>
 internal static class JavaKeyStore
 {
     private const int KeyTag = 1, CertificateTag = 2;
@@ -54,7 +54,9 @@ internal static class JavaKeyStore
     public static bool IsSealedWith(ReadOnlySpan<byte> store, string password) =>
         store.EndsWith(Digest(password, [.. "Mighty Aphrodite"u8, .. store[..^DigestSize]]));
 
-    /// <summary>Returns a key as PKCS#8; null if the password is wrong. Stored are a salt, the key XOR a chain of digests, and a digest of the key.</summary>
+    /// <summary>
+    /// Returns a key as PKCS#8; null if the password is wrong. The entry holds a salt, the key XOR a chain of digests, and a digest of the key.
+    /// </summary>
     /// <exception cref="AsnContentException">The entry is damaged.</exception>
     public static byte[]? Unprotect(byte[] protectedKey, string password)
     {

@@ -5,7 +5,7 @@ using System.Text;
 namespace Barnabas.Network.Tls.Stores;
 
 /// <summary>
-/// The password-based encryption of PKCS#8 and PKCS#12 (RFC 8018, RFC 7292). .NET decrypts both, but shows neither the attributes of a store's entries nor
+/// The password-based encryption of PKCS#8 and PKCS#12 (RFC 8018, RFC 7292). .NET decrypts both, but exposes neither the attributes of a store's entries nor
 /// why it could not read a key. The formats dictate the old algorithms. Stateless.
 /// </summary>
 internal static class PasswordEncryption
@@ -37,7 +37,7 @@ internal static class PasswordEncryption
             }
             catch (CryptographicException)
             {
-                // The padding is all that tells a wrong password.
+                // Bad padding is the only sign of a wrong password.
                 return null;
             }
         }

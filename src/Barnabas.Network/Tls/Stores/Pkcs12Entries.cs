@@ -2,7 +2,7 @@ using System.Formats.Asn1;
 
 namespace Barnabas.Network.Tls.Stores;
 
-/// <summary>Tells the entries of a PKCS12 store, as Java sees them, from the certificates that only complete a key's chain. Stateless.</summary>
+/// <summary>Distinguishes the entries of a PKCS12 store, as Java sees them, from the certificates that only complete a key's chain. Stateless.</summary>
 internal static class Pkcs12Entries
 {
     private const string EncryptedData = "1.2.840.113549.1.7.6";

@@ -6,8 +6,8 @@ using Barnabas.Network.Security;
 namespace Barnabas.Network.Tls.Stores;
 
 /// <summary>
-/// A key store or trust store: JKS, PKCS12, PEM, or one certificate in DER. The content tells the format, because <c>ssl.keystore.type</c> is often left at
-/// JKS for other files. Every method reports mistakes as a <see cref="SettingException"/>. Immutable.
+/// A key store or trust store: JKS, PKCS12, PEM, or one certificate in DER. The content determines the format, because <c>ssl.keystore.type</c> is often left
+/// at JKS for other files. Every method reports mistakes as a <see cref="SettingException"/>. Immutable.
 /// </summary>
 internal sealed class Store
 {
@@ -31,7 +31,7 @@ internal sealed class Store
     /// <summary>PKCS12 begins with its version, a certificate with a further sequence.</summary>
     private bool IsPkcs12 => _pem is null && _bytes is [0x30, ..] && new AsnReader(_bytes, AsnEncodingRules.BER).ReadSequence().PeekTag() == Asn1Tag.Integer;
 
-    /// <summary>Opens what a key holds or names.</summary>
+    /// <summary>Opens the store that a configuration key contains or points to.</summary>
     public static Store Of(TlsSettings settings, string key) =>
         key is TlsSettings.KeyPem or TlsSettings.ChainPem or TlsSettings.TrustedPem ? new(settings, key, [], settings[key]!) : OfFile(settings, key, settings[key]!);
 
@@ -56,7 +56,7 @@ internal sealed class Store
     }
 
     /// <summary>Returns all certificates. Those of a PKCS12 store come with their private keys.</summary>
-    /// <param name="passwordKey">The key that has the store's password.</param>
+    /// <param name="passwordKey">The configuration key that holds the store's password.</param>
     public List<X509Certificate2> Certificates(string passwordKey) => Parse<List<X509Certificate2>>(() =>
     {
         if (IsJks)
@@ -97,7 +97,7 @@ internal sealed class Store
 
     /// <summary>
     /// Returns the certificates to trust. As in Java, a key's own certificate is one of them and the rest of its chain is not, so that a key store can serve as
-    /// the trust store without letting in everybody whom the same authority has certified.
+    /// the trust store without accepting every certificate from the same authority.
     /// </summary>
     public List<X509Certificate2> Trusted() => Parse<List<X509Certificate2>>(() =>
     {
@@ -111,7 +111,7 @@ internal sealed class Store
             return Certificates(TlsSettings.TrustStorePassword);
         }
 
-        // .NET checks the password and the integrity, but does not show the entries.
+        // .NET checks the password and the integrity, but does not expose the entries.
         Pkcs12(TlsSettings.TrustStorePassword, ignoresKeys: true).ForEach(static certificate => certificate.Dispose());
         return Pkcs12Entries.Trusted(_bytes, _settings[TlsSettings.TrustStorePassword]).ConvertAll(X509CertificateLoader.LoadCertificate);
     });
@@ -141,7 +141,7 @@ internal sealed class Store
 
     private List<X509Certificate2> Pkcs12(string passwordKey, bool ignoresKeys)
     {
-        // The default limits are for files of strangers, and too low for a company's list of authorities.
+        // The default limits are for untrusted files, and too low for a company's list of authorities.
         Pkcs12LoaderLimits limits = new(Pkcs12LoaderLimits.DangerousNoLimits)
         {
             IgnorePrivateKeys = ignoresKeys,
@@ -193,7 +193,7 @@ internal sealed class Store
         }
     }
 
-    /// <summary>.NET would derive the key for as long as the file says.</summary>
+    /// <summary>Bounds the iteration count, because .NET would run as many as the file specifies.</summary>
     private static void RequireFewIterations(byte[] encryptedKey)
     {
         AsnReader algorithm = new AsnReader(encryptedKey, AsnEncodingRules.BER).ReadSequence().ReadSequence();
@@ -201,7 +201,7 @@ internal sealed class Store
         AsnReader parameters = algorithm.ReadSequence();
         if (parameters.PeekTag() == Asn1Tag.Sequence)
         {
-            // PBES2 has them one level deeper.
+            // PBES2 nests the parameters one level deeper.
             AsnReader derivation = parameters.ReadSequence();
             derivation.ReadObjectIdentifier();
             parameters = derivation.ReadSequence();
@@ -211,7 +211,7 @@ internal sealed class Store
         PasswordEncryption.Iterations(parameters);
     }
 
-    /// <summary>The kind of a key in PKCS#8; null if the bytes are something else.</summary>
+    /// <summary>The algorithm of a key in PKCS#8; null if the bytes are something else.</summary>
     private static string? KindOf(byte[]? key)
     {
         try
@@ -230,7 +230,7 @@ internal sealed class Store
     {
         AsnReader fields = new AsnReader(encryptedKey, AsnEncodingRules.BER).ReadSequence();
         AsnReader algorithm = fields.ReadSequence();
-        // .NET knows the old schemes, so there the password is the likely cause.
+        // .NET supports the old schemes, so there the password is the likely cause.
         byte[]? key = algorithm.Clone().ReadObjectIdentifier() == PasswordEncryption.Pbes2
             ? PasswordEncryption.Decrypt(algorithm, fields.ReadOctetString(), password ?? "")
             : null;

@@ -72,8 +72,8 @@ public static class Crc32C
     }
 
     /// <summary>
-    /// The state of the checksum after a fixed number of zero bytes, as tables by byte of the state before. The checksum is linear,
-    /// so the tables follow from the 32 single bits. Immutable.
+    /// Advances the checksum state over a fixed number of zero bytes, with one table per byte of the previous state. The checksum is linear, so the tables can
+    /// be derived from the 32 single-bit states. Immutable.
     /// </summary>
     private sealed class StreamJoin
     {

@@ -66,8 +66,8 @@ internal sealed class GzipCodec : ICompressionCodec
     }
 
     /// <summary>
-    /// Checks that nothing is missing. The stream class ends silently if the bytes end too early, so the size in the trailer must tell. It only
-    /// covers the last member, so there is nothing to compare if another one seems to follow.
+    /// Checks that nothing is missing. The stream class ends silently if the bytes end too early, so truncation is detected from the size in the trailer. That
+    /// size only covers the last member, so there is nothing to compare if another one seems to follow.
     /// </summary>
     private static bool IsWhole(ReadOnlySpan<byte> source, int decompressed) =>
         BinaryPrimitives.ReadUInt32LittleEndian(source[^sizeof(uint)..]) == (uint)decompressed || source[1..].IndexOf(MemberStart) >= 0;

@@ -1,9 +1,9 @@
 namespace Barnabas.Protocol.Records;
 
-/// <summary>Finds out whether one of Linux's compression libraries can be used.</summary>
+/// <summary>Checks whether one of Linux's compression libraries can be used.</summary>
 internal static class SystemLibrary
 {
-    /// <summary>Whether the library loads and is recent enough. Makes a real call, so that an application's import resolver has its say.</summary>
+    /// <summary>Whether the library loads and is recent enough. Makes a real call, so that an application's import resolver is consulted.</summary>
     public static bool HasVersion(Func<int> version, int atLeast)
     {
         if (!OperatingSystem.IsLinux())

@@ -34,13 +34,10 @@ public static class ControlRecords
     public static void AppendControl(this RecordBatchBuilder builder, long timestamp, ControlRecordType type, ReadOnlyMemory<byte> value) =>
         builder.Append(timestamp, EncodeKey(type), value);
 
-    /// <summary>Builds a batch with the single control record that ends a transaction.</summary>
-    /// <param name="marker">Commit or abort.</param>
-    /// <param name="producerId">The producer whose transaction ends.</param>
-    /// <param name="producerEpoch">The producer epoch with which it ends.</param>
-    /// <param name="timestamp">Milliseconds since the epoch.</param>
-    /// <param name="baseOffset">0 if the log assigns it.</param>
-    /// <param name="partitionLeaderEpoch">-1 if the log assigns it.</param>
+    /// <summary>
+    /// Builds a batch with the single control record that ends a transaction. The timestamp is in Unix milliseconds. Pass 0 as <paramref name="baseOffset"/>
+    /// and -1 as <paramref name="partitionLeaderEpoch"/> if the log assigns them.
+    /// </summary>
     public static byte[] EndTransactionBatch(
         EndTransactionMarker marker, long producerId, short producerEpoch, long timestamp, long baseOffset = 0, int partitionLeaderEpoch = -1)
     {

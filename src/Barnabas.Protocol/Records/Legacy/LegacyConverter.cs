@@ -155,7 +155,7 @@ public static class LegacyConverter
         writer.Complete();
     }
 
-    /// <summary>The options that hold for the whole set: its compression, and LogAppendTime if all messages have the same.</summary>
+    /// <summary>The options that apply to the whole set: its compression, and LogAppendTime if all messages have the same one.</summary>
     private static RecordBatchOptions Describe(ReadOnlyMemory<byte> messages, long baseOffset, bool isProduced)
     {
         var codec = CompressionCodec.None;

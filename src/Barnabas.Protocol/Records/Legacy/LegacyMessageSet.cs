@@ -5,7 +5,7 @@ namespace Barnabas.Protocol.Records.Legacy;
 /// cref="MoveNext"/> and <see cref="Current"/>. A record is valid until the next <see cref="MoveNext"/> or <see cref="Dispose"/>. Invalid bytes cause
 /// an <see cref="InvalidRecordsException"/>. For a single pass by one thread.
 /// </summary>
-/// <param name="messages">Complete messages in a row.</param>
+/// <param name="messages">Consecutive complete messages.</param>
 /// <param name="maxBytes">The size limit of one message's decompressed records.</param>
 public sealed class LegacyMessageSet(ReadOnlyMemory<byte> messages, int maxBytes) : IDisposable
 {

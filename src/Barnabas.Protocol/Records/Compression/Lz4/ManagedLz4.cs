@@ -18,7 +18,8 @@ internal sealed unsafe class ManagedLz4 : ILz4Library
             return 0;
         }
 
-        // The library accepts a match at distance 0, which keeps what the target held before: in a pooled buffer, somebody else's records.
+        // The library accepts a match at distance 0, which leaves the target's old content in place. In a pooled buffer, that would leak another caller's
+        // records.
         new Span<byte>(target, capacity).Clear();
         return Blocks.Decode(source, size, target, capacity, target - history, history);
     }
