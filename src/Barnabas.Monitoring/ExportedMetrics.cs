@@ -10,14 +10,14 @@ internal static class ExportedMetrics
 {
     public const string RuntimeMeter = "System.Runtime";
 
-    /// <summary>Up-down counters are left out, because they are wrong for a listener that missed their beginning. Gauges stand in for them.</summary>
+    /// <summary>Up-down counters are left out, because they are wrong for a listener that started after them. Gauges replace them.</summary>
     public static bool Exports(this NodeMonitor node, Instrument instrument) => instrument.Meter.Name == RuntimeMeter
         ? instrument.Name is "dotnet.process.cpu.time" or "dotnet.process.memory.working_set" or "dotnet.gc.pause.time"
         : node.Instruments.Owns(instrument.Meter) && instrument is not UpDownCounter<int>;
 
     public static bool IsCounter(Instrument instrument) => instrument is Counter<long> or ObservableCounter<long> or ObservableCounter<double>;
 
-    /// <summary>Puts the domain and type of Kafka's MBean before the names that lack them.</summary>
+    /// <summary>Prefixes the domain and type of Kafka's MBean to names that lack them.</summary>
     public static string NameOf(Instrument instrument) => (instrument.Meter.Name, instrument.Name.ToLowerInvariant().Replace('-', '_')) switch
     {
         (AuthenticationMetrics.MeterName, var name) => $"kafka.server.socket_server_metrics.{name.Replace("_total", "")}",

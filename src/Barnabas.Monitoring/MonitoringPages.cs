@@ -27,9 +27,7 @@ internal sealed class MonitoringPages(ILogger logger) : IDisposable
         _broker = broker;
     }
 
-    /// <summary>Returns the page at a path, or null if the path is not one of ours.</summary>
-    /// <param name="path">The path of the request.</param>
-    /// <param name="authorization">Its Authorization header.</param>
+    /// <summary>Returns the page at a path, or null if the path is unknown.</summary>
     public async Task<MonitoringPage?> FindAsync(string? path, string? authorization = null) => path switch
     {
         "/health/live" => Health(Failure),
@@ -44,7 +42,7 @@ internal sealed class MonitoringPages(ILogger logger) : IDisposable
 
     private static MonitoringPage Health(string? trouble) => MonitoringPage.Line(trouble is null ? HttpStatusCode.OK : HttpStatusCode.ServiceUnavailable, trouble ?? "ok");
 
-    /// <summary>Metrics name every topic and group, so they are public only if the node tells those to anybody anyway.</summary>
+    /// <summary>Metrics name every topic and group, so they are public only if the node already reveals those without authentication.</summary>
     private static MonitoringPage? Refusal(BrokerConfiguration configuration, string? authorization)
     {
         if (configuration.Monitoring.Token is { Length: > 0 } token)

@@ -9,7 +9,7 @@ using OpenTelemetry.Resources;
 
 namespace Barnabas.Monitoring;
 
-/// <summary>Pushes a node's metrics to an OpenTelemetry collector over HTTP, until it is disposed. Owned by whoever runs the node.</summary>
+/// <summary>Pushes a node's metrics to an OpenTelemetry collector over HTTP, until it is disposed. Owned by the node's host.</summary>
 internal sealed partial class OtlpExport : IAsyncDisposable
 {
     private const int TimeoutMs = 5000;

@@ -9,14 +9,14 @@ internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry 
 {
     private static readonly double[] DefaultBuckets = [1, 10, 100, 1000, 10_000];
 
-    /// <summary>The text format escapes the line feed, and none of these.</summary>
+    /// <summary>The text format escapes the line feed, but none of these.</summary>
     private static readonly SearchValues<char> Controls = SearchValues.Create([.. Enumerable.Range(0, 0xA0).Select(static code => (char)code).Where(char.IsControl).Except("\n")]);
 
     private Collector? _collector;
 
     public void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        // On the stack, because every request to the broker comes here several times.
+        // On the stack, because every request to the broker runs this several times.
         Span<string> few = ["", ""];
         var labels = tags.Length <= few.Length ? few[..tags.Length] : new string[tags.Length];
         for (int i = 0; i < labels.Length; i++)
@@ -39,7 +39,7 @@ internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry 
         }
     }
 
-    /// <summary>Spells out characters that would steer the terminal of whoever reads the page.</summary>
+    /// <summary>Escapes characters that would control the terminal on which the page is shown.</summary>
     private static string Visible(string label) =>
         label.ContainsAny(Controls) ? string.Concat(label.Select(static letter => Controls.Contains(letter) ? $"\\u{(int)letter:x4}" : $"{letter}")) : label;
 

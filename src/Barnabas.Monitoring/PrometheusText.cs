@@ -6,8 +6,8 @@ using Prometheus;
 namespace Barnabas.Monitoring;
 
 /// <summary>
-/// Listens to a node's instruments and renders them for Prometheus. Observed instruments get a new registry for each scrape, so the series of deleted
-/// topics and groups end at once and take no memory between scrapes. Thread-safe.
+/// Listens to a node's instruments and renders them for Prometheus. Observed instruments get a new registry for each scrape, so the series of deleted topics
+/// and groups disappear at once and take no memory between scrapes. Thread-safe.
 /// </summary>
 internal sealed partial class PrometheusText : IDisposable
 {
@@ -62,7 +62,7 @@ internal sealed partial class PrometheusText : IDisposable
     {
         try
         {
-            // The refresh may end on a thread that serves connections.
+            // The refresh may complete on a thread that serves connections.
             await _node.Instruments.RefreshAsync().ConfigureAwait(false);
             await Task.Yield();
             using var text = new MemoryStream();

@@ -9,8 +9,8 @@ internal sealed class BatchTransactions(ITransactionalProducer producer)
 {
     public Task StartAsync(CancellationToken cancellation) => producer.InitTransactionsAsync(cancellation);
 
-    /// <summary>Commits what the work has sent together with the offsets. If anything throws, nothing of it was written.</summary>
-    /// <exception cref="TransactionException">The brokers or the group have refused the transaction.</exception>
+    /// <summary>Commits the records that the work has sent, together with the offsets. If anything throws, none of them is committed.</summary>
+    /// <exception cref="TransactionException">The brokers or the group rejected the transaction.</exception>
     public async Task RunAsync(Func<Task> work, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, Func<ConsumerGroupMetadata> group, CancellationToken cancellation)
     {
         ProducerTransaction transaction = producer.BeginTransaction();
@@ -27,7 +27,8 @@ internal sealed class BatchTransactions(ITransactionalProducer producer)
                 }
                 catch (KafkaTimeoutException)
                 {
-                    // The commit goes on, and the same call waits for it again. Until its outcome is known, the batch must neither be repeated nor left.
+                    // The commit is still in progress, and calling it again resumes the wait. Until its outcome is known, the batch must be neither repeated
+                    // nor skipped.
                 }
             }
         }

@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Hosting.Consuming;
 
 /// <summary>
-/// Polls, has a handler process the records, and then commits them. When the host stops, the current batch is finished and committed, and the consumer leaves
-/// its group. One loop owns the consumer.
+/// Polls, passes the records to a handler, and then commits them. When the host stops, the current batch is finished and committed, and the consumer leaves its
+/// group. One loop owns the consumer.
 /// </summary>
 internal sealed class ConsumerService<THandler, TKey, TValue>(
     Func<ConsumerOptions> consumerOptions, Func<ConsumerOptions, IKafkaConsumer<TKey, TValue>> create, ConsumerServiceOptions options, Func<IConsumerRebalanceListener?> listener,
@@ -130,7 +130,7 @@ internal sealed class ConsumerService<THandler, TKey, TValue>(
             }
             catch (TransactionException failure) when (!failure.IsFatal && !_abort.IsCancellationRequested)
             {
-                // Not the handler's fault: a broker has ended, or the group has rebalanced. Nothing of the batch was written.
+                // Not the handler's fault: a broker has stopped, or the group has rebalanced. Nothing of the batch was written.
                 ConsumerServiceLog.Aborted(logger, failure, records.Count, Failed(failure));
                 Rewind(consumer, records);
                 await PauseAsync(stopping).ConfigureAwait(false);
@@ -213,7 +213,7 @@ internal sealed class ConsumerService<THandler, TKey, TValue>(
         _lastFailure = null;
     }
 
-    /// <summary>Has the next poll return the batch again. The partitions are still assigned, because none is taken away between two polls.</summary>
+    /// <summary>Makes the next poll return the batch again. The partitions are still assigned, because none is revoked between two polls.</summary>
     private static void Rewind(IKafkaConsumer<TKey, TValue> consumer, ConsumerRecords<TKey, TValue> records)
     {
         foreach (TopicPartition partition in records.Partitions)

@@ -15,14 +15,14 @@ public sealed record ConsumerServiceOptions
     public Regex? Pattern { get; init; }
 
     /// <summary>
-    /// Creates the listener that is told which partitions the consumer gets and gives up. Called with the application's services when the service starts.
+    /// Creates the listener that is notified of assigned and revoked partitions. Called with the application's services when the service starts.
     /// </summary>
     public Func<IServiceProvider, IConsumerRebalanceListener>? RebalanceListener { get; init; }
 
     /// <summary>
-    /// Makes the service exactly-once: all that the handler sends with this producer, and the offsets of the batch, are one transaction. It is committed when the handler
-    /// returns and aborted when it throws. The producer needs a <c>transactional.id</c>, and belongs to this service alone. Called with the application's services when the
-    /// service starts.
+    /// Makes the service exactly-once: everything that the handler sends with this producer, and the offsets of the batch, form one transaction. It is
+    /// committed when the handler returns and aborted when it throws. The producer needs a <c>transactional.id</c>, and belongs to this service alone. Called
+    /// with the application's services when the service starts.
     /// </summary>
     public Func<IServiceProvider, ITransactionalProducer>? TransactionalProducer { get; init; }
 

@@ -15,7 +15,7 @@ public static class KafkaConsumerServiceExtensions
     extension(IServiceCollection services)
     {
         /// <summary>
-        /// Runs a consumer that subscribes to topics, has a handler process each batch, and then commits it. When the host stops, the current batch is finished
+        /// Runs a consumer that subscribes to topics, passes each batch to a handler, and then commits it. When the host stops, the current batch is finished
         /// and committed, and the consumer leaves its group. <c>group.id</c> is required; <c>enable.auto.commit</c> is always off, whatever the configuration
         /// says.
         /// </summary>

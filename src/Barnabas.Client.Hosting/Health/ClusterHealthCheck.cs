@@ -5,7 +5,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Barnabas.Client.Hosting.Health;
 
-/// <summary>Checks that the cluster answers within the timeout of the check's registration. Thread-safe.</summary>
+/// <summary>Checks that the cluster responds within the timeout of the check's registration. Thread-safe.</summary>
 internal sealed class ClusterHealthCheck(IAdminClient admin) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)

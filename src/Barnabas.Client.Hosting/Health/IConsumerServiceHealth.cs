@@ -7,7 +7,7 @@ internal interface IConsumerServiceHealth
     string Name { get; }
 
     /// <summary>
-    /// True while the consumer runs, and after it has ended because the host stops. False before it starts, and after a failure that ended it.
+    /// True while the consumer runs, and after it has stopped because the host stops. False before it starts, and after a failure that stopped it.
     /// </summary>
     bool IsRunning { get; }
 

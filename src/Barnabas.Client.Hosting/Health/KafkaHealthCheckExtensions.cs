@@ -15,13 +15,13 @@ public static class KafkaHealthCheckExtensions
     extension(IHealthChecksBuilder builder)
     {
         /// <summary>
-        /// Checks that the cluster answers. Uses the application's <see cref="IAdminClient"/>, or adds one with the default options if there is none.
+        /// Checks that the cluster responds. Uses the application's <see cref="IAdminClient"/>, or adds one with the default options if there is none.
         /// </summary>
         /// <param name="name">Name of the check.</param>
         /// <param name="serviceKey">Service key of the admin client.</param>
-        /// <param name="failureStatus">Status to report if the cluster does not answer; unhealthy if null.</param>
+        /// <param name="failureStatus">Status to report if the cluster does not respond; unhealthy if null.</param>
         /// <param name="tags">Tags for selecting checks.</param>
-        /// <param name="timeout">How long the cluster may take to answer; ten seconds if null.</param>
+        /// <param name="timeout">How long the cluster may take to respond; ten seconds if null.</param>
         public IHealthChecksBuilder AddKafka(
             string name = "kafka", object? serviceKey = null, HealthStatus? failureStatus = null, IEnumerable<string>? tags = null, TimeSpan? timeout = null)
         {

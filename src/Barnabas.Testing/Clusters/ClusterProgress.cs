@@ -2,7 +2,7 @@ using Barnabas.Protocol.Apis;
 
 namespace Barnabas.Testing.Clusters;
 
-/// <summary>Wakes up those who wait for a change that a request to any broker of a cluster may have caused. Thread-safe.</summary>
+/// <summary>Wakes up waiters when a request to any broker of a cluster may have changed its state. Thread-safe.</summary>
 internal sealed class ClusterProgress
 {
     private TaskCompletionSource _next = NewSignal();

@@ -10,8 +10,8 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Testing.Clusters;
 
 /// <summary>
-/// Waits until a cluster is in some state. It checks after every response that may have led there, and a few times a second for changes that only
-/// take time. Thread-safe.
+/// Waits until a cluster is in some state. It checks after every response that may have changed the state, and a few times a second for changes that depend
+/// only on time. Thread-safe.
 /// </summary>
 internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress progress)
 {
@@ -20,7 +20,7 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
 
     /// <param name="look">Returns the current state, and whether it is the expected one.</param>
     /// <param name="show">Describes a state.</param>
-    /// <param name="bound">The limit in real time; null for half a minute.</param>
+    /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
     /// <param name="what">Describes the expected state.</param>
     /// <exception cref="TimeoutException">The state was not reached. The message contains the last one seen.</exception>
     public async Task<T> UntilAsync<T>(Func<CancellationToken, Task<(bool IsThere, T Seen)>> look, Func<T, string> show, TimeSpan? bound, string what)
@@ -42,7 +42,7 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
                 last = show(seen);
                 if (isFirst)
                 {
-                    // However short the limit is, the state has been checked once.
+                    // However short the timeout is, the state is checked at least once.
                     end.CancelAfter(timeout);
                 }
 
@@ -57,8 +57,10 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
     }
 
     /// <param name="partition">The partition.</param>
-    /// <param name="views">The metadata of the running brokers by their ids. One that is cut off still believes in the old leader, so the latest leader epoch counts.</param>
-    /// <param name="bound">The limit in real time; null for half a minute.</param>
+    /// <param name="views">
+    /// The metadata of the running brokers by their ids. An isolated broker still reports the old leader, so the latest leader epoch wins.
+    /// </param>
+    /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
     public Task<int?> LeaderAsync(TopicPartition partition, Func<IReadOnlyDictionary<int, MetadataImage>> views, TimeSpan? bound) => UntilAsync(
         async cancellation =>
         {

@@ -76,11 +76,11 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// <summary>The log directory of the first broker.</summary>
     public string DataDirectory => Nodes[0].DataDirectory;
 
-    /// <summary>Whether any broker runs.</summary>
+    /// <summary>Whether any broker is running.</summary>
     public bool IsRunning => Nodes.Any(static node => node.IsRunning);
 
-    /// <summary>A running broker: the first one.</summary>
-    /// <exception cref="InvalidOperationException">None runs.</exception>
+    /// <summary>The first running broker.</summary>
+    /// <exception cref="InvalidOperationException">No broker is running.</exception>
     public KafkaBroker Broker => (Nodes.FirstOrDefault(static node => node.IsRunning) ?? Nodes[0]).Broker;
 
     /// <inheritdoc cref="StartAsync(KafkaClusterOptions?, CancellationToken)"/>
@@ -88,9 +88,7 @@ public sealed class KafkaCluster : IAsyncDisposable
     public static Task<KafkaCluster> StartAsync(params (string Key, string Value)[] configuration) =>
         StartAsync(new KafkaClusterOptions { Configuration = configuration.ToDictionary(static pair => pair.Key, static pair => pair.Value) });
 
-    /// <summary>
-    /// Starts a cluster of several brokers. New topics have a replica on three of them. With three brokers, it survives the death of any one.
-    /// </summary>
+    /// <summary>Starts a cluster of several brokers. New topics have a replica on three of them. With three brokers, it survives the loss of any one.</summary>
     /// <inheritdoc cref="StartAsync(KafkaClusterOptions?, CancellationToken)"/>
     /// <param name="brokers">See <see cref="KafkaClusterOptions.Brokers"/>.</param>
     /// <param name="configuration">See <see cref="KafkaClusterOptions.Configuration"/>.</param>
@@ -130,13 +128,13 @@ public sealed class KafkaCluster : IAsyncDisposable
     }
 
     /// <summary>The broker with this id.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">There is none.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">There is no such broker.</exception>
     public KafkaNode Node(int id) => Nodes.FirstOrDefault(node => node.Id == id) ?? throw new ArgumentOutOfRangeException(nameof(id), id, $"The brokers are 1 to {Nodes.Count}.");
 
     /// <summary>The running broker that leads a partition. If there is none, this waits until another one has taken over.</summary>
     /// <param name="partition">The partition of an existing topic.</param>
-    /// <param name="bound">The limit in real time; null for half a minute.</param>
-    /// <exception cref="TimeoutException">The partition got no leader.</exception>
+    /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
+    /// <exception cref="TimeoutException">No leader was elected in time.</exception>
     public async Task<KafkaNode> LeaderAsync(TopicPartition partition, TimeSpan? bound = null) => Node((int)(await _watch.LeaderAsync(partition, Views, bound).ConfigureAwait(false))!);
 
     /// <summary>
@@ -144,9 +142,7 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// </summary>
     public Task StopAsync() => Task.WhenAll(Nodes.Select(static node => node.StopAsync()));
 
-    /// <summary>
-    /// Ends the brokers like <c>kill -9</c>: connections break and nothing is flushed or recorded. The next start recovers the logs.
-    /// </summary>
+    /// <summary>Kills the brokers like <c>kill -9</c>: connections break and nothing is flushed or recorded. The next start recovers the logs.</summary>
     public Task KillAsync() => Task.WhenAll(Nodes.Select(static node => node.KillAsync()));
 
     /// <summary>Starts the stopped or killed brokers again, with the same ports and directories.</summary>
@@ -179,7 +175,7 @@ public sealed class KafkaCluster : IAsyncDisposable
         (await Admin.CreateTopicsAsync([topic]).ConfigureAwait(false)).EnsureSuccess();
     }
 
-    /// <summary>Returns options with the address of this secure cluster, its authority's certificate and the credentials of a user.</summary>
+    /// <summary>Returns options with the address of this secure cluster, its CA certificate and the credentials of a user.</summary>
     /// <exception cref="ArgumentException">The cluster has no such user.</exception>
     /// <exception cref="InvalidOperationException">The cluster is not secure.</exception>
     public TOptions As<TOptions>(string user, TOptions options)
@@ -243,14 +239,14 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// </summary>
     /// <param name="group">A group of either protocol.</param>
     /// <param name="members">The expected number of members; null for any number except 0.</param>
-    /// <param name="bound">The limit in real time; null for half a minute.</param>
+    /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
     /// <exception cref="TimeoutException">The group did not become stable. The message contains its last state.</exception>
     public Task<ConsumerGroupDescription?> GroupSettledAsync(string group, int? members = null, TimeSpan? bound = null) => _watch.GroupSettledAsync(group, members, bound);
 
     /// <summary>Completes when a group has committed everything in a topic. Returns the committed offsets.</summary>
     /// <param name="group">A group of either protocol.</param>
     /// <param name="topic">The topic, which may be created in the meantime.</param>
-    /// <param name="bound">The limit in real time; null for half a minute.</param>
+    /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
     /// <exception cref="TimeoutException">The group did not get that far. The message contains its last committed offsets.</exception>
     public Task<ImmutableDictionary<TopicPartition, long>> ConsumedAsync(string group, string topic, TimeSpan? bound = null) => _watch.ConsumedAsync(group, topic, bound);
 
@@ -262,12 +258,12 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// <summary>Completes when a condition holds. It is checked whenever a group has made progress, and a few times a second.</summary>
     /// <param name="condition">The condition to wait for.</param>
     /// <param name="what">Describes the condition in the exception's message.</param>
-    /// <param name="bound">The limit in real time; null for half a minute.</param>
+    /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
     /// <exception cref="TimeoutException">The condition never held.</exception>
     public Task UntilAsync(Func<CancellationToken, Task<bool>> condition, string what, TimeSpan? bound = null) => _watch.UntilAsync(
         async cancellation => (await condition(cancellation).ConfigureAwait(false), true), static _ => "that it is not so", bound, what);
 
-    /// <summary>Ends the brokers and deletes their directories.</summary>
+    /// <summary>Stops the brokers and deletes their directories.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_admin.IsValueCreated)

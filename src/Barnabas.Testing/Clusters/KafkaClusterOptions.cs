@@ -9,12 +9,12 @@ namespace Barnabas.Testing;
 public sealed record KafkaClusterOptions
 {
     /// <summary>
-    /// The number of brokers. With three, the cluster survives the death of any one. Each is a controller as well, so more than half of them have to run for the
-    /// cluster to do anything but serve records.
+    /// The number of brokers. With three, the cluster survives the loss of any one. Each is a controller as well, so more than half of them must be running for
+    /// the cluster to do anything but serve records.
     /// </summary>
     public int Brokers { get; init; } = 1;
 
-    /// <summary>The racks that the brokers are put in, in turn (<c>broker.rack</c>). Empty for none.</summary>
+    /// <summary>The racks (<c>broker.rack</c>) to assign to the brokers, round-robin. Empty for none.</summary>
     public IReadOnlyList<string> Racks { get; init; } = [];
 
     /// <summary>
@@ -28,8 +28,8 @@ public sealed record KafkaClusterOptions
     public IReadOnlyDictionary<string, string> Configuration { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>
-    /// How clients connect. With any protocol but plaintext, ACLs apply. Users log in by PLAIN or SCRAM or, with <see cref="SecurityProtocol.Ssl"/>, by a
-    /// certificate. The cluster makes all certificates itself.
+    /// How clients connect. With any protocol but plaintext, ACLs apply. Users log in with PLAIN or SCRAM or, with <see cref="SecurityProtocol.Ssl"/>, with a
+    /// certificate. The cluster generates all certificates itself.
     /// </summary>
     public SecurityProtocol SecurityProtocol { get; init; }
 
@@ -45,9 +45,7 @@ public sealed record KafkaClusterOptions
     /// <summary>Whether the clients that the cluster creates connect through memory, as brokers always do among each other. Others can still connect to 127.0.0.1.</summary>
     public bool InMemoryConnections { get; init; }
 
-    /// <summary>
-    /// The seed for all of the broker's random choices: cluster and topic ids, placement, jitter. Null for a different one each time.
-    /// </summary>
+    /// <summary>The seed for all of the broker's random choices: cluster and topic ids, placement, jitter. Null for a different one each time.</summary>
     public int? Seed { get; init; }
 
     /// <summary>

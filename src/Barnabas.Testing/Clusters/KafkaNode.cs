@@ -11,8 +11,8 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Testing;
 
 /// <summary>
-/// One of the brokers of a <see cref="KafkaCluster"/>, which a test can stop, kill, restart and cut off while the others go on. One owner starts and stops it;
-/// everything else is thread-safe.
+/// One of the brokers of a <see cref="KafkaCluster"/>, which a test can stop, kill, restart and cut off while the others keep running. One owner starts and
+/// stops it; everything else is thread-safe.
 /// </summary>
 public sealed class KafkaNode
 {
@@ -27,12 +27,12 @@ public sealed class KafkaNode
     private int _port;
     private int _starts;
 
-    /// <param name="id">From 1 on.</param>
-    /// <param name="options">Those of the cluster.</param>
+    /// <param name="id">The broker's id, starting at 1.</param>
+    /// <param name="options">The cluster's options.</param>
     /// <param name="clusterId">The id that all brokers share; null if there is only one, which chooses it.</param>
-    /// <param name="directory">Where the log directory is.</param>
+    /// <param name="directory">The location of the log directory.</param>
     /// <param name="network">Connects the brokers.</param>
-    /// <param name="tap">Sees the requests of clients.</param>
+    /// <param name="tap">Intercepts client requests.</param>
     /// <param name="time">The cluster's clock.</param>
     internal KafkaNode(int id, KafkaClusterOptions options, string? clusterId, string directory, MemoryNetwork network, RequestTap tap, RunningTime time)
     {
@@ -57,7 +57,7 @@ public sealed class KafkaNode
     public bool IsRunning => BrokerIfRunning is not null;
 
     /// <summary>The running broker.</summary>
-    /// <exception cref="InvalidOperationException">It is stopped.</exception>
+    /// <exception cref="InvalidOperationException">The broker is stopped.</exception>
     public KafkaBroker Broker => _broker ?? throw new InvalidOperationException($"Broker {Id} of this cluster does not run; StartAgainAsync starts it.");
 
     /// <summary>The broker's disk. <see cref="TestDisk.Fill"/> makes it full.</summary>
@@ -87,7 +87,7 @@ public sealed class KafkaNode
         }
     }
 
-    /// <summary>Ends the broker like <c>kill -9</c>: connections break and nothing is flushed or recorded. The next start recovers the logs.</summary>
+    /// <summary>Kills the broker like <c>kill -9</c>: connections break and nothing is flushed or recorded. The next start recovers the logs.</summary>
     public async Task KillAsync()
     {
         if (_broker is { } broker)
@@ -100,7 +100,9 @@ public sealed class KafkaNode
         }
     }
 
-    /// <summary>Starts the stopped or killed broker again, with the same port and directory. In a cluster of several, most of them have to run by then.</summary>
+    /// <summary>
+    /// Starts the stopped or killed broker again, with the same port and directory. In a cluster of several, a majority must be running by then.
+    /// </summary>
     public async Task StartAgainAsync(CancellationToken cancellation = default)
     {
         if (IsRunning)
@@ -130,7 +132,7 @@ public sealed class KafkaNode
 
         if (_options.Seed is { } seed)
         {
-            // The incarnation id that a start registers is also derived from the seed, and must be a new one.
+            // The incarnation id is also derived from the seed, and must differ for each start.
             options = options with { Seed = unchecked(seed + ((Id - 1) * 1_000_003) + _starts++) };
         }
 
@@ -152,13 +154,13 @@ public sealed class KafkaNode
     }
 
     /// <summary>
-    /// Cuts the network between this broker and all others, which replace it as a leader once its session is over (<c>broker.session.timeout.ms</c>). Clients
-    /// still reach it, as if they were on its side of the cut; <see cref="Pause"/> keeps it from answering them. Around the end of its session, a leader
+    /// Cuts the network between this broker and all others, which replace it as a leader once its session expires (<c>broker.session.timeout.ms</c>). Clients
+    /// still reach it, as if they were on its side of the cut; <see cref="Pause"/> keeps it from answering them. Around the time its session expires, a leader
     /// closes their connections for some seconds.
     /// </summary>
     public void CutOff() => _network.CutOff(NodeProperties.HostOf(Id));
 
-    /// <summary>Ends what <see cref="CutOff"/> began. The broker catches up with the others.</summary>
+    /// <summary>Restores the network after <see cref="CutOff"/>. The broker catches up with the others.</summary>
     public void Heal() => _network.Heal(NodeProperties.HostOf(Id));
 
     /// <summary>Makes the broker accept requests of clients without answering them, until <see cref="Resume"/>.</summary>
@@ -179,6 +181,6 @@ public sealed class KafkaNode
 
     private Task AwaitSelfStopAsync(KafkaBroker broker) => broker.Failed.IsFaulted ? _selfStop : Task.CompletedTask;
 
-    /// <summary>Waits for work of the broker. One that is alone needs no time for it.</summary>
+    /// <summary>Waits for an operation of the broker. A single broker does not need the clock to advance.</summary>
     private Task PassAsync(Task work) => _options.Brokers == 1 ? work : _clock.PassAsync(work);
 }

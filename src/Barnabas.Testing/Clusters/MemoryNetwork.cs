@@ -19,7 +19,7 @@ internal sealed class MemoryNetwork(TimeProvider time)
     /// <summary>Reserves an address of a broker for its listener.</summary>
     public IAcceptor Bind(ListenerEndpoint endpoint) => new MemoryAcceptor(this, endpoint);
 
-    /// <summary>The connections that a broker opens.</summary>
+    /// <summary>The dialer for a broker's outgoing connections.</summary>
     public IBrokerDialer DialerOf(string host) => new Dialer(this, host);
 
     /// <summary>Breaks the connections between a broker and all others. Until it is healed, there are no new ones.</summary>
@@ -79,7 +79,7 @@ internal sealed class MemoryNetwork(TimeProvider time)
             var (near, far) = InMemoryTransport.CreatePair(new IPEndPoint(IPAddress.Loopback, 0), new IPEndPoint(IPAddress.Loopback, port));
             if (!_acceptors.TryGetValue((host, port), out var acceptor) || !acceptor.TryAccept(far))
             {
-                // Brokers tell a process that has ended from one that is cut off by this error.
+                // Brokers use this error to tell an exited process from an unreachable one.
                 var refused = new SocketException((int)SocketError.ConnectionRefused);
                 throw new IOException($"Cannot connect to {host}:{port}: {refused.Message}", refused);
             }

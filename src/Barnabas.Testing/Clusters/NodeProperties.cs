@@ -12,15 +12,15 @@ internal static class NodeProperties
     /// <summary>The ports on each broker's own host of the <see cref="MemoryNetwork"/>.</summary>
     private const int BrokerPort = 9092, ControllerPort = 9093;
 
-    /// <summary>Whether other brokers connect to this listener, and clients do not.</summary>
+    /// <summary>Whether this listener is for other brokers rather than clients.</summary>
     public static bool IsBetweenNodes(string listenerName) => listenerName is BetweenBrokers or BetweenControllers;
 
     /// <summary>The broker's host in the <see cref="MemoryNetwork"/>.</summary>
     public static string HostOf(int brokerId) => string.Create(CultureInfo.InvariantCulture, $"broker-{brokerId}");
 
-    /// <param name="brokerId">From 1 on.</param>
-    /// <param name="options">Those of the cluster.</param>
-    /// <param name="port">Where clients connect; 0 for any free port.</param>
+    /// <param name="brokerId">The broker's id, starting at 1.</param>
+    /// <param name="options">The cluster's options.</param>
+    /// <param name="port">The port for clients; 0 for any free port.</param>
     /// <param name="dataDirectory">The log directory.</param>
     /// <param name="security">Null for a plaintext cluster.</param>
     public static Dictionary<string, string> Of(int brokerId, KafkaClusterOptions options, int port, string dataDirectory, ClusterSecurity? security)
@@ -71,7 +71,7 @@ internal static class NodeProperties
         properties["inter.broker.listener.name"] = BetweenBrokers;
         properties["controller.listener.names"] = BetweenControllers;
         properties["controller.quorum.voters"] = string.Join(',', Enumerable.Range(1, brokers).Select(static id => $"{id}@{HostOf(id)}:{ControllerPort}"));
-        // Within a process messages take no time, so neither need an election.
+        // Messages within a process have no latency, so elections can be fast too.
         properties["controller.quorum.election.timeout.ms"] = "50";
         properties["controller.quorum.election.backoff.max.ms"] = "50";
         properties["default.replication.factor"] = copies;

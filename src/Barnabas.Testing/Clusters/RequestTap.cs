@@ -6,12 +6,12 @@ using Barnabas.Testing.Fakes;
 namespace Barnabas.Testing.Clusters;
 
 /// <summary>
-/// All requests of clients to a broker pass through here. They wait while the broker is paused, get other responses if the test says so, and wake up
-/// those who wait for a change that a request may have caused. Lives as long as its cluster. Thread-safe.
+/// Intercepts all client requests to a broker. It holds them while the broker is paused, substitutes scripted responses, and wakes up waiters when a request
+/// may have changed the state. Lives as long as its cluster. Thread-safe.
 /// </summary>
 /// <param name="brokerId">The broker.</param>
-/// <param name="replies">What the test says about the responses of the whole cluster.</param>
-/// <param name="progress">Hears of the responses.</param>
+/// <param name="replies">The scripted responses of the whole cluster.</param>
+/// <param name="progress">Notified of each response.</param>
 /// <param name="time">The cluster's clock.</param>
 internal sealed class RequestTap(int brokerId, FakeScript replies, ClusterProgress progress, TimeProvider time)
 {

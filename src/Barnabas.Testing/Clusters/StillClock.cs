@@ -2,8 +2,8 @@ using Barnabas.Testing.Time;
 
 namespace Barnabas.Testing.Clusters;
 
-/// <summary>Lets brokers agree with each other although the test's clock stands still: elections and retries need some time. Thread-safe.</summary>
-/// <param name="source">The test's clock, which may also run.</param>
+/// <summary>Lets brokers reach agreement while the test's clock is frozen, because elections and retries need time to pass. Thread-safe.</summary>
+/// <param name="source">The test's clock, which need not be frozen.</param>
 /// <param name="time">The cluster's clock, which it drives.</param>
 internal sealed class StillClock(TimeProvider source, RunningTime time)
 {

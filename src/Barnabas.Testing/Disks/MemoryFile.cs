@@ -3,9 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Testing.Disks;
 
-/// <summary>
-/// A file of a <see cref="MemoryDisk"/>, shared by everybody who has it open. They can still use it after it has been deleted. Thread-safe.
-/// </summary>
+/// <summary>A file of a <see cref="MemoryDisk"/>, shared by all open handles, which keep working after the file is deleted. Thread-safe.</summary>
 internal sealed class MemoryFile(TimeProvider time) : IDiskFile
 {
     private const int ChunkBytes = 16 * 1024;

@@ -3,7 +3,8 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Testing.Disks;
 
 /// <summary>
-/// A disk that a test can fill up or stall. Writes that no longer fit fail as on a full disk; while the disk is stalled, whatever cannot be done in memory waits. Thread-safe.
+/// A disk that a test can fill up or stall. Writes that no longer fit fail as on a full disk; while the disk is stalled, every operation that cannot be served
+/// from memory blocks. Thread-safe.
 /// </summary>
 /// <param name="disk">Holds the files.</param>
 public sealed class TestDisk(IDisk disk) : IDisk
@@ -27,22 +28,22 @@ public sealed class TestDisk(IDisk disk) : IDisk
     /// <summary>Makes the disk full: nothing more can be written.</summary>
     public void Fill() => Room = 0;
 
-    /// <summary>Ends the shortage: everything can be written again.</summary>
+    /// <summary>Frees the disk, so that writes succeed again.</summary>
     public void MakeRoom() => Room = long.MaxValue;
 
-    /// <summary>Flushes of files so far.</summary>
+    /// <summary>The number of file flushes so far.</summary>
     public int Flushes => Volatile.Read(ref _flushes);
 
-    /// <summary>From now on flushes and new files wait until <see cref="Resume"/>, and so do reads of what is not in memory (<see cref="DropCaches"/>).</summary>
+    /// <summary>Blocks flushes, file creation and reads of uncached pages (see <see cref="DropCaches"/>) until <see cref="Resume"/>.</summary>
     public void Stall() => _runs.Reset();
 
     /// <summary>Ends <see cref="Stall"/>.</summary>
     public void Resume() => _runs.Set();
 
-    /// <summary>Everything that the files hold leaves the memory: whoever reads it next needs the disk.</summary>
+    /// <summary>Evicts all file contents from the page cache, so that the next read goes to the disk.</summary>
     public void DropCaches() => _cache.Drop();
 
-    /// <summary>Called before each write: a disk that cannot follow makes the writers wait in it.</summary>
+    /// <summary>Called before each write. A test can block in it to simulate a slow disk.</summary>
     internal Action? OnWrite { get; set; }
 
     public IDiskFile Open(string path, bool create)
@@ -117,7 +118,7 @@ public sealed class TestDisk(IDisk disk) : IDisk
 
     internal void Cache(string path, long position, int length) => _cache.Add(path, position, length);
 
-    /// <summary>Takes up to this many bytes of the remaining room, and returns how many there were.</summary>
+    /// <summary>Takes up to this many bytes of the remaining room, and returns how many were available.</summary>
     internal int Take(int bytes)
     {
         long room = Room;

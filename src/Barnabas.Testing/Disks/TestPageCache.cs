@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 
 namespace Barnabas.Testing.Disks;
 
-/// <summary>Which pages of the files of a <see cref="TestDisk"/> are in memory: all of them, until they are dropped; from then on those that were read or written since. Thread-safe.</summary>
+/// <summary>
+/// Tracks which pages of a <see cref="TestDisk"/> are cached: all of them at first, and after a drop only those read or written since. Thread-safe.
+/// </summary>
 internal sealed class TestPageCache
 {
     private const int PageBytes = 4096;

@@ -50,7 +50,7 @@ public sealed class FakeBroker : RecordedScript, IRequestProcessor, IAsyncDispos
     /// <summary>Whether the broker accepts connections. If not, they are refused.</summary>
     public bool IsListening => Volatile.Read(ref _server) is not null;
 
-    /// <summary>Whether connecting through memory neither succeeds nor fails, as with a machine that is switched off.</summary>
+    /// <summary>Whether in-memory connection attempts hang, as with a machine that is switched off.</summary>
     public bool IsUnreachable { get; set; }
 
     /// <summary>The requests to this broker in order.</summary>

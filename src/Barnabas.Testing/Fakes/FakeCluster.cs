@@ -101,7 +101,7 @@ public sealed class FakeCluster : RecordedScript, IAsyncDisposable
         }
     }
 
-    /// <summary>Adds a topic whose partitions are led by the brokers in turn.</summary>
+    /// <summary>Adds a topic whose partitions are led by the brokers round-robin.</summary>
     public FakeTopic AddTopic(string name, int partitions = 1)
     {
         int[] brokers = [.. Brokers.Select(static broker => broker.Id)];

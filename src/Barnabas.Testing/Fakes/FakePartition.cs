@@ -140,7 +140,7 @@ public sealed class FakePartition
         return (ErrorCode.None, first);
     }
 
-    /// <summary>Reads several values at the same moment, for example the leader and the log's end.</summary>
+    /// <summary>Reads several values atomically, for example the leader and the log end offset.</summary>
     internal T Look<T>(Func<T> look)
     {
         lock (_gate)

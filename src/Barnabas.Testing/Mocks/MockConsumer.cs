@@ -36,7 +36,7 @@ public sealed class MockConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     /// <summary><c>auto.offset.reset</c>: earliest, unless the test says otherwise.</summary>
     public AutoOffsetReset AutoOffsetReset { get; init; } = AutoOffsetReset.Earliest;
 
-    /// <summary>The clock for the time limits of polls.</summary>
+    /// <summary>The clock for the poll timeouts.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>How often the application has asked for a rebalance.</summary>
@@ -73,7 +73,7 @@ public sealed class MockConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     /// <summary>Assigns exactly these partitions to the subscription. The next poll applies the change and informs the listener.</summary>
     public void Rebalance(IEnumerable<TopicPartition> partitions) => Change(() => _next = [.. partitions]);
 
-    /// <summary>Sets the beginning and end of a partition, whatever records it has.</summary>
+    /// <summary>Sets the start and end offsets of a partition, regardless of its records.</summary>
     public void SetOffsets(TopicPartition partition, long beginning, long end) => Change(() => (Of(partition).BeginningOffset, Of(partition).EndOffset) = (beginning, end));
 
     /// <summary>Makes the next poll, or one that is waiting, throw this exception.</summary>
@@ -93,7 +93,7 @@ public sealed class MockConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         (_subscription, _listener) = ([.. topics], listener);
     });
 
-    /// <summary>Subscribes to a pattern. The test decides by its rebalances which topics match.</summary>
+    /// <summary>Subscribes to a pattern. The rebalances that the test triggers decide which topics match.</summary>
     public void Subscribe(Regex pattern, IConsumerRebalanceListener? listener = null) => Subscribe([pattern.ToString()], listener);
 
     /// <inheritdoc cref="Subscribe(Regex, IConsumerRebalanceListener?)"/>
@@ -114,10 +114,10 @@ public sealed class MockConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     public ValueTask<ConsumerRecords<TKey, TValue>> PollAsync(TimeSpan timeout, CancellationToken cancellation = default) => PollAsync(MaxPollRecords, timeout, cancellation);
 
-    /// <summary>As the real one: the position moves with each record.</summary>
+    /// <summary>As in the real consumer, the position advances with each record.</summary>
     public async IAsyncEnumerable<ConsumerRecord<TKey, TValue>> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        // Of what one poll would give: the next poll is when scheduled tasks are done.
+        // Yield at most one poll's worth of records, because scheduled tasks run at the next poll.
         int left = 0;
         while (true)
         {

@@ -11,7 +11,7 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Testing.Mocks;
 
 /// <summary>
-/// A producer without a cluster, for testing code that sends. It keeps the records it receives. Sends succeed immediately, or end when the test calls
+/// A producer without a cluster, for testing code that sends. It keeps the records it receives. Sends succeed immediately, or complete when the test calls
 /// <see cref="CompleteNext"/> or <see cref="ErrorNext"/>. Nothing is serialized. Transactions work without a <c>transactional.id</c>. Thread-safe.
 /// </summary>
 /// <param name="autoComplete">Whether sends succeed immediately.</param>
@@ -64,7 +64,7 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
         }
     }
 
-    /// <summary>The offsets that committed transactions had.</summary>
+    /// <summary>The offsets that were sent in committed transactions.</summary>
     public IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> CommittedOffsets
     {
         get
@@ -79,7 +79,7 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
     /// <summary>While this is set, commits throw it. The transaction stays open, so it has to be aborted.</summary>
     public Exception? CommitException { get; set; }
 
-    /// <summary>The number of sends that have not ended.</summary>
+    /// <summary>The number of pending sends.</summary>
     public int PendingCount
     {
         get
@@ -165,7 +165,7 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
 
         while (CompleteNext())
         {
-            // Goes on to the next one.
+            // Continue with the next send.
         }
 
         return Task.CompletedTask;

@@ -38,7 +38,7 @@ internal sealed class ClusterSecurity
     {
         broker.TryAdd("inter.broker.listener.name", Listener);
         broker["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-        // Brokers are anonymous among themselves, on connections in memory that no client can reach.
+        // Brokers do not authenticate to each other: they use in-memory connections that no client can reach.
         broker["super.users"] = $"User:{TestUser.Admin}{(broker["inter.broker.listener.name"] == Listener ? "" : ";User:ANONYMOUS")}";
         if (_protocol.HasTls)
         {
@@ -70,7 +70,7 @@ internal sealed class ClusterSecurity
             (await cluster.Admin.CreateAclsAsync(Acls, cancellation: cancellation).ConfigureAwait(false)).EnsureSuccess();
         }
 
-        // A request may name each user once.
+        // A request may name each user only once.
         foreach (ScramMechanism mechanism in ScramMechanisms)
         {
             ScramAlteration[] credentials = Array.ConvertAll(_users, user => ScramAlteration.Upsert(user.Name, mechanism, user.Password));

@@ -4,11 +4,11 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Barnabas.Testing.Security;
 
-/// <summary>A certificate authority that lives as long as a test. Its keys are ECDSA, because one takes a millisecond to make. Thread-safe.</summary>
+/// <summary>A certificate authority that lives as long as a test. Its keys are ECDSA, because generating one takes only a millisecond. Thread-safe.</summary>
 internal sealed class TestAuthority
 {
     /// <param name="subject">The authority's name.</param>
-    /// <param name="parent">Vouches for it; null for a root.</param>
+    /// <param name="parent">The issuing CA; null for a root.</param>
     public TestAuthority(string subject = "CN=Barnabas test authority", TestAuthority? parent = null) => Certificate = Create(
         new(subject),
         parent?.Certificate,
@@ -25,10 +25,10 @@ internal sealed class TestAuthority
     }
 
     /// <summary>Creates a certificate with a new private key, and checks nothing, so that tests can make bad ones too.</summary>
-    /// <param name="subject">Its owner.</param>
-    /// <param name="issuer">Signs it; null if it signs itself.</param>
-    /// <param name="days">When it is valid, counted from now. Certificates go by the machine's clock, not by a cluster's.</param>
-    /// <param name="extensions">All but the identifiers of the keys.</param>
+    /// <param name="subject">The subject name.</param>
+    /// <param name="issuer">The issuer; null for a self-signed certificate.</param>
+    /// <param name="days">The validity period, relative to now. Certificates are checked against the machine's clock, not the cluster's.</param>
+    /// <param name="extensions">All extensions except the key identifiers.</param>
     public static X509Certificate2 Create(X500DistinguishedName subject, X509Certificate2? issuer, (int From, int Until) days, params X509Extension[] extensions)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

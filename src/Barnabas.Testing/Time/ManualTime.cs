@@ -6,7 +6,7 @@ namespace Barnabas.Testing.Time;
 /// </summary>
 public sealed class ManualTime : TimeProvider
 {
-    /// <summary>Longer than any back-off and shorter than any time-out of a client with default options.</summary>
+    /// <summary>Longer than any backoff and shorter than any timeout of a client with default options.</summary>
     public static readonly TimeSpan DefaultStep = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan RealTimeBound = TimeSpan.FromSeconds(60);
@@ -104,10 +104,10 @@ public sealed class ManualTime : TimeProvider
     public async Task PassAsync(TimeSpan nearest, TimeSpan farthest) => Advance(await WaitForTimerAsync(nearest, farthest).ConfigureAwait(false));
 
     /// <summary>
-    /// Until the task completes, moves the clock to the next timer whenever one is due within a step. So time passes only if somebody waits for it,
-    /// and longer waits, such as time-outs, do not end.
+    /// Until the task completes, moves the clock to the next timer whenever one is due within a step. So time passes only while something waits for it, and
+    /// longer waits, such as timeouts, do not expire.
     /// </summary>
-    /// <exception cref="TimeoutException">For a minute of real time the task has been waiting for something else.</exception>
+    /// <exception cref="TimeoutException">The task has been waiting for something other than a timer for a minute of real time.</exception>
     public async Task RunAsync(Task task, TimeSpan? step = null)
     {
         TimeSpan longest = step ?? DefaultStep;
@@ -202,7 +202,7 @@ public sealed class ManualTime : TimeProvider
     {
         lock (_gate)
         {
-            // Of timers that are due at the same time, the one that was set first fires first.
+            // If timers are due at the same time, the one that was set first fires first.
             ManualTimer? next = _timers.MinBy(timer => timer.Due);
             if (next is null || next.Due > end)
             {

@@ -5,7 +5,7 @@ using static Barnabas.Client.Administration.AclOperation;
 
 namespace Barnabas.Tools.Acls;
 
-/// <summary>The resources that an ACL is about, or a filter for them. Immutable.</summary>
+/// <summary>The resources that an ACL applies to, or a filter for them. Immutable.</summary>
 internal sealed record AclResource(AclResourceType Type, string Name, AclPatternType Pattern)
 {
     public static AclResource Cluster { get; } = new(AclResourceType.Cluster, "kafka-cluster", AclPatternType.Literal);

@@ -31,7 +31,7 @@ internal sealed class AclSelection
 
     public IEnumerable<Option> Options => [_topic, _group, _cluster, _transactionalId, _token, _user, _pattern, _operation, .. Grants];
 
-    /// <summary>The flags that only a change can have.</summary>
+    /// <summary>The flags that are only valid with --add or --remove.</summary>
     public Option[] Grants => [_allowed, _allowedHost, _denied, _deniedHost, _producer, _consumer, _idempotent];
 
     public AclResource[] ResourcesOf(Invocation run)
@@ -50,7 +50,7 @@ internal sealed class AclSelection
     }
 
     /// <summary>The ACLs to add to or remove from each resource. There are none if the flags name no principal.</summary>
-    /// <exception cref="UsageException">The flags do not go together.</exception>
+    /// <exception cref="UsageException">The flags are incompatible.</exception>
     public (AclResource Resource, AclBinding[] Acls)[] AclsOf(Invocation run)
     {
         CheckRoles(run);

@@ -132,7 +132,7 @@ internal sealed class AclsTool : Tool
             ? $"Are you sure you want to delete all ACLs for resource filter `{resource}`? (y/n)"
             : $"Are you sure you want to remove ACLs: \n {AclReport.Entries(acls)} from resource filter `{resource}`? (y/n)");
         await run.Out.FlushAsync(run.Cancellation).ConfigureAwait(false);
-        // A read of the terminal cannot be cancelled, so Ctrl-C only ends the wait for it.
+        // A read from the terminal cannot be cancelled, so Ctrl-C only abandons it.
         string answer = await Task.Run(answers.ReadLine).WaitAsync(run.Cancellation).ConfigureAwait(false)
             ?? throw new ToolException("There is no answer on standard input, so nothing was removed; --force removes without asking.");
         return answer.Trim().ToUpperInvariant() is "Y" or "YES";

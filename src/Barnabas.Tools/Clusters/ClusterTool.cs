@@ -10,7 +10,7 @@ internal sealed class ClusterTool : Tool
 {
     private readonly Func<ClusterTool, IEnumerable<Tool>> _others;
 
-    /// <param name="others">Further subtools, of the executable's own.</param>
+    /// <param name="others">Additional subtools that the executable provides.</param>
     public ClusterTool(Func<ClusterTool, IEnumerable<Tool>>? others = null)
     {
         _others = others ?? (static _ => []);

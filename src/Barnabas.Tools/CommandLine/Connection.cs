@@ -41,12 +41,11 @@ internal sealed class Connection
     public Dictionary<string, string> PropertiesOf(ParseResult parsed) =>
         parsed.GetValue(CommandConfig) is { } file ? PropertiesText.Load(CommandConfig.Name, file) : new(StringComparer.Ordinal);
 
-    /// <summary>Opens an admin client once a broker or controller has answered.</summary>
-    /// <param name="parsed">The command line.</param>
-    /// <param name="context">The tool's environment.</param>
-    /// <param name="cancellation">Ends the wait.</param>
-    /// <param name="isNodeFile">Whether the properties file is that of a node, in which keys that clients do not know are no mistake.</param>
-    /// <exception cref="ToolException">Nobody answers.</exception>
+    /// <summary>
+    /// Opens an admin client once a broker or controller has responded. Set <paramref name="isNodeFile"/> if the properties file belongs to a node, so that
+    /// keys unknown to clients are not treated as mistakes.
+    /// </summary>
+    /// <exception cref="ToolException">No broker or controller responds.</exception>
     public async Task<AdminClient> OpenAdminAsync(ParseResult parsed, ToolContext context, CancellationToken cancellation, bool isNodeFile = false) =>
         new(await AdminOptionsAsync(parsed, context, cancellation, isNodeFile).ConfigureAwait(false));
 
@@ -56,7 +55,7 @@ internal sealed class Connection
         var properties = PropertiesOf(parsed);
         if (isNodeFile)
         {
-            // A node's TLS and SASL keys are about its listeners, so they do not show that the tool is meant to use them.
+            // A node's TLS and SASL keys configure its listeners, so they do not show that the tool is meant to use them.
             properties = properties.Where(static pair => pair.Key.Split('.')[0] is not ("ssl" or "sasl") || ClientKeys.Find(ClientKind.Admin, pair.Key) is not null).ToDictionary();
             properties.TryAdd("security.protocol", "PLAINTEXT");
         }

@@ -18,7 +18,7 @@ internal static class Flags
         Arity = ArgumentArity.ExactlyOne,
     };
 
-    /// <summary>A flag whose value may be left out, which gives an empty text.</summary>
+    /// <summary>A flag with an optional value, which defaults to an empty string.</summary>
     public static Option<string?> TextOrNothing(string name, string valueName, string description) => new(name)
     {
         Description = description,

@@ -5,8 +5,8 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.CommandLine;
 
 /// <summary>
-/// A value in a JSON file that a flag names. It knows its place in the file, such as <c>partitions[3].replicas</c>, so every error can name it. Valid only during
-/// <see cref="Load"/>.
+/// A value in a JSON file that a flag names. It knows its path in the file, such as <c>partitions[3].replicas</c>, so every error can name it. Valid only
+/// during <see cref="Load"/>.
 /// </summary>
 internal readonly struct JsonInput(JsonElement element, string place)
 {
@@ -48,7 +48,7 @@ internal readonly struct JsonInput(JsonElement element, string place)
         }
     }
 
-    /// <summary>Returns null if this object has no such field. Of a repeated field, the last value counts, as in Apache Kafka.</summary>
+    /// <summary>Returns null if this object has no such field. If a field is repeated, the last value wins, as in Apache Kafka.</summary>
     public JsonInput? Find(string name) =>
         element.ValueKind != JsonValueKind.Object ? throw Expected("an object")
         : element.TryGetProperty(name, out JsonElement value) ? new JsonInput(value, place.Length == 0 ? name : $"{place}.{name}")

@@ -3,7 +3,7 @@ namespace Barnabas.Tools.CommandLine;
 /// <summary>Parses flag values of the form <c>key=value</c>. Stateless.</summary>
 internal static class KeyValuePairs
 {
-    /// <summary>Parses the values of a flag. If a key is repeated, its last value counts. A key without a value gets an empty text.</summary>
+    /// <summary>Parses the values of a flag. If a key is repeated, the last value wins. A key without a value gets an empty string.</summary>
     /// <exception cref="UsageException">A key is missing.</exception>
     public static Dictionary<string, string> Parse(string flag, IEnumerable<string>? values)
     {

@@ -51,7 +51,7 @@ internal static class ParseFailure
         }
     }
 
-    /// <summary>The number of insertions, deletions and replacements between two texts.</summary>
+    /// <summary>The number of insertions, deletions and replacements between two strings.</summary>
     private static int Distance(string one, string other)
     {
         int[] row = [.. Enumerable.Range(0, other.Length + 1)];

@@ -5,6 +5,6 @@ internal static class Periods
 {
     private const long LongestMs = long.MaxValue / TimeSpan.TicksPerMillisecond;
 
-    /// <summary>Null for a negative number, with which Kafka's tools ask for the default.</summary>
+    /// <summary>Returns null for a negative number, which selects the default in Kafka's tools.</summary>
     public static TimeSpan? Of(long? milliseconds) => milliseconds >= 0 ? TimeSpan.FromMilliseconds(Math.Min(milliseconds.Value, LongestMs)) : null;
 }

@@ -7,7 +7,7 @@ namespace Barnabas.Tools.CommandLine;
 /// <summary>Reads the principals that a flag names. Stateless.</summary>
 internal static class Principals
 {
-    /// <exception cref="UsageException">One lacks its type or its name.</exception>
+    /// <exception cref="UsageException">A principal lacks its type or its name.</exception>
     public static string[] Of(Invocation run, Option<string[]> flag)
     {
         string[] principals = [.. run.All(flag).Select(JavaText.Trim).Distinct()];

@@ -1,6 +1,6 @@
 namespace Barnabas.Tools.Configs;
 
-/// <summary>An entity that a command is about. Immutable.</summary>
+/// <summary>An entity that a command applies to. Immutable.</summary>
 /// <param name="Type">One of <see cref="EntityType"/>.</param>
 /// <param name="Name">The name, null for all entities of the type, or empty for the type's default.</param>
 internal sealed record ConfigEntity(string Type, string? Name)

@@ -7,7 +7,7 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Configs;
 
 /// <summary>
-/// Determines the entities that a command line is about: <c>--topic orders</c> and the like, or <c>--entity-type</c> with <c>--entity-name</c> and
+/// Determines the entities that a command line applies to: <c>--topic orders</c> and the like, or <c>--entity-type</c> with <c>--entity-name</c> and
 /// <c>--entity-default</c>, which are matched by their order. Stateless.
 /// </summary>
 internal static class EntitySelection

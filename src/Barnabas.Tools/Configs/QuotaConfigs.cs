@@ -76,7 +76,7 @@ internal sealed class QuotaConfigs(Invocation run, IAdminClient admin, ConfigEnt
             throw new UsageException("Quotas and SCRAM credentials cannot be altered together: use two commands.");
         }
 
-        // A controller changes only one credential of a user in a request.
+        // A controller accepts only one credential change per user in a request.
         foreach (var alteration in ScramConfigs.Alterations(entities[0].Name!, change))
         {
             _ = (await admin.AlterUserScramCredentialsAsync([alteration], null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
@@ -108,7 +108,7 @@ internal sealed class QuotaConfigs(Invocation run, IAdminClient admin, ConfigEnt
         try
         {
             var outcomes = await admin.DescribeUserScramCredentialsAsync(users, null, run.Cancellation).ConfigureAwait(false);
-            // A user without credentials is no failure here, because the question was about quotas.
+            // A user without credentials is not an error here, because the command asked for quotas.
             return
             [
                 .. outcomes.Where(static pair => pair.Value.Error?.Code != Protocol.Errors.ErrorCode.ResourceNotFound)

@@ -3,7 +3,7 @@ using Barnabas.Client.Consuming;
 
 namespace Barnabas.Tools.Consuming;
 
-/// <summary>Writes records in some form for people or scripts.</summary>
+/// <summary>Formats records for people or scripts.</summary>
 internal interface IRecordFormatter
 {
     /// <exception cref="FormatException">The bytes do not have the expected type.</exception>

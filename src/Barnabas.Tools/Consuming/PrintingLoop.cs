@@ -8,8 +8,8 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Consuming;
 
 /// <summary>
-/// Reads and prints until it is told to stop, has printed enough, or has waited long enough. Then it commits exactly what was printed and leaves the
-/// group. Owned by one run.
+/// Reads and prints records until it is stopped, reaches the record limit, or times out. Then it commits exactly what was printed and leaves the group. Owned
+/// by one run.
 /// </summary>
 internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatter, int most, TimeSpan? patience, bool skipOnError)
 {
@@ -78,7 +78,7 @@ internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatt
         return 0;
     }
 
-    /// <summary>Prints records. Returns false if nobody reads the output any more or a record cannot be printed.</summary>
+    /// <summary>Prints records. Returns false if the output is closed or a record cannot be printed.</summary>
     private bool Print(ConsumerRecords<byte[]?, byte[]?> records)
     {
         bool goesOn = true;
@@ -111,7 +111,7 @@ internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatt
 
         if (!Flush())
         {
-            // Nobody knows which of them arrived, so all of them will be read again.
+            // It is unknown which of these records reached the output, so all of them will be read again.
             _printed = before;
             _unprinted.Clear();
             foreach (var record in records)

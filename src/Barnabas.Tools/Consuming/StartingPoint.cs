@@ -7,10 +7,10 @@ namespace Barnabas.Tools.Consuming;
 /// <summary>What a consumer reads and where it starts. Immutable.</summary>
 internal sealed class StartingPoint
 {
-    /// <summary>Stands for the first existing offset.</summary>
+    /// <summary>The first available offset.</summary>
     public const long Beginning = -2;
 
-    /// <summary>Stands for the offset after the last record.</summary>
+    /// <summary>The offset after the last record.</summary>
     public const long End = -1;
 
     private readonly Action<KafkaConsumer<byte[]?, byte[]?>> _start;

@@ -61,7 +61,7 @@ internal sealed class CoordinatorRecordTexts(string area) : IRecordTexts
         return Wrap("version", version, json);
     }
 
-    /// <summary>Replaces the bytes of a field by their meaning, if they belong to the consumers' own protocol.</summary>
+    /// <summary>Decodes the bytes of a field if they belong to the consumer protocol.</summary>
     private static void Open(JsonObject member, string field, MessageDefinition definition)
     {
         byte[] bytes = Convert.FromBase64String(member[field]?.GetValue<string>() ?? "");

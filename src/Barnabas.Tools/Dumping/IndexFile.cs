@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Barnabas.Tools.Dumping;
 
-/// <summary>An index with the offset in its name. Indexes are small, so it is read as a whole. Immutable.</summary>
+/// <summary>An index file, named after its base offset. Indexes are small, so the whole file is read at once. Immutable.</summary>
 internal sealed class IndexFile
 {
     public const int OffsetEntrySize = 8;
@@ -32,7 +32,7 @@ internal sealed class IndexFile
 
     public (long Timestamp, long Offset) TimeEntry(int i) => (BinaryPrimitives.ReadInt64BigEndian(_bytes.AsSpan(i * _entrySize)), BaseOffset + Int32(i, 8));
 
-    /// <summary>The position at which to start looking for an offset: that of the last entry not after it.</summary>
+    /// <summary>The position at which to start looking for an offset: that of the last entry at or before the offset.</summary>
     public int PositionBefore(long offset)
     {
         int position = 0;

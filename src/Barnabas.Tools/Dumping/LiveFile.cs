@@ -5,7 +5,7 @@ internal static class LiveFile
 {
     public static byte[] ReadAllBytes(string path)
     {
-        // Up to its end rather than its length, because the broker may truncate it meanwhile.
+        // Read to the end of the file instead of trusting its length, because the broker may truncate it meanwhile.
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         using var bytes = new MemoryStream();
         file.CopyTo(bytes);

@@ -14,7 +14,7 @@ internal sealed class MetadataRecordTexts(Predicate<string> isPublicKey, IRecord
 {
     private readonly RecordSchemas _schemas = RecordSchemas.Load("metadata");
 
-    /// <summary>Whether a file belongs to the metadata log, as far as its path tells.</summary>
+    /// <summary>Whether a file belongs to the metadata log, judging by its path.</summary>
     public static bool AreIn(string file) => Path.GetExtension(file) == ".checkpoint" || new FileInfo(file).Directory?.Name == "__cluster_metadata-0";
 
     public (string? Key, string? Value) Of(in Record record)

@@ -24,7 +24,7 @@ internal sealed class OffsetIndexDump(Dump dump, DumpOptions options)
             var (offset, position) = index.OffsetEntry(i);
             if (offset == index.BaseOffset && i > 0)
             {
-                // The rest is zeros: space that a broker has allocated in advance.
+                // The rest is zeros: space that the broker preallocated.
                 return;
             }
 

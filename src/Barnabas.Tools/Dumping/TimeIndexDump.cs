@@ -23,7 +23,7 @@ internal sealed class TimeIndexDump(Dump dump, DumpOptions options)
             var (timestamp, offset) = index.TimeEntry(i);
             if (offset == index.BaseOffset && i > 0)
             {
-                // The rest is zeros: space that a broker has allocated in advance.
+                // The rest is zeros: space that the broker preallocated.
                 return;
             }
 

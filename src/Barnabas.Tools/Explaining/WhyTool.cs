@@ -11,7 +11,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Explaining;
 
-/// <summary><c>barnabas why</c>: shows the last events of a topic, partition, group or producer, as the brokers remember them.</summary>
+/// <summary><c>barnabas why</c>: shows the latest events of a topic, partition, group or producer, as recorded by the brokers.</summary>
 internal sealed class WhyTool : Tool
 {
     private const string Kinds = "topic, partition, group, producer or transaction";

@@ -4,7 +4,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Features;
 
-/// <summary>Converts feature levels from and to the texts in command lines and reports. Stateless.</summary>
+/// <summary>Converts feature levels to and from their text form in command lines and reports. Stateless.</summary>
 internal static class FeatureLevels
 {
     /// <summary>Parses <c>group.version=1</c>.</summary>

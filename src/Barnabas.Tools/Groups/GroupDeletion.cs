@@ -87,7 +87,7 @@ internal sealed class GroupDeletion(ConsumerGroupsTool flags, Invocation run, IA
         return failure is null || IsUnknownGroup(failure) ? 0 : ToolRunner.Failure;
     }
 
-    /// <summary>Scripts that clean up rely on Kafka's exit code for a group that is not there, which is 0.</summary>
+    /// <summary>Scripts that clean up rely on Kafka's exit code for a group that does not exist, which is 0.</summary>
     private static bool IsUnknownGroup(KafkaException error) => error.Code == ErrorCode.GroupIdNotFound;
 
     private static string Sentence(KafkaException failure) => failure.Code switch

@@ -44,7 +44,7 @@ internal sealed class GroupDescriptions(ConsumerGroupsTool flags, Invocation run
         }
     }
 
-    /// <summary>Writes to standard error what the reader needs to know about a group's state.</summary>
+    /// <summary>Writes a note about the group's state to standard error.</summary>
     private void Remark(ConsumerGroupDescription group)
     {
         string? remark = group.State switch
@@ -82,7 +82,7 @@ internal sealed class GroupDescriptions(ConsumerGroupsTool flags, Invocation run
         return lags;
     }
 
-    /// <summary>Finds the ends of partitions. If a leader does not answer or a topic is gone, the end is missing and the lag unknown.</summary>
+    /// <summary>Finds the end offsets of partitions. If a leader does not respond or a topic is gone, the end offset is missing and the lag unknown.</summary>
     private async Task<Dictionary<TopicPartition, long>> EndsAsync(TopicPartition[] partitions)
     {
         if (partitions.Length == 0)

@@ -4,10 +4,10 @@ using Barnabas.Client.Consuming;
 
 namespace Barnabas.Tools.Groups;
 
-/// <summary>A group with its committed offsets and the ends of its partitions. Immutable.</summary>
+/// <summary>A group with its committed offsets and the end offsets of its partitions. Immutable.</summary>
 internal sealed record GroupLag(ConsumerGroupDescription Group, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> Committed, IReadOnlyDictionary<TopicPartition, long> Ends)
 {
-    /// <summary>The members' partitions, starting with the member that has the most, followed by partitions that nobody has.</summary>
+    /// <summary>The members' partitions, starting with the member that has the most, followed by unassigned partitions.</summary>
     public IEnumerable<PartitionLag> Partitions()
     {
         HashSet<TopicPartition> assigned = [.. Group.Members.SelectMany(static member => member.Assignment)];

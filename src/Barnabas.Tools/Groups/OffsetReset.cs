@@ -11,9 +11,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Groups;
 
-/// <summary>
-/// Resets the offsets of groups without members. It plans and shows the new offsets, and applies them only if told to. Owned by one run.
-/// </summary>
+/// <summary>Resets the offsets of groups without members. It plans and shows the new offsets, and applies them only with --execute. Owned by one run.</summary>
 internal sealed class OffsetReset(ConsumerGroupsTool flags, Invocation run, IAdminClient admin)
 {
     private const int NarrowestColumn = 15;

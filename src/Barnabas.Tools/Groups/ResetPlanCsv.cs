@@ -47,7 +47,7 @@ internal static class ResetPlanCsv
             string[] fields;
             try
             {
-                // A comma at the end of a row, as spreadsheets write it, is no field of its own.
+                // A trailing comma, as spreadsheets write it, does not start another field.
                 fields = [.. rows.ReadFields()!.Reverse().SkipWhile(static field => field.Length == 0).Reverse()];
             }
             catch (MalformedLineException)
@@ -79,10 +79,10 @@ internal static class ResetPlanCsv
         return plans;
     }
 
-    /// <summary>Spreadsheets write semicolons where the comma is the decimal point, or tabs.</summary>
+    /// <summary>Spreadsheets write tabs, or semicolons in locales with a decimal comma.</summary>
     private static string DelimiterOf(string text) => text.Contains(',') ? "," : text.Contains(';') ? ";" : "\t";
 
-    /// <summary>The names of the columns, or the line by which a spreadsheet is told the delimiter.</summary>
+    /// <summary>Whether the row is the column header, or the line that tells a spreadsheet the delimiter.</summary>
     private static bool IsHeading(string[] fields) => fields[^1].EndsWith("offset", StringComparison.OrdinalIgnoreCase) || fields is ["sep="];
 
     private static string Quote(string field) => field.AsSpan().IndexOfAny(",\" ") < 0 ? field : $"\"{field.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";

@@ -9,7 +9,7 @@ namespace Barnabas.Tools.Groups;
 internal static partial class TimeArguments
 {
     /// <summary>Milliseconds since the epoch. A time without a zone is UTC, as in Kafka.</summary>
-    /// <exception cref="UsageException">The text is not a date and time of ISO 8601.</exception>
+    /// <exception cref="UsageException">The text is not an ISO 8601 date and time.</exception>
     public static long Instant(string flag, string text)
     {
         Match parts = DateTimeForm().Match(text.Trim());
@@ -22,8 +22,8 @@ internal static partial class TimeArguments
         return ((local.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond) + Milliseconds(parts.Groups["fraction"]) - (OffsetMinutes(parts) * 60_000L);
     }
 
-    /// <summary>Milliseconds; below zero for a time that is to come.</summary>
-    /// <exception cref="UsageException">The text is not a duration of ISO 8601.</exception>
+    /// <summary>The duration in milliseconds; negative for a time in the future.</summary>
+    /// <exception cref="UsageException">The text is not an ISO 8601 duration.</exception>
     public static long Duration(string flag, string text)
     {
         string duration = text.Trim().ToUpperInvariant();
@@ -54,7 +54,7 @@ internal static partial class TimeArguments
 
     private static long Number(Match parts, string name) => parts.Groups[name] is { Success: true } group ? long.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
 
-    /// <summary>Of the digits behind a decimal point, however many they are: 5 is half a second.</summary>
+    /// <summary>Converts the digits after a decimal point, however many there are: 5 is half a second.</summary>
     private static long Milliseconds(Group digits) => digits.Length == 0 ? 0 : long.Parse(digits.Value.PadRight(3, '0').AsSpan(0, 3), CultureInfo.InvariantCulture);
 
     [GeneratedRegex(@"^(?<date>\d{4}-\d\d-\d\d)[Tt ](?<time>\d\d:\d\d)(?::(?<seconds>\d\d)(?:[.,](?<fraction>\d+))?)?\s*(?:[Zz]|(?<zoneSign>[+-])(?<zoneHours>[01]\d)(?::?(?<zoneMinutes>[0-5]\d))?)?$", RegexOptions.CultureInvariant)]

@@ -43,7 +43,7 @@ internal sealed class ConsumeStatistics(long startMs)
         _rebalanceStart = nowMs;
     }
 
-    /// <summary>The columns, after the time, about what was read since the last report. Starts the next interval.</summary>
+    /// <summary>The columns after the timestamp, which cover what was read since the last report. Starts the next interval.</summary>
     public string EndInterval(long nowMs)
     {
         double elapsed = nowMs - _intervalStart;

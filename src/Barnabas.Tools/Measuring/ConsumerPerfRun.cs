@@ -7,8 +7,7 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Measuring;
 
 /// <summary>
-/// One measurement. It reads until it has enough, nothing has come for a long time, or it is told to stop. Then it leaves the group and sums up.
-/// Owned by the tool.
+/// One measurement. It reads until it has enough records, times out, or is stopped. Then it leaves the group and prints a summary. Owned by the tool.
 /// </summary>
 internal sealed class ConsumerPerfRun : IConsumerRebalanceListener
 {

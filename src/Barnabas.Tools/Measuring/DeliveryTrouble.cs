@@ -10,7 +10,7 @@ internal sealed class DeliveryTrouble(TextWriter error)
 
     public long Count { get; private set; }
 
-    /// <summary>Whether a broker has refused the login, after which no record can be delivered.</summary>
+    /// <summary>Whether a broker has rejected the login, after which no record can be delivered.</summary>
     public bool IsLockedOut { get; private set; }
 
     public void Report(KafkaException reason)

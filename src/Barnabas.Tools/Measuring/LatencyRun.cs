@@ -11,8 +11,8 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Measuring;
 
 /// <summary>
-/// One measurement, which sends a record, waits until it has been read, and repeats this. Nobody else may write to the topic in the meantime. Owned
-/// by the tool.
+/// One measurement, which sends a record, waits until it has been read, and repeats this. No other producer may write to the topic in the meantime. Owned by
+/// the tool.
 /// </summary>
 internal sealed class LatencyRun(Invocation run, LatencyPlan plan)
 {

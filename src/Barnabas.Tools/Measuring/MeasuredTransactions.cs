@@ -3,9 +3,6 @@ using Barnabas.Client.Producing.Transactions;
 namespace Barnabas.Tools.Measuring;
 
 /// <summary>The transactions of a measurement: each is committed after a certain time, and the next record begins another one.</summary>
-/// <param name="producer">The producer that is measured.</param>
-/// <param name="duration">How long a transaction lasts.</param>
-/// <param name="time">The clock.</param>
 internal sealed class MeasuredTransactions(ITransactionalProducer producer, TimeSpan duration, TimeProvider time)
 {
     private ProducerTransaction? _open;

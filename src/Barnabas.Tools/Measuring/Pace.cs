@@ -1,8 +1,8 @@
 namespace Barnabas.Tools.Measuring;
 
-/// <summary>Limits a loop to a number of rounds per second, averaged since its creation. Owned by the loop.</summary>
-/// <param name="perSecond">Zero or less for no limit.</param>
-/// <param name="time">The clock.</param>
+/// <summary>
+/// Limits a loop to <paramref name="perSecond"/> iterations per second, averaged since its creation. Zero or less means no limit. Owned by the loop.
+/// </summary>
 internal sealed class Pace(double perSecond, TimeProvider time)
 {
     /// <summary>Shorter waits are accumulated, because timers are not precise enough for them.</summary>
@@ -10,7 +10,7 @@ internal sealed class Pace(double perSecond, TimeProvider time)
 
     private readonly long _start = time.GetTimestamp();
 
-    /// <summary>How far ahead of schedule the loop is after this many rounds. Zero if it is not, or only slightly.</summary>
+    /// <summary>How far ahead of schedule the loop is after this many iterations. Zero if it is not, or only slightly.</summary>
     public TimeSpan Ahead(long rounds)
     {
         if (perSecond <= 0)
@@ -22,7 +22,7 @@ internal sealed class Pace(double perSecond, TimeProvider time)
         return ahead < Shortest ? TimeSpan.Zero : ahead;
     }
 
-    /// <summary>Waits until this many rounds are due.</summary>
+    /// <summary>Waits until this many iterations are due.</summary>
     public Task WaitAsync(long rounds, CancellationToken cancellation)
     {
         var ahead = Ahead(rounds);

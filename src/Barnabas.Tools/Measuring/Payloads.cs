@@ -28,12 +28,12 @@ internal sealed class Payloads
     /// <summary>Values that contain the record's number as text.</summary>
     public static Payloads OfNumbers() => new(static (_, number) => Encoding.UTF8.GetBytes(number.ToString(CultureInfo.InvariantCulture)));
 
-    /// <summary>Values chosen at random from these.</summary>
+    /// <summary>Values chosen at random from a list.</summary>
     public static Payloads OneOf(IReadOnlyList<byte[]> values) => new((letters, _) => values[letters.Below(values.Count)]);
 
-    /// <summary>Reads values from a file, split at delimiters. As in Kafka's tool, delimiters at the end add nothing.</summary>
-    /// <param name="path">The file's path.</param>
-    /// <param name="delimiter">A regular expression.</param>
+    /// <summary>
+    /// Reads values from a file, split at matches of the regular expression <paramref name="delimiter"/>. As in Kafka's tool, trailing delimiters are ignored.
+    /// </summary>
     /// <exception cref="UsageException">The file is empty or cannot be read, or the delimiter is not a valid regular expression.</exception>
     public static IReadOnlyList<byte[]> Read(string path, string delimiter)
     {

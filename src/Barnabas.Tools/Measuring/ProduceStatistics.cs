@@ -6,7 +6,7 @@ namespace Barnabas.Tools.Measuring;
 /// Counts delivered records over the whole run and over the current reporting interval. In a long run it keeps the latency of every n-th record only.
 /// Not thread-safe.
 /// </summary>
-/// <param name="records">The most records that will be counted.</param>
+/// <param name="records">The maximum number of records to count.</param>
 /// <param name="startMs">The start of the run. All times are milliseconds of one clock.</param>
 /// <param name="intervalMs">The length of an interval.</param>
 /// <param name="isSteadyState">Whether these are the records after the warm-up.</param>
@@ -22,9 +22,9 @@ internal sealed class ProduceStatistics(long records, long startMs, long interva
     private Interval _interval = new(startMs);
 
     /// <summary>Counts a record.</summary>
-    /// <param name="latencyMs">The time from sending to confirmation.</param>
+    /// <param name="latencyMs">The time from sending to acknowledgement.</param>
     /// <param name="bytes">The size of its value.</param>
-    /// <param name="nowMs">The time of the confirmation.</param>
+    /// <param name="nowMs">The time of the acknowledgement.</param>
     /// <returns>The report if this record ends an interval, otherwise null.</returns>
     public string? Record(int latencyMs, int bytes, long nowMs)
     {

@@ -2,9 +2,7 @@ using System.Globalization;
 
 namespace Barnabas.Tools.Measuring;
 
-/// <summary>
-/// The result of a run, or of its steady state without the warm-up. Latencies are milliseconds from sending to confirmation. Immutable.
-/// </summary>
+/// <summary>The result of a run, or of its steady state without the warm-up. Latencies are milliseconds from sending to acknowledgement. Immutable.</summary>
 internal sealed record ProduceTotals(
     bool IsSteadyState, long Records, double RecordsPerSecond, double MegabytesPerSecond, double AverageMs, int MaxMs, int Median, int P95, int P99, int P999)
 {

@@ -7,8 +7,8 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Measuring;
 
 /// <summary>
-/// One measurement. It sends, counts confirmations, reports its progress, and sums up at the end, even if it was told to stop early. Confirmations
-/// arrive on the producer's own loop, and only that loop counts. Owned by the tool.
+/// One measurement. It sends records, counts acknowledgements, reports its progress, and prints a summary, even if it is stopped early. Acknowledgements arrive
+/// on the producer's loop, and only that loop updates the counters. Owned by the tool.
 /// </summary>
 internal sealed class ProducerPerfRun(Invocation run, ProducePlan plan, Payloads payloads)
 {
@@ -19,7 +19,7 @@ internal sealed class ProducerPerfRun(Invocation run, ProducePlan plan, Payloads
 
     private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
 
-    /// <summary>Counts the records after the warm-up; null while that lasts.</summary>
+    /// <summary>Counts the records after the warm-up; null during the warm-up.</summary>
     private ProduceStatistics? _steady;
 
     private long NowMs => (long)_time.GetElapsedTime(_began).TotalMilliseconds;
@@ -134,7 +134,7 @@ internal sealed class ProducerPerfRun(Invocation run, ProducePlan plan, Payloads
         });
     }
 
-    /// <summary>A record that has not been confirmed yet.</summary>
+    /// <summary>A record that has not been acknowledged yet.</summary>
     private sealed class SentRecord(ProducerPerfRun owner, int bytes, ProduceStatistics? steady)
     {
         private readonly long _sentAt = owner._time.GetTimestamp();

@@ -5,7 +5,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Measuring;
 
-/// <summary><c>kafka-producer-perf-test</c>: measures how fast records can be sent and how long each takes to be confirmed.</summary>
+/// <summary><c>kafka-producer-perf-test</c>: measures how fast records can be sent and how long each takes to be acknowledged.</summary>
 internal sealed class ProducerPerfTool : Tool
 {
     private const string IdKey = "transactional.id";

@@ -1,8 +1,8 @@
 namespace Barnabas.Tools.Presenting;
 
 /// <summary>
-/// Things of one kind with the same properties. People see a table, JSON has an array of objects. A cell is text, a number, a boolean, null, a list
-/// of these, or another listing, which JSON nests and a terminal shows below the table.
+/// Rows with the same columns, shown as a table or as a JSON array of objects. A cell is text, a number, a boolean, null, a list of these, or another listing,
+/// which JSON nests and a terminal shows below the table.
 /// </summary>
 /// <param name="title">The title above the table.</param>
 /// <param name="columns">The names of the properties in readable form. JSON has them in camel case.</param>

@@ -114,9 +114,7 @@ internal static class TableListing
 
     private static int WidthOf(IReadOnlyList<object?[]> rows, int column) => rows.Max(row => TextOf(row[column]).Split('\n').Max(static line => line.Length));
 
-    /// <summary>
-    /// The smallest width of a column in which numbers and short texts stay whole, because half a number looks like another number.
-    /// </summary>
+    /// <summary>The smallest width of a column in which numbers and short strings are not wrapped, because half a number looks like another number.</summary>
     private static int LeastWidthOf(IReadOnlyList<object?[]> rows, int column) =>
         rows.Any(row => row[column] is string or IEnumerable) ? Math.Min(NarrowestFold, WidthOf(rows, column)) : WidthOf(rows, column);
 

@@ -90,7 +90,7 @@ internal sealed class ConsoleProducerTool : Tool
         var options = await Connection.ProducerOptionsAsync(ProducerProperties(run), run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         await using var producer = new KafkaProducer<byte[]?, byte[]?>(options);
         var failures = new DeliveryFailures(run.Context.Error, topic);
-        // Nothing can interrupt a read from a terminal or a pipe, so when the run is told to stop, the read is abandoned.
+        // Nothing can interrupt a read from a terminal or a pipe, so when the run is stopped, the read is abandoned.
         await Task.Run(() => SendLinesAsync(run, producer, parser, failures), CancellationToken.None).WaitAsync(run.Cancellation).ConfigureAwait(false);
         await producer.FlushAsync(CancellationToken.None).ConfigureAwait(false);
         return failures.Count == 0 ? 0 : ToolRunner.Failure;

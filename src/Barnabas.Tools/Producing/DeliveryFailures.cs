@@ -11,7 +11,7 @@ internal sealed class DeliveryFailures(TextWriter error, string topic)
 
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Whether a broker has refused the login, after which no record can be delivered.</summary>
+    /// <summary>Whether a broker has rejected the login, after which no record can be delivered.</summary>
     public bool IsLockedOut { get; private set; }
 
     /// <param name="keySize">The size of the key; -1 if there is none.</param>

@@ -89,7 +89,7 @@ internal sealed class LineParser
     {
         Headers headers = [];
         string[] pairs = _headersSeparator.Split(text);
-        // Splits as Java does: empty texts at the end are dropped.
+        // Splits as Java does: trailing empty strings are dropped.
         int count = Math.Max(1, Array.FindLastIndex(pairs, static pair => pair.Length > 0) + 1);
         foreach (string pair in pairs.AsSpan(0, count))
         {

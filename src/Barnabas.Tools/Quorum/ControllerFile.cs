@@ -86,7 +86,7 @@ internal sealed record ControllerFile(int NodeId, Guid DirectoryId, IReadOnlyLis
     private static string[] Entries(Dictionary<string, string> properties, string key) =>
         properties.GetValueOrDefault(key, "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
-    /// <summary>Parses <c>NAME://host:port</c>. Without a host it is this machine.</summary>
+    /// <summary>Parses <c>NAME://host:port</c>. An empty host means this machine.</summary>
     private static QuorumEndpoint EndpointOf(string text)
     {
         int scheme = text.IndexOf("://", StringComparison.Ordinal);

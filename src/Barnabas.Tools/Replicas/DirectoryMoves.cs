@@ -10,7 +10,7 @@ namespace Barnabas.Tools.Replicas;
 /// <summary>Moves replicas between the log directories of a broker (KIP-113). Owned by one run.</summary>
 internal sealed class DirectoryMoves(Invocation run, AdminClient admin)
 {
-    /// <summary>Starts moves. A replica that is still on its way to the broker has to arrive first, so this may have to wait.</summary>
+    /// <summary>Starts moves. This may wait, because a replica that is being reassigned to the broker must exist there first.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> StartAsync(IReadOnlyDictionary<TopicPartitionReplica, string> targets, long timeoutMs)
     {
@@ -33,8 +33,8 @@ internal sealed class DirectoryMoves(Invocation run, AdminClient admin)
         return 0;
     }
 
-    /// <summary>Tells how far the moves are.</summary>
-    /// <returns>Whether none is under way.</returns>
+    /// <summary>Reports the progress of the moves.</summary>
+    /// <returns>True if no move is in progress.</returns>
     public async Task<bool> VerifyAsync(IReadOnlyDictionary<TopicPartitionReplica, string> targets)
     {
         var places = await PlacesAsync(targets.Keys).ConfigureAwait(false);
@@ -42,7 +42,7 @@ internal sealed class DirectoryMoves(Invocation run, AdminClient admin)
         return places.Values.All(static place => place.FuturePath is null);
     }
 
-    /// <summary>The paths of the directories that have the replicas of these partitions, as far as they are known.</summary>
+    /// <summary>The paths of the log directories that hold the replicas of these partitions, if known.</summary>
     public static async Task<IReadOnlyDictionary<TopicPartitionReplica, string>> PathsAsync(
         AdminClient admin, IEnumerable<KeyValuePair<TopicPartition, ImmutableArray<int>>> partitions, CancellationToken cancellation)
     {
@@ -51,7 +51,7 @@ internal sealed class DirectoryMoves(Invocation run, AdminClient admin)
         return described.Where(static pair => pair.Value is { IsSuccess: true, Value.Path: not null }).ToDictionary(static pair => pair.Key, static pair => pair.Value.Value.Path!);
     }
 
-    /// <summary>Moves replicas that are on their way to another directory back to where they are.</summary>
+    /// <summary>Cancels moves between directories, so that the replicas stay where they are.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> CancelAsync(IReadOnlyDictionary<TopicPartitionReplica, string> targets, long timeoutMs)
     {

@@ -9,7 +9,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Replicas;
 
-/// <summary><c>kafka-leader-election</c>: gives partitions back to their preferred leaders, or a leader to partitions that have none.</summary>
+/// <summary><c>kafka-leader-election</c>: elects preferred leaders, or any leader for partitions that have none.</summary>
 internal sealed class LeaderElectionTool : Tool
 {
     internal override string Name => "leader-election";

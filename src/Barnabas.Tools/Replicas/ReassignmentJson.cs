@@ -9,10 +9,10 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Replicas;
 
-/// <summary>Reads and writes the JSON files that tell which partitions to move where. Stateless.</summary>
+/// <summary>Reads and writes the JSON files that say which partitions to move where. Stateless.</summary>
 internal static class ReassignmentJson
 {
-    /// <summary>The name of a log directory that the broker chooses itself.</summary>
+    /// <summary>The directory name that leaves the choice to the broker.</summary>
     private const string AnyDirectory = "any";
 
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };

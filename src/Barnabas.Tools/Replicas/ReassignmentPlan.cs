@@ -4,6 +4,6 @@ using Barnabas.Client.Administration.Clusters;
 
 namespace Barnabas.Tools.Replicas;
 
-/// <summary>The brokers that partitions are to have, preferred leader first, and the log directories of replicas that are to be in a certain one. Immutable.</summary>
+/// <summary>The target replicas of partitions, preferred leader first, and the target log directories of the replicas that have one. Immutable.</summary>
 internal sealed record ReassignmentPlan(
     IReadOnlyDictionary<TopicPartition, ImmutableArray<int>> Partitions, IReadOnlyDictionary<TopicPartitionReplica, string> Directories);

@@ -7,7 +7,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Replicas;
 
-/// <summary>Proposes how to spread topics over brokers, in the way that new topics are spread. Owned by one run.</summary>
+/// <summary>Proposes how to spread topics over brokers, using the same placement as for new topics. Owned by one run.</summary>
 internal sealed class ReassignmentProposal(Invocation run, AdminClient admin)
 {
     public async Task<int> ShowAsync(string[] topics, int[] brokers, bool usesRacks)

@@ -140,7 +140,7 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
         }
     }
 
-    /// <summary>Kafka's tool says on standard output why it does nothing.</summary>
+    /// <summary>Kafka's tool prints the reason for a refusal on standard output.</summary>
     private int Refuse(string sentence)
     {
         (IsPlain ? run.Out : run.Context.Error).WriteLine(sentence);
@@ -177,7 +177,7 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
     private async Task<int[]> BrokersAsync() =>
         [.. (await admin.DescribeClusterAsync(null, run.Cancellation).ConfigureAwait(false)).Nodes.Select(static node => node.Id)];
 
-    /// <summary>The brokers that the plan's partitions have. Those that do not exist are left out.</summary>
+    /// <summary>The current replicas of the plan's partitions. Unknown partitions are left out.</summary>
     private async Task<Dictionary<TopicPartition, ImmutableArray<int>>> ReplicasAsync()
     {
         var described = await admin.DescribeTopicsAsync(plan.Partitions.Keys.Select(static partition => partition.Topic).Distinct(), null, run.Cancellation).ConfigureAwait(false);

@@ -19,13 +19,10 @@ internal static class ReplicationThrottle
     private const string LeaderReplicas = "leader.replication.throttled.replicas";
     private const string FollowerReplicas = "follower.replication.throttled.replicas";
 
-    /// <summary>Limits what moves of partitions may copy between brokers.</summary>
-    /// <param name="admin">Asks the cluster.</param>
-    /// <param name="targets">The brokers that each partition is to have.</param>
-    /// <param name="present">Those that it has.</param>
-    /// <param name="moving">Moves that are already under way, which are limited too.</param>
-    /// <param name="bytesPerSecond">The limit of each broker.</param>
-    /// <param name="cancellation">Ends the wait.</param>
+    /// <summary>
+    /// Throttles each broker's replication traffic for the moves from the <paramref name="present"/> replicas to the <paramref name="targets"/>, and for the
+    /// moves that are already in progress (<paramref name="moving"/>).
+    /// </summary>
     public static async Task LimitMovesAsync(
         AdminClient admin,
         IReadOnlyDictionary<TopicPartition, ImmutableArray<int>> targets,
@@ -60,7 +57,7 @@ internal static class ReplicationThrottle
         await AlterAsync(admin, alterations, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Limits what these brokers may copy between their log directories.</summary>
+    /// <summary>Throttles copying between the log directories of these brokers.</summary>
     public static Task LimitDirectoriesAsync(AdminClient admin, IEnumerable<int> brokers, long bytesPerSecond, CancellationToken cancellation)
     {
         string rate = bytesPerSecond.ToString(CultureInfo.InvariantCulture);
@@ -70,7 +67,7 @@ internal static class ReplicationThrottle
             cancellation);
     }
 
-    /// <summary>Removes all limits of these brokers and topics.</summary>
+    /// <summary>Removes all throttles from these brokers and topics.</summary>
     public static Task ClearAsync(AdminClient admin, IEnumerable<int> brokers, IEnumerable<string> topics, CancellationToken cancellation)
     {
         var alterations = brokers.ToDictionary(
@@ -84,7 +81,7 @@ internal static class ReplicationThrottle
         return AlterAsync(admin, alterations, cancellation);
     }
 
-    /// <summary>The form of the configuration: partition:broker, separated by commas.</summary>
+    /// <summary>The format of the setting: partition:broker, separated by commas.</summary>
     private static string ReplicasOf(IEnumerable<(int Partition, ImmutableArray<int> Brokers)> replicas) => string.Join(
         ',', replicas.SelectMany(static item => item.Brokers.Select(broker => $"{item.Partition}:{broker}")).Order(StringComparer.Ordinal));
 

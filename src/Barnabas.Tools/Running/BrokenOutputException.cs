@@ -1,4 +1,4 @@
 namespace Barnabas.Tools.Running;
 
-/// <summary>Nobody reads the output any more, as after a closed pipe.</summary>
+/// <summary>The output has no reader any more, for example because the pipe was closed.</summary>
 internal sealed class BrokenOutputException() : OutputException("Nobody reads the output any more.");

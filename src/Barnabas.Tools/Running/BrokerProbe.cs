@@ -8,8 +8,8 @@ using Barnabas.Network.Serving;
 namespace Barnabas.Tools.Running;
 
 /// <summary>
-/// Checks whether a broker answers before a client is created, because the client would keep trying for a minute. A user who mistyped an address, or
-/// has no broker running, learns that at once. A broker that is still starting gets a few seconds. Stateless.
+/// Checks whether a broker responds before a client is created, because the client would keep trying for a minute. A user who mistyped an address, or has no
+/// broker running, learns that at once. A broker that is still starting gets a few seconds. Stateless.
 /// </summary>
 internal static class BrokerProbe
 {
@@ -19,7 +19,7 @@ internal static class BrokerProbe
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long to wait for an answer once connected: a starting broker may accept connections long before it answers.</summary>
+    /// <summary>How long to wait for a response once connected: a starting broker may accept connections long before it responds.</summary>
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(15);
 
     /// <summary>
@@ -29,7 +29,7 @@ internal static class BrokerProbe
     private static readonly byte[] Question = [0, 0, 0, 10, 0, 18, 0, 0, .. CorrelationId, 0xFF, 0xFF];
 
     /// <summary>Checks the addresses of a client: its controllers if there are any, else its brokers.</summary>
-    /// <exception cref="ToolException">Nobody answers at any of the addresses.</exception>
+    /// <exception cref="ToolException">No node responds at any of the addresses.</exception>
     public static Task RequireAsync(ClientOptions client, string controllers, CancellationToken cancellation) => controllers.Length > 0
         ? RequireControllerAsync(controllers, client.Time, cancellation, client.SecurityProtocol.HasTls)
         : RequireAsync(client.BootstrapServers, client.Time, cancellation, client.SecurityProtocol.HasTls);
@@ -37,8 +37,8 @@ internal static class BrokerProbe
     /// <param name="servers">The addresses in the form of <c>bootstrap.servers</c>.</param>
     /// <param name="time">The clock for pauses.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    /// <param name="hasTls">Whether to connect without asking, because the broker would take the question for a failed handshake.</param>
-    /// <exception cref="ToolException">No broker answers at any of the addresses.</exception>
+    /// <param name="hasTls">Whether to only connect and send no request, which a TLS listener would treat as a failed handshake.</param>
+    /// <exception cref="ToolException">No broker responds at any of the addresses.</exception>
     public static async Task RequireAsync(string servers, TimeProvider time, CancellationToken cancellation, bool hasTls = false)
     {
         if (await ReasonOfSilenceAsync(BootstrapAddresses.Parse(servers), hasTls, time, cancellation).ConfigureAwait(false) is { } reason)
@@ -56,7 +56,7 @@ internal static class BrokerProbe
         }
     }
 
-    /// <returns>Why nobody answers, or null if a broker does at one of the addresses.</returns>
+    /// <returns>The reason for the failure, or null if a broker responds at one of the addresses.</returns>
     private static async Task<string?> ReasonOfSilenceAsync(ImmutableArray<BrokerNode> addresses, bool hasTls, TimeProvider time, CancellationToken cancellation)
     {
         // All addresses are tried at once, because a machine that is down does not even refuse the connection.
@@ -122,9 +122,7 @@ internal static class BrokerProbe
         }
     }
 
-    /// <summary>
-    /// Reads the start of the response, which is size and correlation id if a broker answers. Returns null if the connection is closed.
-    /// </summary>
+    /// <summary>Reads the start of the response, which is size and correlation id if a broker responds. Returns null if the connection is closed.</summary>
     private static async Task<byte[]?> AskAsync(Socket socket, TimeProvider time, CancellationToken cancellation)
     {
         using var patience = new CancellationTokenSource(AnswerPatience, time);

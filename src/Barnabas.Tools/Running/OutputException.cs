@@ -1,4 +1,4 @@
 namespace Barnabas.Tools.Running;
 
-/// <summary>The output can take no more, for example because the disk is full. What was written last may be missing.</summary>
+/// <summary>The output cannot be written, for example because the disk is full. The last writes may be lost.</summary>
 internal class OutputException(string message) : IOException(message);

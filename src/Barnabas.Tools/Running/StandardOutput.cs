@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Barnabas.Tools.Running;
 
 /// <summary>
-/// Standard output that reports when nobody reads it any more. The runtime's own stream ignores a closed pipe, so a tool before <c>head</c> would
-/// write for ever. A file stream keeps its own position, so it would overwrite what other processes write to the same file. Unix only.
+/// Standard output that reports when its reader is gone. The runtime's own stream ignores a closed pipe, so a tool piped into <c>head</c> would write forever.
+/// A file stream keeps its own position, so it would overwrite what other processes write to the same file. Unix only.
 /// </summary>
 internal sealed partial class StandardOutput : Stream
 {
@@ -25,8 +25,8 @@ internal sealed partial class StandardOutput : Stream
     /// <summary>Opens the right stream for this system.</summary>
     public static Stream Open() => OperatingSystem.IsWindows() ? Console.OpenStandardOutput() : new StandardOutput();
 
-    /// <exception cref="BrokenOutputException">Nobody reads any more.</exception>
-    /// <exception cref="OutputException">The output can take no more, for example because the disk is full.</exception>
+    /// <exception cref="BrokenOutputException">The output has no reader any more.</exception>
+    /// <exception cref="OutputException">The output cannot be written, for example because the disk is full.</exception>
     public override void Write(ReadOnlySpan<byte> buffer)
     {
         while (!buffer.IsEmpty)

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Barnabas.Tools.Running;
 
 /// <summary>
-/// Interprets signals: the first asks the run to end cleanly, a later one to end at once. One request may arrive several times, because
-/// <c>timeout</c> signals the process and then its group, and a wrapper may forward what the terminal has sent to both. Thread-safe.
+/// Interprets signals: the first asks the run to stop cleanly, a later one to exit at once. One request may arrive several times, because <c>timeout</c>
+/// signals the process and then its group, and a wrapper may forward what the terminal has sent to both. Thread-safe.
 /// </summary>
 internal sealed class StopRequest(TimeProvider time)
 {
@@ -21,7 +21,7 @@ internal sealed class StopRequest(TimeProvider time)
     public int? ExitCode => Volatile.Read(ref _number) is var number and not 0 ? SignalBase + number : null;
 
     /// <summary>Handles a signal.</summary>
-    /// <returns>False if the process should end at once, as without a handler.</returns>
+    /// <returns>False if the process should exit at once, as without a handler.</returns>
     public bool Take(PosixSignal signal)
     {
         lock (_gate)

@@ -31,7 +31,7 @@ internal sealed class ToolContext
     /// <summary>Sends the client's warnings and errors to standard error.</summary>
     public ILoggerFactory Logging { get; }
 
-    /// <summary>Whether a person reads <see cref="Out"/>, so that tables, colours and progress are welcome.</summary>
+    /// <summary>Whether a person reads <see cref="Out"/>, so that tables, colours and progress are appropriate.</summary>
     public bool IsTerminal { get; init; }
 
     /// <summary>Whether a person types into <see cref="Input"/>.</summary>

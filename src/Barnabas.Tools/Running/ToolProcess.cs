@@ -4,10 +4,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Tools.Running;
 
-/// <summary>Runs a tool as a process: on the standard streams, and with signals that end it cleanly. Stateless.</summary>
+/// <summary>Runs a tool as a process: on the standard streams, and with signals that stop it cleanly. Stateless.</summary>
 public static class ToolProcess
 {
-    /// <summary>Runs one tool to its end.</summary>
+    /// <summary>Runs one tool to completion.</summary>
     /// <returns>The exit code; 130 after Ctrl-C, 143 after SIGTERM.</returns>
     public static Task<int> RunAsync(Tool tool, IReadOnlyList<string> arguments) =>
         RunAsync((context, cancellation) => ToolRunner.RunAsync(tool, arguments, context, cancellation));

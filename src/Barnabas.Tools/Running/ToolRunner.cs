@@ -16,7 +16,7 @@ internal static class ToolRunner
     /// <param name="tool">The tool.</param>
     /// <param name="arguments">The arguments after its name.</param>
     /// <param name="context">The environment. Its output is flushed at the end.</param>
-    /// <param name="cancellation">Asks the run to end cleanly.</param>
+    /// <param name="cancellation">Asks the run to stop cleanly.</param>
     /// <returns>The exit code: 0, or 1 if something went wrong.</returns>
     public static Task<int> RunAsync(Tool tool, IReadOnlyList<string> arguments, ToolContext context, CancellationToken cancellation) =>
         RunAsync(new RootCommand { tool.ToCommand(context) }, [tool.Name, .. arguments], context, cancellation);
@@ -76,7 +76,7 @@ internal static class ToolRunner
         }
         catch (BrokenOutputException)
         {
-            // Nobody reads any more, for example because the output goes to 'head', so there is nothing left to report.
+            // The reader is gone, for example because the output goes to 'head', so there is nothing left to report.
         }
         catch (OutputException e)
         {

@@ -95,7 +95,7 @@ internal sealed class DelegationTokensTool : Tool
         string secret = run.Require(Hmac);
         byte[] hmac = Base64.IsValid(secret) ? Convert.FromBase64String(secret) : throw new UsageException($"{Hmac.Name} is not base64: copy the whole HMAC that --describe shows.");
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
-        // Apache's tool repeats the secret here, and so in the log of every job that renews a token.
+        // Apache's tool repeats the secret here, which puts it into the log of every job that renews a token.
         run.Results.Tell($"Calling {operation} token operation with hmac :[hidden] , {operation}-time-period :{period ?? -1}");
         long expiry = await (run.Has(Renew)
             ? admin.RenewDelegationTokenAsync(hmac, Periods.Of(period), null, run.Cancellation)

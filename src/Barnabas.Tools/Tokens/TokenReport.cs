@@ -20,7 +20,7 @@ internal static class TokenReport
 
         if (run.Results.Form == OutputForm.Table)
         {
-            // A table would fold the secret, which people copy from their terminal.
+            // A table would wrap the secret, which people copy from their terminal.
             Write(run.Out);
         }
         else

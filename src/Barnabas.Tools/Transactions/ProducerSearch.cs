@@ -6,12 +6,12 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Transactions;
 
-/// <summary>Finds the producers that partitions remember, and among them those whose transaction nobody will end. Owned by one run.</summary>
+/// <summary>Finds the producers in the producer state of partitions, and those among them with a hanging transaction. Owned by one run.</summary>
 internal sealed class ProducerSearch(IAdminClient admin, CancellationToken cancellation)
 {
     private const int PartitionsAtOnce = 500;
 
-    /// <summary>The producers of a partition, of a topic or of all topics, as a broker's replicas or else the leaders know them.</summary>
+    /// <summary>The producers of a partition, of a topic or of all topics, according to the given broker's replicas or, by default, the leaders.</summary>
     /// <exception cref="ToolException">There is no such replica.</exception>
     public async Task<List<(TopicPartition Partition, ActiveProducer Producer)>> FindAsync(string? topic, int? index, int? broker)
     {

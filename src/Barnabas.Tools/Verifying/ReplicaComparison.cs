@@ -3,7 +3,7 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.Tools.Verifying;
 
-/// <summary>Compares what the replicas of one partition have from an offset on. A pure machine. Owned by one run.</summary>
+/// <summary>Compares the records in the replicas of one partition, starting at an offset. A pure state machine. Owned by one run.</summary>
 internal sealed class ReplicaComparison(TopicPartition partition, long offset)
 {
     private readonly List<(int Broker, long HighWatermark, List<Batch> Batches)> _fetched = [];
@@ -13,10 +13,10 @@ internal sealed class ReplicaComparison(TopicPartition partition, long offset)
     /// <summary>All replicas are equal below this offset.</summary>
     public long Offset { get; private set; } = offset;
 
-    /// <summary>How much is committed, but not compared yet.</summary>
+    /// <summary>The number of committed offsets that have not been compared yet.</summary>
     public long Lag { get; private set; }
 
-    /// <summary>Takes what a replica has from <see cref="Offset"/> on. A batch at the end may be incomplete.</summary>
+    /// <summary>Adds a replica's batches, starting at <see cref="Offset"/>. The last batch may be incomplete.</summary>
     public void Add(int broker, long highWatermark, ReadOnlySpan<byte> records)
     {
         List<Batch> batches = [];
@@ -32,7 +32,9 @@ internal sealed class ReplicaComparison(TopicPartition partition, long offset)
         }
     }
 
-    /// <summary>Compares batch by batch what all replicas have committed. Returns the differences as Apache Kafka's tool words them.</summary>
+    /// <summary>
+    /// Compares, batch by batch, the records that all replicas have committed. Returns the differences in the wording of Apache Kafka's tool.
+    /// </summary>
     /// <param name="isOver">Whether the replicas have different offsets, so that there is nothing more to compare.</param>
     public List<string> Compare(out bool isOver)
     {

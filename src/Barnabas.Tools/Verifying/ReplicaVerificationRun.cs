@@ -9,13 +9,13 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Verifying;
 
-/// <summary>Fetches the same records from all replicas again and again, and compares them. Owned by one run.</summary>
+/// <summary>Fetches the same records from all replicas in a loop, and compares them. Owned by one run.</summary>
 internal sealed class ReplicaVerificationRun(Invocation run, ClusterClient cluster, IReadOnlyList<VerifiedPartition> partitions, int fetchBytes, int maxWaitMs)
 {
-    /// <summary>Gets records from followers, too.</summary>
+    /// <summary>The replica id that may also fetch from followers.</summary>
     private const int DebuggingConsumer = -2;
 
-    /// <summary>The last version with the replica id in its first place.</summary>
+    /// <summary>The last version whose first field is the replica id.</summary>
     private const short HighestVersion = 14;
     private const short FirstVersionWithTopicIds = 13;
 
@@ -53,7 +53,7 @@ internal sealed class ReplicaVerificationRun(Invocation run, ClusterClient clust
         }
     }
 
-    /// <summary>Fetches from one broker what it has of all partitions. Returns whether it has answered.</summary>
+    /// <summary>Fetches all partitions that one broker hosts. Returns whether the broker responded.</summary>
     private async Task<bool> FetchAsync(BrokerNode broker)
     {
         VerifiedPartition[] there = [.. partitions.Where(partition => partition.Replicas.Contains(broker))];

@@ -7,7 +7,7 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Verifying;
 
 /// <summary>
-/// One run. It reads, prints, commits what was printed, and ends cleanly when it has enough or is told to stop. One thread prints everything, because
+/// One run. It reads, prints, commits what was printed, and shuts down cleanly when it has enough records or is stopped. One thread prints everything, because
 /// rebalances are reported within polls. Owned by the tool.
 /// </summary>
 internal sealed class VerifiableConsumerRun(Invocation run, string topic, long most, bool commits, bool isVerbose) : IConsumerRebalanceListener
@@ -43,7 +43,7 @@ internal sealed class VerifiableConsumerRun(Invocation run, string topic, long m
 
         if (!isStopped)
         {
-            // Kafka's tool prints this whenever its process ends.
+            // Kafka's tool prints this whenever its process exits.
             _events.Write("shutdown_requested");
         }
 
@@ -54,7 +54,7 @@ internal sealed class VerifiableConsumerRun(Invocation run, string topic, long m
 
     public Task OnPartitionsRevokedAsync(IReadOnlyCollection<TopicPartition> partitions) => TellAsync("partitions_revoked", partitions);
 
-    /// <summary>Reads until the end. Returns true if it was told to stop, false if it has enough.</summary>
+    /// <summary>Reads records. Returns true if it was stopped, false if it reached the record limit.</summary>
     private async Task<bool> ReadAsync(KafkaConsumer<string?, string?> consumer)
     {
         while (!HasEnough)

@@ -9,8 +9,7 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Verifying;
 
 /// <summary>
-/// One run. It sends and prints each outcome. When it is told to stop, it waits for the records in progress, so that every outcome is reported. Owned
-/// by the tool.
+/// One run. It sends and prints each outcome. When it is stopped, it waits for the records in flight, so that every outcome is reported. Owned by the tool.
 /// </summary>
 internal sealed class VerifiableProducerRun(Invocation run, NumberedRecords numbers, long most, long perSecond)
 {

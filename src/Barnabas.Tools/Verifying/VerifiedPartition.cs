@@ -4,5 +4,5 @@ using Barnabas.Client.Clusters;
 
 namespace Barnabas.Tools.Verifying;
 
-/// <summary>A partition whose replicas are compared, from an offset on. Immutable.</summary>
+/// <summary>A partition whose replicas are compared, starting at an offset. Immutable.</summary>
 internal sealed record VerifiedPartition(TopicPartition Id, Guid TopicId, ImmutableArray<BrokerNode> Replicas, long Offset);

@@ -5,9 +5,9 @@ using Barnabas.Client.Clusters;
 namespace Barnabas.Tools.Watching;
 
 /// <summary>
-/// The activity in a cluster, computed from several samples. The incoming rate is the growth of the end offsets between the last two samples. The
-/// outgoing rate is the growth of committed offsets over all samples, because groups commit only now and then; consumers that commit nothing are not
-/// included. Rates are in records per second, or null if there is nothing to compare with. Immutable.
+/// The activity in a cluster, computed from several samples. The incoming rate is the growth of the end offsets between the last two samples. The outgoing rate
+/// is the growth of committed offsets over all samples, because groups commit only periodically; consumers that commit nothing are not included. Rates are in
+/// records per second, or null if there is nothing to compare with. Immutable.
 /// </summary>
 internal sealed record ClusterActivity
 {
@@ -107,7 +107,7 @@ internal sealed record ClusterActivity
             last.Connections.TryGetValue(broker.Id, out int connections) ? connections : null);
     }
 
-    /// <summary>The rate of a change. Offsets that went back count as no change: the topic was created anew or the group was reset.</summary>
+    /// <summary>The rate of a change. Offsets that went back count as no change: the topic was recreated or the group was reset.</summary>
     private static double PerSecond(long moved, TimeSpan elapsed) => elapsed <= TimeSpan.Zero ? 0 : Math.Max(0, moved) / elapsed.TotalSeconds;
 
     private static double? Sum(IEnumerable<double?> rates)

@@ -7,7 +7,7 @@ namespace Barnabas.Tools.Watching;
 /// <summary>The state of a cluster at one time. Immutable.</summary>
 internal sealed record ClusterSample
 {
-    /// <summary>When the sample was taken, on a clock that does not jump.</summary>
+    /// <summary>When the sample was taken, on a monotonic clock.</summary>
     public required TimeSpan At { get; init; }
 
     public string? ClusterId { get; init; }

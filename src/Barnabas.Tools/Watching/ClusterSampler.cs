@@ -10,15 +10,15 @@ using Barnabas.Client.Errors;
 namespace Barnabas.Tools.Watching;
 
 /// <summary>
-/// Samples the activity in a cluster with APIs that every Kafka has, and asks this machine about connections to its brokers. Things that disappear
-/// between two requests are left out. Owned by the tool.
+/// Samples the activity in a cluster with APIs that every Kafka has, and counts the connections to brokers on this machine. Things that disappear between two
+/// requests are left out. Owned by the tool.
 /// </summary>
 internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, TimeSpan timeout)
 {
     private readonly long _began = time.GetTimestamp();
     private readonly MachineConnections _connections = new();
 
-    /// <exception cref="KafkaException">The cluster does not answer or does not describe its topics.</exception>
+    /// <exception cref="KafkaException">The cluster does not respond or does not describe its topics.</exception>
     public async Task<ClusterSample> LookAsync(CancellationToken cancellation)
     {
         List<string> notes = [];

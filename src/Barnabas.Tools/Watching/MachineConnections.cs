@@ -15,8 +15,6 @@ internal sealed class MachineConnections
     /// <summary>Whether a host is this machine, for hosts that have been looked up.</summary>
     private readonly Dictionary<string, bool> _hosts = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <param name="brokers">The brokers.</param>
-    /// <param name="cancellation">Ends the look-up of their names.</param>
     /// <returns>Connections by broker, without those on other machines.</returns>
     public async Task<ImmutableDictionary<int, int>> CountAsync(IEnumerable<BrokerNode> brokers, CancellationToken cancellation)
     {
@@ -60,7 +58,7 @@ internal sealed class MachineConnections
         }
         catch (SocketException)
         {
-            // The client can reach the broker all the same, perhaps through a proxy, so it is on another machine.
+            // The client can reach the broker anyway, perhaps through a proxy, so it is on another machine.
             return false;
         }
 

@@ -7,7 +7,7 @@ namespace Barnabas.Tools.Watching;
 internal static class TopReport
 {
     /// <param name="activity">The activity.</param>
-    /// <param name="rows">The most rows for topics, groups and partitions each.</param>
+    /// <param name="rows">The maximum number of rows in each of the topic, group and partition tables.</param>
     public static Listing ListingOf(ClusterActivity activity, int rows) => new Listing(
         "Cluster", "Cluster id", "In per second", "Out per second", "Topic count", "Partition count", "Under replicated", "Without leader", "Group count", "Notes",
         "Brokers", "Topics", "Groups", "Partitions").Add(

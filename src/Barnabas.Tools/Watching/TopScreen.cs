@@ -6,8 +6,8 @@ using Spectre.Console;
 namespace Barnabas.Tools.Watching;
 
 /// <summary>
-/// Draws the activity in a cluster on the whole terminal and updates it in place. It uses the terminal's second screen, so that the previous content
-/// returns at the end. Owned by the tool; disposing it restores the terminal.
+/// Draws the activity in a cluster on the whole terminal and updates it in place. It uses the terminal's alternate screen, so that the previous content returns
+/// at the end. Owned by the tool; disposing it restores the terminal.
 /// </summary>
 internal sealed class TopScreen : IDisposable
 {
