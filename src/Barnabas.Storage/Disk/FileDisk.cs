@@ -36,7 +36,15 @@ public sealed partial class FileDisk : IDisk
 
     public void MoveDirectory(string from, string to) => Change(from, () => Directory.Move(from, to));
 
-    public void DeleteDirectory(string path) => Change(path, () => Directory.Delete(path, recursive: true));
+    public void DeleteDirectory(string path) => Change(path, () =>
+    {
+        Directory.Delete(path, recursive: true);
+        // On Windows a deleted file stays until it is closed, and .NET then leaves the directory without an error. This call reports it, so it is retried.
+        if (OperatingSystem.IsWindows() && Directory.Exists(path))
+        {
+            Directory.Delete(path);
+        }
+    });
 
     public string[] Files(string directory) => Names(Translated(directory, static d => Directory.GetFiles(d)));
 
