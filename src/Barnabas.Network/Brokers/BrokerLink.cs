@@ -400,7 +400,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         catch (Exception e)
         {
             frame.Dispose();
-            throw _options.Failure(ErrorCode.UnknownServerError, $"The answer of {Node} to {key} version {version} cannot be read: {e.Message}", e);
+            throw _options.Failure(ErrorCode.UnknownServerError, $"The response from {Node} to {key} version {version} cannot be read: {e.Message}", e);
         }
     }
 
@@ -425,7 +425,7 @@ internal sealed class BrokerLink : IAsyncDisposable
 
     private Exception Closed() => Failure($"The connection to {Node} was closed.");
 
-    private Exception Lost(IOException e) => Failure($"The connection to {Node} was lost before the answer: {e.Message}", e);
+    private Exception Lost(IOException e) => Failure($"The connection to {Node} was lost before the response: {e.Message}", e);
 
     private Exception Failure(string message, Exception? cause = null) => _options.Failure(ErrorCode.NetworkException, message, cause);
 }

@@ -38,7 +38,7 @@ internal sealed class SupportedVersions
         short most = Math.Min(highest, ours.HighestStableVersion);
         if (Find(key) is not { } theirs)
         {
-            throw failure(ErrorCode.UnsupportedVersion, $"The broker does not answer {key}.", null);
+            throw failure(ErrorCode.UnsupportedVersion, $"The broker does not support {key}.", null);
         }
 
         short version = Math.Min(most, theirs.Highest);

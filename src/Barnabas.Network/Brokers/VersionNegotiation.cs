@@ -40,5 +40,5 @@ internal static class VersionNegotiation
         }
     }
 
-    private static InvalidDataException Unexpected(string what) => new($"The broker's answer to ApiVersions {what}.");
+    private static InvalidDataException Unexpected(string what) => new($"The broker's response to ApiVersions {what}.");
 }

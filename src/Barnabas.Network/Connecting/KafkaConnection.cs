@@ -412,7 +412,7 @@ public sealed class KafkaConnection : IAsyncDisposable
             }
         }
 
-        Fail(new IOException("A request was not answered in time.", new TimeoutException()));
+        Fail(new IOException("A request timed out waiting for its response.", new TimeoutException()));
     }
 
     private void SetTimer(long due)

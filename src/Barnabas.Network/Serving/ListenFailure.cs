@@ -13,8 +13,8 @@ internal static class ListenFailure
     private static string Reason(ListenerEndpoint endpoint, SocketException failure) => failure.SocketErrorCode switch
     {
         SocketError.AddressAlreadyInUse => $"another process listens on port {endpoint.Port}; stop it, or choose another port in listeners",
-        SocketError.AccessDenied => $"this user may not listen on port {endpoint.Port}; choose one from 1024 on in listeners",
-        SocketError.AddressNotAvailable => $"{endpoint.Host} is no address of this machine; {Advice}",
+        SocketError.AccessDenied => $"this user may not listen on port {endpoint.Port}; choose port 1024 or higher in listeners",
+        SocketError.AddressNotAvailable => $"{endpoint.Host} is not an address of this machine; {Advice}",
         SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData => $"the host name {endpoint.Host} is not known here; {Advice}",
         _ => failure.Message,
     };

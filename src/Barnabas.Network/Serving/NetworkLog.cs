@@ -20,7 +20,7 @@ internal static partial class NetworkLog
     [LoggerMessage(5, LogLevel.Error, "Connection {Connection} of listener {Listener} failed: {Cause}, {Reason}")]
     public static partial void ConnectionFailed(this ILogger logger, Exception? exception, string connection, string listener, CloseCause cause, string reason);
 
-    [LoggerMessage(6, LogLevel.Warning, "Refused a connection from {Peer} on listener {Listener}: {Address} has {Count} already (max.connections.per.ip)")]
+    [LoggerMessage(6, LogLevel.Warning, "Refused a connection from {Peer} on listener {Listener}: {Address} already has {Count} (max.connections.per.ip)")]
     public static partial void TooManyConnectionsOfAddress(this ILogger logger, System.Net.EndPoint? peer, string listener, string address, int count);
 
     [LoggerMessage(7, LogLevel.Warning, "Listener {Listener} accepts no more connections until one is closed: {Count} are open (max.connections, or the limit of open files)")]
@@ -42,7 +42,7 @@ internal static partial class NetworkLog
     public static partial void SweepFailed(this ILogger logger, Exception exception);
 
     [LoggerMessage(13, LogLevel.Warning,
-        "Listener {Listener} listens only on 127.0.0.1, because another process has port {Port} on ::1. Clients of localhost may reach that process: stop it, "
+        "Listener {Listener} listens only on 127.0.0.1, because another process is using port {Port} on ::1. Clients of localhost may reach that process: stop it, "
         + "or choose another port")]
     public static partial void IPv6LoopbackTaken(this ILogger logger, string listener, int port);
 }

@@ -114,7 +114,7 @@ internal sealed class ServerConnection
     {
         _stopping = true;
         await Responses.DrainAsync().ConfigureAwait(false);
-        Close(CloseCause.Stopped, "the server stops", null);
+        Close(CloseCause.Stopped, "the server is stopping", null);
         // Another thread may have closed the connection first, and the receive loop may still hold a request.
         await _ended.Task.ConfigureAwait(false);
     }

@@ -135,7 +135,7 @@ public sealed class SocketServer : IAsyncDisposable
         Metrics.Opened();
         if (_stopped)
         {
-            connection.Close(CloseCause.Stopped, "the server stops", null);
+            connection.Close(CloseCause.Stopped, "the server is stopping", null);
         }
 
         // A busy new connection must not hold up the accept loop.
@@ -269,7 +269,7 @@ public sealed class SocketServer : IAsyncDisposable
     {
         foreach ((_, ServerConnection connection) in _connections)
         {
-            connection.Close(CloseCause.Stopped, "the server stops", null);
+            connection.Close(CloseCause.Stopped, "the server is stopping", null);
         }
     }
 }

@@ -23,7 +23,7 @@ internal static class CertificateFacts
             DateTime now = TimeProvider.System.GetUtcNow().UtcDateTime;
             (DateTime first, DateTime last) = (certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
             return now > last ? $"expired at {last:u}: renew it, or correct this machine's clock, which shows {now:u}"
-                : now < first ? $"is not valid before {first:u}: correct this machine's clock, which shows {now:u}, or have the certificate issued again"
+                : now < first ? $"is not valid before {first:u}: correct this machine's clock, which shows {now:u}, or have the certificate reissued"
                 : null;
         }
     }

@@ -53,7 +53,7 @@ internal static class CertificatePolicy
         }
         catch (Exception e) when (e is CryptographicException or AsnContentException)
         {
-            return $"has a key or an extension that cannot be read ({e.Message.TrimEnd('.')}): have it issued again";
+            return $"has a key or an extension that cannot be read ({e.Message.TrimEnd('.')}): have it reissued";
         }
     }
 

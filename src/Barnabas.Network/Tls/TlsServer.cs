@@ -76,7 +76,7 @@ internal sealed class TlsServer
         {
             return _clientAuth == ClientAuth.Requested
                 ? (KafkaPrincipal.Anonymous, null)
-                : (null, $"The client showed no certificate, but {_settings.NameOf("ssl.client.auth")} is required: give it an {TlsSettings.KeyStore} with one from an authority that this listener trusts.");
+                : (null, $"The client presented no certificate, but {_settings.NameOf("ssl.client.auth")} is required: give it an {TlsSettings.KeyStore} with one from an authority that this listener trusts.");
         }
 
         if (_trust.FaultOf(chain, TlsRole.Client) is { } fault)

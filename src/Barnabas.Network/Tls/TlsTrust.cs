@@ -113,7 +113,7 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
         X509ChainStatusFlags ofWhole = anchor == elements.Length - 1 ? FlagsOf(chain.ChainStatus) : X509ChainStatusFlags.NoError;
         X509ChainStatusFlags faults = (ofWhole | FlagsOf(elements[..(anchor + 1)].SelectMany(static element => element.ChainElementStatus))) & ~NotAnchored;
         faults &= anchors is null ? faults : anchor == 0 ? X509ChainStatusFlags.NoError : ~LeftToPolicy;
-        return faults == X509ChainStatusFlags.NoError ? null : $"fails the check against {source} ({faults}): have it issued again by an authority from there";
+        return faults == X509ChainStatusFlags.NoError ? null : $"fails the check against {source} ({faults}): have it reissued by an authority from there";
     }
 
     private static bool Has(IEnumerable<X509Certificate2> certificates, X509Certificate2 wanted) =>

@@ -151,7 +151,7 @@ public sealed class RecordBatchBuilder : IDisposable
     {
         if (_built)
         {
-            throw new InvalidOperationException("The batch is built; reset the builder for another.");
+            throw new InvalidOperationException("The batch is already built; reset the builder to start another.");
         }
 
         long offsetDelta = offset - _options.BaseOffset;

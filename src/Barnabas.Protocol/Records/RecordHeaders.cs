@@ -55,7 +55,7 @@ public struct RecordHeaders
     {
         if (!TrySkip(bytes, ref _position, nullable: true, out int start, out int length))
         {
-            throw new InvalidRecordsException("A record header reaches past the end of its record.");
+            throw new InvalidRecordsException("A record header extends past the end of its record.");
         }
 
         return length < 0 ? default(ReadOnlyMemory<byte>?) : _bytes.Slice(start, length);

@@ -42,7 +42,7 @@ public struct RecordIterator
         {
             return _position == body.Length && _read == _count
                 ? false
-                : throw Garbage($"holds {body.Length - _position} bytes behind its {_count} records");
+                : throw Garbage($"holds {body.Length - _position} bytes after its {_count} records");
         }
 
         if (!Varint.TryRead(body, ref _position, out int size) || size < 0 || size > body.Length - _position)

@@ -37,7 +37,7 @@ public sealed class ProtocolException : Exception
     [DoesNotReturn]
     public static void ThrowUnknownVersion(string message, short version, short lowest, short highest) => throw new ProtocolException(
         ProtocolFailure.UnknownVersion,
-        $"{message} has the versions {lowest} to {highest}, not {version}.",
+        $"{message} has versions {lowest} to {highest}, not {version}.",
         message);
 
     /// <summary>Reports a value that would be lost because <paramref name="version"/> does not have the field.</summary>
@@ -56,7 +56,7 @@ public sealed class ProtocolException : Exception
 
     internal static ProtocolException NullWhenEncoding(string field) => new(
         ProtocolFailure.NullForNonNullable,
-        $"{field} is null, which this version has no form for.",
+        $"{field} is null, which this version cannot represent.",
         field);
 
     internal static ProtocolException StringTooLong(string field, int length, int position = -1) => new(

@@ -94,7 +94,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         if (endOffset < log.HighWatermark)
         {
             throw new InvalidOperationException(
-                $"The leader {leader.LeaderId} of epoch {leader.Epoch} has another record at offset {endOffset}, " +
+                $"The leader {leader.LeaderId} of epoch {leader.Epoch} has a different record at offset {endOffset}, " +
                 $"but everything below {log.HighWatermark} is committed.");
         }
 

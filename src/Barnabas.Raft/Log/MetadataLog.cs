@@ -154,7 +154,7 @@ public sealed class MetadataLog : IDisposable
             AppendResult result = _log.AppendAsFollower(batch.Bytes);
             if (result.ErrorCode != ErrorCode.None)
             {
-                throw new RaftStorageException($"The metadata log in {Directory} cannot take what the leader sent: {result.ErrorCode} {result.ErrorMessage}");
+                throw new RaftStorageException($"The metadata log in {Directory} cannot append the leader's records: {result.ErrorCode} {result.ErrorMessage}");
             }
         }
     }

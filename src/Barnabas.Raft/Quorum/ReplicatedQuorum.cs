@@ -116,7 +116,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         byte[] batch = _builder.ToArray();
         if (batch.Length > MetadataLog.MaxBatchBytes)
         {
-            throw new RaftStorageException($"A batch of {batch.Length} bytes is larger than the metadata log takes, {MetadataLog.MaxBatchBytes} bytes.");
+            throw new RaftStorageException($"A batch of {batch.Length} bytes exceeds the metadata log's limit of {MetadataLog.MaxBatchBytes} bytes.");
         }
 
         _log.Append(batch);

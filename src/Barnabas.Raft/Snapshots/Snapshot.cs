@@ -19,7 +19,7 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
             bytes = new byte[file.Length];
             if (file.Read(bytes, 0) != bytes.Length)
             {
-                throw new RaftStorageException($"The snapshot {path} became shorter while it was read.");
+                throw new RaftStorageException($"The snapshot {path} shrank while it was being read.");
             }
         }
 
@@ -33,7 +33,7 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
                 RecordBatchFault fault = RecordBatchValidator.Check(bytes.AsSpan(position), out int size);
                 if (fault != RecordBatchFault.None)
                 {
-                    throw new RaftStorageException($"The snapshot {path} is damaged at byte {position}: {fault}. Delete it if an older one or the whole log is there.");
+                    throw new RaftStorageException($"The snapshot {path} is damaged at byte {position}: {fault}. Delete it if an older snapshot or the complete log exists.");
                 }
 
                 if (decoder.Decode(bytes.AsMemory(position, size)) is { } batch)
@@ -51,7 +51,7 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
 
         if (decoder.SnapshotTimestamp is not { } timestamp || !decoder.SawFooter)
         {
-            throw new RaftStorageException($"The snapshot {path} is not whole: its header or footer is missing.");
+            throw new RaftStorageException($"The snapshot {path} is incomplete: its header or footer is missing.");
         }
 
         return new Snapshot(id, timestamp, decoder.Voters, records);

@@ -59,7 +59,7 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         short version = history.Current.KRaftVersion;
         Voter described = voter with { MinKRaftVersion = versions.Min, MaxKRaftVersion = versions.Max };
         VoterResponse? refusal =
-            versions.Error != ErrorCode.None ? Refuse(ErrorCode.RequestTimedOut, $"node {voter} does not answer at {string.Join(", ", voter.Endpoints)}: {versions.Error}")
+            versions.Error != ErrorCode.None ? Refuse(ErrorCode.RequestTimedOut, $"node {voter} does not respond at {string.Join(", ", voter.Endpoints)}: {versions.Error}")
             : !described.Supports(version) ? Refuse(ErrorCode.InvalidRequest, $"node {voter} supports kraft.version {versions.Min} to {versions.Max}, but the cluster has {version}")
             : !leadership.Progress.IsCaughtUp(now, voter.Key) ? Refuse(ErrorCode.RequestTimedOut, $"node {voter} has not caught up with the leader yet")
             : null;
@@ -127,7 +127,7 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
 
         if (!HasDefaultListener(voter))
         {
-            return Refuse(ErrorCode.InvalidRequest, $"node {voter} has to say where its listener {self.Self.Endpoints[0].Listener} is");
+            return Refuse(ErrorCode.InvalidRequest, $"node {voter} must give an endpoint for listener {self.Self.Endpoints[0].Listener}");
         }
 
         if (CheckChange("added") is { } refusal)
@@ -137,12 +137,12 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
 
         if (history.Current.Voters.Find(voter.Id) is { } present)
         {
-            return Refuse(ErrorCode.DuplicateVoter, $"node {present} is a voter already");
+            return Refuse(ErrorCode.DuplicateVoter, $"node {present} is already a voter");
         }
 
         if (!requests.TrySend(now, voter.Id, new AskVersionsRequest(leadership.Self.Epoch, voter)))
         {
-            return Refuse(ErrorCode.RequestTimedOut, $"node {voter} was asked a moment ago, and has not answered");
+            return Refuse(ErrorCode.RequestTimedOut, $"node {voter} has not responded to a recent request");
         }
 
         _pending = new Pending(token, voter, null, now + times.RequestTimeout, request.AwaitsCommit);
@@ -223,10 +223,10 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         }
 
         string? reason =
-            request.KRaftVersion < current ? "the version cannot go back"
+            request.KRaftVersion < current ? "the version cannot be downgraded"
             : Busy is { } busy ? busy
             : _reported.Voters.FirstOrDefault(voter => !voter.Supports(request.KRaftVersion) || voter.Key.DirectoryId == Guid.Empty) is { } voter
-                ? $"voter {voter.Id} has not told the leader yet that it supports this version"
+                ? $"voter {voter.Id} has not yet reported to the leader that it supports this version"
             : null;
         if (reason is not null)
         {
@@ -250,7 +250,7 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         : null;
 
     private VoterResponse? CheckKey(ReplicaKey key) =>
-        key.Id < 0 || key.DirectoryId == Guid.Empty ? Refuse(ErrorCode.InvalidRequest, "a voter is named by its id and the id of its metadata directory") : null;
+        key.Id < 0 || key.DirectoryId == Guid.Empty ? Refuse(ErrorCode.InvalidRequest, "a voter is identified by its id and the id of its metadata directory") : null;
 
     private bool HasDefaultListener(Voter voter) =>
         self.Self.Endpoints is not [var first, ..] || voter.Endpoints.Any(endpoint => endpoint.Listener == first.Listener);

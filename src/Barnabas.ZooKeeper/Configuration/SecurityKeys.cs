@@ -91,7 +91,7 @@ internal static class SecurityKeys
         {
             if (keys[key] is { } value && !value.Equals(harmless, StringComparison.OrdinalIgnoreCase))
             {
-                throw new SettingException($"{key}={value} asks for something that Barnabas does not have: {remedy}.");
+                throw new SettingException($"{key}={value} asks for a feature that Barnabas does not support: {remedy}.");
             }
         }
 

@@ -89,7 +89,7 @@ internal sealed class DataDirectory : IDisposable
         string[] ListOf(string key) => note.GetValueOrDefault(key, "").Split(',', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    public InvalidDataException LostLog() => new($"The log in {LogPath} is missing or damaged: check dataLogDir, restore the log, or move {Ours} away to start anew.");
+    public InvalidDataException LostLog() => new($"The log in {LogPath} is missing or damaged: check dataLogDir, restore the log, or move {Ours} away to start over.");
 
     /// <exception cref="InvalidDataException">The ensemble was bootstrapped without the data that this server has.</exception>
     public void MarkFounded(KeeperMachine state)
@@ -102,7 +102,7 @@ internal sealed class DataDirectory : IDisposable
         if (_originalZxid > 0 && state.ImportedZxid == 0)
         {
             throw new InvalidDataException(
-                $"The ensemble began empty, without Apache ZooKeeper's data in {_original}: move that away, or copy it to all servers and delete their '{Name}' directories.");
+                $"The ensemble was created empty, without Apache ZooKeeper's data in {_original}: move that away, or copy it to all servers and delete their '{Name}' directories.");
         }
 
         if (_originalZxid > 0)

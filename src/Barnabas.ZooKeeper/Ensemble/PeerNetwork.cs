@@ -52,7 +52,7 @@ internal sealed class PeerNetwork(EnsembleOptions options, Func<long> ensembleId
         {
             channel?.Dispose();
             CloseIdle(nodeId);
-            Report(member, deadline.IsCancellationRequested ? "It did not answer in time." : e.Message);
+            Report(member, deadline.IsCancellationRequested ? "It did not respond in time." : e.Message);
             throw new IOException($"The request to server {nodeId} failed.", e);
         }
     }

@@ -25,7 +25,7 @@ internal static class JaasSection
 
         List<JaasEntry> entries = JaasParser.ParseFile(Read(path), path, properties).GetValueOrDefault(section, []);
         return entries is [var first, ..] && first.Module.EndsWith("Krb5LoginModule", StringComparison.Ordinal)
-            ? throw new SettingException($"Section {section} of {path} asks for Kerberos, which Barnabas does not speak with ZooKeeper: use DigestLoginModule or TLS certificates.")
+            ? throw new SettingException($"Section {section} of {path} asks for Kerberos, which Barnabas does not support for ZooKeeper: use DigestLoginModule or TLS certificates.")
             : entries;
     }
 

@@ -32,7 +32,7 @@ internal sealed class Listener : IAsyncDisposable
         }
         catch (SocketException e)
         {
-            throw new IOException($"Cannot listen on {host}:{port} ({new SocketException((int)e.SocketErrorCode).Message}): stop the process that has the port, or change {key}.", e);
+            throw new IOException($"Cannot listen on {host}:{port} ({new SocketException((int)e.SocketErrorCode).Message}): stop the process that is using the port, or change {key}.", e);
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class Listener : IAsyncDisposable
             return;
         }
 
-        _logger.Refused(transport.RemoteEndPoint, $"Its address has {open} connections already: raise maxClientCnxns.");
+        _logger.Refused(transport.RemoteEndPoint, $"Its address already has {open} connections: raise maxClientCnxns.");
         transport.Dispose();
     }
 

@@ -32,6 +32,6 @@ internal static partial class ServerLog
     [LoggerMessage(LogLevel.Warning, "Skipping the snapshot {Path}: {Reason}")]
     public static partial void SkippedSnapshot(this ILogger logger, string path, string reason);
 
-    [LoggerMessage(LogLevel.Critical, "The ZooKeeper server stops")]
+    [LoggerMessage(LogLevel.Critical, "The ZooKeeper server is stopping")]
     public static partial void Failed(this ILogger logger, Exception failure);
 }

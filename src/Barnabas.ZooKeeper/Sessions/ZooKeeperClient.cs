@@ -175,7 +175,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
                 _options.Logger.ConnectionBroke(e, host, port);
             }
 
-            LastFailure = $"{host}:{port}: {(silence.IsCancellationRequested ? "The server did not answer in time." : e.Message)}";
+            LastFailure = $"{host}:{port}: {(silence.IsCancellationRequested ? "The server did not respond in time." : e.Message)}";
             return null;
         }
     }
@@ -281,7 +281,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
             // The reply to a credential overtakes those to earlier requests.
             call = _calls.FirstOrDefault(sent => (sent.Xid == Xids.Auth) == (xid == Xids.Auth)) is { } first && first.Xid == xid
                 ? first
-                : throw new InvalidDataException($"The server answered request {xid} out of turn.");
+                : throw new InvalidDataException($"The server replied to request {xid} out of order.");
             reply = error == KeeperError.Ok ? ReplyCodec.Read(call.Operation.Code, body) : new(error);
             _calls.Remove(call);
         }

@@ -69,7 +69,7 @@ public sealed class OAuthTests : IAsyncLifetime
         _provider.IsDown = true;
         _node.Time.Skip(3600);
         await _node.LogInAsync(With(_provider.Issue("alice")));
-        Assert.Contains("answers with HTTP status 503", _node.Log);
+        Assert.Contains("responded with HTTP status 503", _node.Log);
     }
 
     [Fact]

@@ -90,7 +90,7 @@ public sealed class ListenerTests
         // An address that documentation may use, and no machine has (RFC 5737).
         var error = Assert.Throws<SocketException>(() => server.Bind([new ListenerEndpoint("A", "192.0.2.1", 9092, SecurityProtocol.Plaintext)]));
         Assert.Equal(
-            "Listener A://192.0.2.1:9092 cannot be opened: 192.0.2.1 is no address of this machine; listeners says where the broker listens, advertised.listeners what clients are told.",
+            "Listener A://192.0.2.1:9092 cannot be opened: 192.0.2.1 is not an address of this machine; listeners says where the broker listens, advertised.listeners what clients are told.",
             error.Message);
     }
 

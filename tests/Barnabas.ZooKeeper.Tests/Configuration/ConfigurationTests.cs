@@ -42,7 +42,7 @@ public sealed class ConfigurationTests : Lab
     [InlineData("secureClientPort=2182", "set ssl.keyStore.location")]
     [InlineData("secureClientPort=2182\nssl.ocsp=true", "revoked")]
     [InlineData("quorum.auth.enableSasl=true", "use sslQuorum")]
-    [InlineData("zookeeper.audit.enable=true", "does not have")]
+    [InlineData("zookeeper.audit.enable=true", "does not support")]
     [InlineData("authProvider.1=com.example.Ldap", "Java class")]
     [InlineData("requireClientAuthScheme=sasl", "there are no users")]
     [InlineData("enforce.auth.enabled=true", "enforce.auth.schemes")]

@@ -46,7 +46,7 @@ internal static class JaasLookup
                 : properties.ListOf(Disallowed)?.Contains(entry.Module) == true ? Disallowed : null;
             if (forbidding is not null)
             {
-                throw new SettingException($"{entry.Source} names {entry.Module}, which -D{forbidding} in KAFKA_OPTS rules out: change one of them.");
+                throw new SettingException($"{entry.Source} names {entry.Module}, which -D{forbidding} in KAFKA_OPTS disallows: change one of them.");
             }
         }
 

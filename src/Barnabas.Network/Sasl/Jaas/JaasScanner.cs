@@ -35,7 +35,7 @@ internal sealed class JaasScanner(string text, string source)
         bool isWord = Peek() is { } first && StartsWord(first);
         string? taken = TakeText();
         return isWord && text.AsSpan(_position) is [> ' ' and var next, ..] && char.IsWhiteSpace(next)
-            ? throw Error($"a word is followed by the blank U+{(int)next:X4}: replace it with a space, or put the word in double quotes")
+            ? throw Error($"a word is followed by the space character U+{(int)next:X4}: replace it with a space, or put the word in double quotes")
             : taken;
     }
 

@@ -36,7 +36,7 @@ internal sealed class ClientCredentialsGrant(SaslSettings settings, ProviderEndp
 
         if ((response?["access_token"] ?? response?["id_token"]) is not { Length: > 0 } token)
         {
-            throw new IOException($"{endpoint} answers with HTTP status {(int)status} and no token.");
+            throw new IOException($"{endpoint} responded with HTTP status {(int)status} and no token.");
         }
 
         // A duration is right even if this machine's clock is not.

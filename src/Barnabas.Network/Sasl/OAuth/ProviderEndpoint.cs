@@ -55,7 +55,7 @@ internal sealed class ProviderEndpoint
 
         using HttpRequestMessage request = new();
         var (status, body) = await SendAsync(request, cancellation).ConfigureAwait(false);
-        return status == HttpStatusCode.OK ? body : throw new IOException($"{this} answers with HTTP status {(int)status}.");
+        return status == HttpStatusCode.OK ? body : throw new IOException($"{this} responded with HTTP status {(int)status}.");
     }
 
     /// <exception cref="IOException">There is no response.</exception>

@@ -33,7 +33,7 @@ internal static class PasswordEncryption
             cipher.Key = key;
             try
             {
-                return iv.Length * 8 == cipher.BlockSize ? cipher.DecryptCbc(encrypted, iv) : throw new AsnContentException("The initialization vector has a wrong length.");
+                return iv.Length * 8 == cipher.BlockSize ? cipher.DecryptCbc(encrypted, iv) : throw new AsnContentException("The initialization vector has the wrong length.");
             }
             catch (CryptographicException)
             {

@@ -91,7 +91,7 @@ internal sealed class Store
         }
 
         return _pem?.Contains("Proc-Type:", StringComparison.Ordinal) == true
-            ? throw new SettingException($"The key in {Source} is encrypted in OpenSSL's old way: convert it with openssl pkcs8 -topk8.")
+            ? throw new SettingException($"The key in {Source} is encrypted in OpenSSL's legacy format: convert it with openssl pkcs8 -topk8.")
             : [.. PemText.Blocks(_pem ?? "", "PRIVATE KEY").Select(block => Import(block.Label, block.Bytes, password))];
     });
 
@@ -244,7 +244,7 @@ internal sealed class Store
     };
 
     private SettingException Unsupported(string kind) =>
-        new($"The private key in {Source} is of the kind {KeyKinds.NameOf(kind)}, which is not supported: use a certificate with an RSA or ECDSA key.");
+        new($"The private key in {Source} is of type {KeyKinds.NameOf(kind)}, which is not supported: use a certificate with an RSA or ECDSA key.");
 
     private T Parse<T>(Func<T> parse)
     {

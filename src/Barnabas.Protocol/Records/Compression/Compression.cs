@@ -18,7 +18,7 @@ public static class Compression
         CompressionCodec.Snappy => Snappy,
         CompressionCodec.Lz4 => magic == 0 ? Lz4OfMagic0 : Lz4,
         CompressionCodec.Zstd => Zstd,
-        _ => throw new InvalidRecordsException($"There is no compression codec {(byte)codec}."),
+        _ => throw new InvalidRecordsException($"Unknown compression codec {(byte)codec}."),
     };
 
     /// <summary>Compresses bytes and appends them to <paramref name="target"/>. A null level stands for the codec's default.</summary>

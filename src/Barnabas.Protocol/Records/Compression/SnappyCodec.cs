@@ -61,7 +61,7 @@ internal sealed class SnappyCodec : ICompressionCodec
             int size = source.Length < sizeof(int) ? -1 : BinaryPrimitives.ReadInt32BigEndian(source);
             if (size < 0 || size > source.Length - sizeof(int))
             {
-                throw new InvalidRecordsException("A snappy block reaches past the end of its stream.");
+                throw new InvalidRecordsException("A snappy block extends past the end of its stream.");
             }
 
             ReadBlock(source.Slice(sizeof(int), size), target, start, maxBytes);

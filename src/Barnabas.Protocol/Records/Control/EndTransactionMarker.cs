@@ -21,7 +21,7 @@ public readonly record struct EndTransactionMarker(ControlRecordType Type, int C
             || value.Length < ValueSize
             || BinaryPrimitives.ReadInt16BigEndian(value) < 0)
         {
-            throw new InvalidRecordsException($"The control record at offset {record.Offset} is no transaction marker.");
+            throw new InvalidRecordsException($"The control record at offset {record.Offset} is not a transaction marker.");
         }
 
         return new EndTransactionMarker(type, BinaryPrimitives.ReadInt32BigEndian(value[sizeof(short)..]));

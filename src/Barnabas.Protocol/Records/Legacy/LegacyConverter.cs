@@ -35,7 +35,7 @@ public static class LegacyConverter
         {
             if (firstOffset is not null && set.Current.Timestamp < LegacyMessage.NoTimestamp)
             {
-                throw new InvalidRecordsException($"{set.Current.Timestamp} is no timestamp.", ErrorCode.InvalidTimestamp);
+                throw new InvalidRecordsException($"{set.Current.Timestamp} is not a valid timestamp.", ErrorCode.InvalidTimestamp);
             }
 
             long offset = firstOffset is null ? set.Current.Offset : builder.NextOffset;
@@ -137,7 +137,7 @@ public static class LegacyConverter
         if (codec == CompressionCodec.Zstd)
         {
             throw new InvalidRecordsException(
-                $"The batch at offset {header.BaseOffset} is compressed by zstd, which message format {magic} does not have.",
+                $"The batch at offset {header.BaseOffset} is compressed with zstd, which message format {magic} does not support.",
                 ErrorCode.UnsupportedCompressionType);
         }
 
@@ -168,7 +168,7 @@ public static class LegacyConverter
             rest = rest[message.Size..];
             if (isProduced && !isFirst && (message.Magic != magic || (message.Codec | codec) != CompressionCodec.None))
             {
-                throw new InvalidRecordsException("Messages of two formats, or a compressed message beside another, are sent at once.");
+                throw new InvalidRecordsException("The message set mixes two formats, or has a compressed message that is not its only message.");
             }
 
             magic = message.Magic;

@@ -59,7 +59,7 @@ internal readonly struct LegacyMessage
         int size = bytes.Length < LogOverhead ? -1 : BinaryPrimitives.ReadInt32BigEndian(bytes[8..]);
         if (size > bytes.Length - LogOverhead || size < HeaderSizeV0 + (2 * sizeof(int)) - LogOverhead)
         {
-            throw new InvalidRecordsException($"A message claims {size} bytes of {bytes.Length} that are there.", ErrorCode.CorruptMessage);
+            throw new InvalidRecordsException($"A message claims {size} bytes, but only {bytes.Length} are available.", ErrorCode.CorruptMessage);
         }
 
         bytes = bytes[..(LogOverhead + size)];
@@ -90,7 +90,7 @@ internal readonly struct LegacyMessage
         position += sizeof(int);
         if (length < -1 || length > bytes.Length - position)
         {
-            throw new InvalidRecordsException("The key or value of a message reaches past its end.");
+            throw new InvalidRecordsException("The key or value of a message extends past its end.");
         }
 
         int start = position;
