@@ -16,5 +16,5 @@ public sealed class RaftStorageException : Exception
     }
 
     /// <summary>Whether an append was refused because the disk is full or has failed, and not because of the records.</summary>
-    internal bool IsOfDisk { get; init; }
+    internal bool IsDiskFailure { get; init; }
 }

@@ -33,7 +33,7 @@ internal sealed class Operator(Cluster cluster, Random random)
     public void ReplaceDisk(SimulatedNode node)
     {
         // A change that is under way could make the node a voter with the disk that it has just lost.
-        bool isChanging = cluster.Settings.JoinsByItself || cluster.Nodes.Any(leader => leader.IsChangingVoters);
+        bool isChanging = cluster.Settings.AutoJoins || cluster.Nodes.Any(leader => leader.IsChangingVoters);
         // Without directories in their list of voters, others would take the node for the one that it was.
         bool areVotersKnown = cluster.Nodes.All(other => other.Disk.Voters.IsDynamic || other.Disk.Voters.Voters.Ids.Count == 0);
         if (!isChanging && areVotersKnown && CanDoWithout([node]))

@@ -10,7 +10,7 @@ internal sealed record Settings
         Voters = random.Next(10) switch { 0 => 1, 1 => 2, 2 => 4, 3 or 4 => 5, _ => 3 };
         IsDynamic = random.Next(4) != 0;
         Observers = random.Next(3) + (IsDynamic ? 1 : 0);
-        JoinsByItself = random.Next(3) == 0;
+        AutoJoins = random.Next(3) == 0;
         MeanTimeBetweenVoterChanges = 500 + random.Next(10_000);
         MeanDelay = 1 + random.Next(random.Next(2) == 0 ? 5 : 60);
         Loss = random.Next(3) == 0 ? 0 : random.NextDouble() * 0.3;
@@ -37,7 +37,7 @@ internal sealed record Settings
     public bool IsDynamic { get; }
 
     /// <summary>Whether observers make themselves voters.</summary>
-    public bool JoinsByItself { get; }
+    public bool AutoJoins { get; }
 
     /// <summary>How often somebody adds or removes a voter, in ms.</summary>
     public int MeanTimeBetweenVoterChanges { get; }

@@ -50,7 +50,7 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
         _fetching.Clear();
         _highWatermark = Disk.Start.Offset;
         _state = Disk.Snapshots.TryGetValue(Disk.Start, out byte[]? content) ? ReplayedState.FromSnapshot(content) : ReplayedState.Empty;
-        var node = new QuorumNode(Self) { Contacts = [.. cluster.Nodes.Select(other => other.Id).Where(other => other != id)], JoinsByItself = cluster.Settings.JoinsByItself };
+        var node = new QuorumNode(Self) { Contacts = [.. cluster.Nodes.Select(other => other.Id).Where(other => other != id)], AutoJoins = cluster.Settings.AutoJoins };
         _machine = new QuorumMachine(node, cluster.Settings.Times, random, Disk.Outline(), Disk.History());
         Do((machine, now) => machine.Start(now, Disk.Election));
     }

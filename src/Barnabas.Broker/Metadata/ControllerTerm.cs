@@ -122,7 +122,7 @@ internal sealed class ControllerTerm
             action();
             return true;
         }
-        catch (RaftStorageException e) when (e.IsOfDisk && _quorum.Describe().Voters.Count > 1)
+        catch (RaftStorageException e) when (e.IsDiskFailure && _quorum.Describe().Voters.Count > 1)
         {
             // An active controller that cannot write would keep the whole cluster from electing leaders, also for the partitions on the same full disk.
             work.Fail(e);

@@ -57,7 +57,7 @@ internal sealed class QuorumMember : IAsyncDisposable
         var node = new QuorumNode(new Voter(new ReplicaKey(identity.NodeId, directoryId)) { Endpoints = endpoints, MaxKRaftVersion = Voter.HighestKRaftVersion })
         {
             Contacts = [.. contacts.Keys.Order()],
-            JoinsByItself = configuration is { IsController: true, JoinsQuorum: true },
+            AutoJoins = configuration is { IsController: true, JoinsQuorum: true },
         };
         _network = new QuorumNetwork(_quorumLinks, self, _news);
         Quorum = new ReplicatedQuorum(

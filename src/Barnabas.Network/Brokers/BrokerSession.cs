@@ -18,12 +18,12 @@ internal sealed class BrokerSession
     private SessionRenewal? _renewal;
 
     /// <summary>The longest request timeout so far. A login gets as long, because its responses queue behind any request that the broker is holding.</summary>
-    private TimeSpan _patience;
+    private TimeSpan _loginTimeout;
 
     private BrokerSession(BrokerNode node, KafkaConnection connection, SupportedVersions versions, BrokerLinkOptions options, CancellationToken closing)
     {
         (_node, Connection, Versions, _options, _closing) = (node, connection, versions, options, closing);
-        _patience = options.Connection.RequestTimeout;
+        _loginTimeout = options.Connection.RequestTimeout;
     }
 
     public KafkaConnection Connection { get; }
@@ -86,7 +86,7 @@ internal sealed class BrokerSession
 
     private Task<ResponseFrame> AskWhenLoggedInAsync(MessageWriter request, TimeSpan timeout, CancellationToken cancellation)
     {
-        _patience = timeout > _patience ? timeout : _patience;
+        _loginTimeout = timeout > _loginTimeout ? timeout : _loginTimeout;
         return WhenLoggedInAsync(() => Connection.SendAsync(request, timeout, cancellation), cancellation).Unwrap();
     }
 
@@ -100,7 +100,7 @@ internal sealed class BrokerSession
         return sent.Task.WaitAsync(cancellation);
     }
 
-    private LoginConversation Converse() => new(_node, Connection, Versions, _options, _patience, _closing);
+    private LoginConversation Converse() => new(_node, Connection, Versions, _options, _loginTimeout, _closing);
 
     private async Task<long> LogInAgainAsync()
     {

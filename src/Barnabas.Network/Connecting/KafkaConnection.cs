@@ -55,7 +55,7 @@ public sealed class KafkaConnection : IAsyncDisposable
         _timer = time.CreateTimer(static connection => ((KafkaConnection)connection!).FailIfLate(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         if (options.Handshake is { } handshake)
         {
-            Secured = ShakeHandsAsync(() => handshake((TlsTransport)transport));
+            Secured = HandshakeAsync(() => handshake((TlsTransport)transport));
         }
         else
         {
@@ -291,7 +291,7 @@ public sealed class KafkaConnection : IAsyncDisposable
         _frames.Clear();
     }
 
-    private async Task ShakeHandsAsync(Func<Task> handshake)
+    private async Task HandshakeAsync(Func<Task> handshake)
     {
         try
         {

@@ -42,7 +42,7 @@ internal sealed class ConnectionQuotas
             (_options, _overrides) = (options, overrides);
         }
 
-        LetAcceptorsLook();
+        WakeAcceptors();
     }
 
     /// <summary>
@@ -103,10 +103,10 @@ internal sealed class ConnectionQuotas
             _total--;
         }
 
-        LetAcceptorsLook();
+        WakeAcceptors();
     }
 
-    private void LetAcceptorsLook()
+    private void WakeAcceptors()
     {
         Completion? closed;
         lock (_gate)

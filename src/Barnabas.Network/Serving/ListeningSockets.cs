@@ -11,7 +11,7 @@ namespace Barnabas.Network.Serving;
 internal sealed class ListeningSockets : IDisposable
 {
     /// <summary>How many ports the system may choose before we settle for one that is free only on the first address.</summary>
-    private const int MostAttempts = 10;
+    private const int MaxAttempts = 10;
 
     private readonly Socket _first;
     private Socket? _second;
@@ -54,7 +54,7 @@ internal sealed class ListeningSockets : IDisposable
                 sockets.GiveUpSecond(failure);
             }
 
-            if (!sockets.IsSecondTaken || port != 0 || attempt == MostAttempts)
+            if (!sockets.IsSecondTaken || port != 0 || attempt == MaxAttempts)
             {
                 return sockets;
             }

@@ -67,7 +67,7 @@ internal sealed class ServerConnection
     {
         using ITimer? loginLimit = Context.Listener.SecurityProtocol == SecurityProtocol.Plaintext
             ? null
-            : _server.Time.CreateTimer(static connection => ((ServerConnection)connection!).CloseIfUnknown(), this, _server.Options.LoginTimeout, Timeout.InfiniteTimeSpan);
+            : _server.Time.CreateTimer(static connection => ((ServerConnection)connection!).CloseIfUnauthenticated(), this, _server.Options.LoginTimeout, Timeout.InfiniteTimeSpan);
         try
         {
             if (await AdmitAsync().ConfigureAwait(false))
@@ -84,9 +84,9 @@ internal sealed class ServerConnection
         {
             // Logged first, so that the reason is there when the client tells its user to look for it.
             _logger.ConnectionRefused(Context.Id, Context.Listener.Name, e.Message);
-            if (!e.LastWords.IsEmpty)
+            if (!e.FinalMessage.IsEmpty)
             {
-                await _transport.TurnAwayAsync(e.LastWords).WaitAsync(Linger, _server.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await _transport.RejectAsync(e.FinalMessage).WaitAsync(Linger, _server.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             Close(CloseCause.TlsRefused, e.Message, null);
@@ -283,9 +283,9 @@ internal sealed class ServerConnection
         }
     }
 
-    private void CloseIfUnknown()
+    private void CloseIfUnauthenticated()
     {
-        if (Context.AwaitsLogin || _transport is TlsTransport { IsShakingHands: true })
+        if (Context.AwaitsLogin || _transport is TlsTransport { IsHandshaking: true })
         {
             Close(CloseCause.LoginTimeout, $"not authenticated after {_server.Options.LoginTimeout.TotalSeconds} s", null);
         }
@@ -330,7 +330,7 @@ internal sealed class ServerConnection
             case CloseCause.Processor or CloseCause.ConnectionRate:
                 _logger.ConnectionRefused(Context.Id, Context.Listener.Name, reason);
                 break;
-            case CloseCause.SendFailed when IsOfThePeer(exception):
+            case CloseCause.SendFailed when IsCausedByPeer(exception):
             case CloseCause.Peer or CloseCause.Idle or CloseCause.LoginTimeout or CloseCause.TlsRefused or CloseCause.SentAway or CloseCause.Stopped:
             case CloseCause.ConnectionLost when exception is null:
                 _logger.ConnectionClosed(Context.Id, Context.Listener.Name, cause, reason);
@@ -341,6 +341,6 @@ internal sealed class ServerConnection
         }
     }
 
-    private static bool IsOfThePeer(Exception? exception) =>
+    private static bool IsCausedByPeer(Exception? exception) =>
         exception is SocketException or ObjectDisposedException or IOException { InnerException: SocketException };
 }

@@ -10,7 +10,7 @@ namespace Barnabas.Network.Tls;
 /// </summary>
 internal static class CertificatePolicy
 {
-    private const int FewestRsaBits = 1024, FewestCurveBits = 224;
+    private const int MinRsaBits = 1024, FewestCurveBits = 224;
     private const string NetscapeType = "2.16.840.1.113730.1.1";
     private const string AnyUsage = "2.5.29.37.0", ServerAuth = "1.3.6.1.5.5.7.3.1", ClientAuth = "1.3.6.1.5.5.7.3.2";
 
@@ -62,8 +62,8 @@ internal static class CertificatePolicy
         string kind = key.Oid.Value ?? "";
         (long bits, int fewest) = kind switch
         {
-            KeyKinds.Rsa or KeyKinds.RsaPss => (BitsOfFirstNumber(key.EncodedKeyValue), FewestRsaBits),
-            KeyKinds.Dsa => (BitsOfFirstNumber(key.EncodedParameters), FewestRsaBits),
+            KeyKinds.Rsa or KeyKinds.RsaPss => (BitsOfFirstNumber(key.EncodedKeyValue), MinRsaBits),
+            KeyKinds.Dsa => (BitsOfFirstNumber(key.EncodedParameters), MinRsaBits),
             // A byte for the form, then both coordinates of the point, or only one.
             KeyKinds.Ec => ((key.EncodedKeyValue.RawData.Length - 1) * (key.EncodedKeyValue.RawData is [2 or 3, ..] ? 8 : 4), FewestCurveBits),
             _ => (0, 0),

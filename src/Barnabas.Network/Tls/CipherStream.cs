@@ -27,7 +27,7 @@ internal sealed class CipherStream(Transport transport) : Stream
     private int _collectedBytes;
 
     /// <summary>During the handshake every write is sent at once.</summary>
-    public bool IsShakingHands { get; set; } = true;
+    public bool IsHandshaking { get; set; } = true;
 
     /// <summary>The scheduler on which the handshake continues after each receive; null to stay on the receiving thread.</summary>
     public Action<Action>? HandshakeThreads { get; set; }
@@ -59,7 +59,7 @@ internal sealed class CipherStream(Transport transport) : Stream
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (IsShakingHands)
+        if (IsHandshaking)
         {
             return transport.SendAsync(buffer, more: false);
         }
@@ -119,11 +119,11 @@ internal sealed class CipherStream(Transport transport) : Stream
     private async ValueTask<int> ReceiveAsync(Memory<byte> destination)
     {
         // A read with an empty destination is the wait for the next record, which may be hours away. Any other is for the rest of a record.
-        bool isFlowing = !IsShakingHands && (Expected > _stage.Length || !destination.IsEmpty);
+        bool isFlowing = !IsHandshaking && (Expected > _stage.Length || !destination.IsEmpty);
         byte[] buffer = isFlowing ? _large = ArrayPool<byte>.Shared.Rent(Math.Min(Expected, LargeBuffer - (2 * RecordSize)) + (2 * RecordSize)) : _stage;
         _unread = buffer.AsMemory(0, await transport.ReceiveAsync(buffer).ConfigureAwait(false));
         HasEnded = _unread.IsEmpty;
-        if (IsShakingHands && !HasEnded)
+        if (IsHandshaking && !HasEnded)
         {
             if (!(PeerSpeaksTls ??= TlsRecords.CanBeginWith(buffer[0])))
             {

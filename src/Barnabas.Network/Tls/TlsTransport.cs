@@ -17,7 +17,7 @@ internal sealed class TlsTransport : Transport
     private const int Slice = 64 * 1024;
 
     /// <summary>Collected bytes are sent before a further slice, with its record headers, would outgrow their buffer.</summary>
-    private const int MostCollected = CipherStream.LargeBuffer - Slice - 1024;
+    private const int MaxCollected = CipherStream.LargeBuffer - Slice - 1024;
 
     private readonly Transport _inner;
     private readonly CipherStream _cipher;
@@ -35,7 +35,7 @@ internal sealed class TlsTransport : Transport
 
     public override EndPoint? RemoteEndPoint => _inner.RemoteEndPoint;
 
-    public bool IsShakingHands => _cipher.IsShakingHands;
+    public bool IsHandshaking => _cipher.IsHandshaking;
 
     /// <inheritdoc cref="CipherStream.PeerSpeaksTls"/>
     public bool? PeerSpeaksTls => _cipher.PeerSpeaksTls;
@@ -49,7 +49,7 @@ internal sealed class TlsTransport : Transport
     {
         _cipher.HandshakeThreads = threads;
         await _ssl.AuthenticateAsServerAsync(options).ConfigureAwait(false);
-        _cipher.IsShakingHands = false;
+        _cipher.IsHandshaking = false;
     }
 
     /// <summary>Performs the handshake as the client.</summary>
@@ -61,7 +61,7 @@ internal sealed class TlsTransport : Transport
     {
         _explainRefusal = explainRefusal;
         await _ssl.AuthenticateAsClientAsync(options).ConfigureAwait(false);
-        _cipher.IsShakingHands = false;
+        _cipher.IsHandshaking = false;
     }
 
     public override ValueTask<int> ReceiveAsync(Memory<byte> destination)
@@ -75,7 +75,7 @@ internal sealed class TlsTransport : Transport
     {
         while (!bytes.IsEmpty)
         {
-            if (_cipher.CollectedBytes > MostCollected)
+            if (_cipher.CollectedBytes > MaxCollected)
             {
                 await _cipher.SendCollectedAsync(more: true).ConfigureAwait(false);
             }
@@ -92,7 +92,7 @@ internal sealed class TlsTransport : Transport
         }
     }
 
-    internal override Task TurnAwayAsync(ReadOnlyMemory<byte> lastWords) => _inner.TurnAwayAsync(lastWords);
+    internal override Task RejectAsync(ReadOnlyMemory<byte> finalMessage) => _inner.RejectAsync(finalMessage);
 
     /// <summary>
     /// Sends no close_notify, which cannot be created while another thread decrypts. Frames have lengths, so the peer notices a truncation anyway.

@@ -20,7 +20,7 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
     private const X509ChainStatusFlags LeftToPolicy = X509ChainStatusFlags.NotValidForUsage | X509ChainStatusFlags.HasWeakSignature;
 
     /// <summary>A longer list of names would not fit into the handshake messages that clients accept.</summary>
-    private const int MostAnnounced = 64;
+    private const int MaxAnnounced = 64;
 
     private readonly X509Certificate2[] _intermediates = [.. anchors?.Where(static anchor => anchor.Subject != anchor.Issuer) ?? []];
 
@@ -54,7 +54,7 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
     /// <summary>The trusted certificates for a certificate context.</summary>
     /// <param name="announces">Whether a server sends their names to its clients, so that a client with several certificates can choose one.</param>
     public SslCertificateTrust? ForContext(bool announces) =>
-        anchors is null ? null : SslCertificateTrust.CreateForX509Collection([.. anchors], announces && anchors.Count <= MostAnnounced && !OperatingSystem.IsWindows());
+        anchors is null ? null : SslCertificateTrust.CreateForX509Collection([.. anchors], announces && anchors.Count <= MaxAnnounced && !OperatingSystem.IsWindows());
 
     /// <summary>Returns a new policy for the chain of one peer.</summary>
     public X509ChainPolicy PolicyFor(TlsRole peer)

@@ -51,11 +51,11 @@ public abstract class Transport : IDisposable
     /// Sends a final message unchanged, and waits until the peer has closed the connection or sent a good deal more. Closing at once, with bytes unread, would
     /// reset the connection, and the peer might never see these. The caller limits the time.
     /// </summary>
-    internal virtual async Task TurnAwayAsync(ReadOnlyMemory<byte> lastWords)
+    internal virtual async Task RejectAsync(ReadOnlyMemory<byte> finalMessage)
     {
         try
         {
-            await SendAsync(lastWords, more: false).ConfigureAwait(false);
+            await SendAsync(finalMessage, more: false).ConfigureAwait(false);
             byte[] ignored = new byte[1024];
             for (int reads = 0; reads < 16 && await ReceiveAsync(ignored).ConfigureAwait(false) > 0; reads++)
             {

@@ -11,7 +11,7 @@ internal sealed class PatternScanner(string pattern)
     private const int DeepestNesting = 50;
 
     /// <summary>Bounds the time and memory of a translation, in which a short class such as <c>\p{L}</c> becomes hundreds of ranges.</summary>
-    private const int MostRanges = 200_000;
+    private const int MaxRanges = 200_000;
 
     private readonly string _text = WithoutQuotes(pattern);
     private int _position;
@@ -160,7 +160,7 @@ internal sealed class PatternScanner(string pattern)
         : throw Invalid(@"\x or \u with too few hexadecimal digits");
 
     public CodePointSet Counted(CodePointSet set) =>
-        (_ranges += set.RangeCount) <= MostRanges ? set : throw Invalid($"more than {MostRanges} characters and ranges");
+        (_ranges += set.RangeCount) <= MaxRanges ? set : throw Invalid($"more than {MaxRanges} characters and ranges");
 
     /// <summary>
     /// Replaces the text between <c>\Q</c> and <c>\E</c> with escapes. Java does that before parsing too, so a quantifier applies to the last character.

@@ -5,7 +5,7 @@ using Barnabas.Raft.Voters;
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>Grants this node's votes and requests votes from the other voters. Owned by <see cref="QuorumMachine"/>.</summary>
-internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random random, LogOutline log, RoleState state, LeaderNews news, PendingRequests requests)
+internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random random, LogOutline log, RoleState state, LeaderTracker leaderTracker, PendingRequests requests)
 {
     /// <summary>Decides whether to grant a candidate's vote request.</summary>
     public (ErrorCode Error, bool IsGranted) Vote(long now, VoteRequest vote)
@@ -20,7 +20,7 @@ internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random rando
             return (ErrorCode.FencedLeaderEpoch, false);
         }
 
-        news.Learn(now, new LeaderAndEpoch(-1, vote.Epoch));
+        leaderTracker.Learn(now, new LeaderAndEpoch(-1, vote.Epoch));
         if (!vote.Voter.Matches(self))
         {
             return (ErrorCode.InvalidVoterKey, false);

@@ -16,7 +16,7 @@ internal sealed class QuorumMachine
     private readonly List<QuorumEffect> _effects = [];
     private readonly PendingRequests _requests;
     private readonly RoleState _state;
-    private readonly LeaderNews _news;
+    private readonly LeaderTracker _leaderTracker;
     private readonly Elections _elections;
     private readonly SelfReport _report;
 
@@ -34,8 +34,8 @@ internal sealed class QuorumMachine
         Voters = voters;
         _requests = new PendingRequests(times, _effects);
         _state = new RoleState(node, voters, times, random, log, _requests, _effects);
-        _news = new LeaderNews(node.Key, times, _state);
-        _elections = new Elections(node.Key, times, random, log, _state, _news, _requests);
+        _leaderTracker = new LeaderTracker(node.Key, times, _state);
+        _elections = new Elections(node.Key, times, random, log, _state, _leaderTracker, _requests);
         _report = new SelfReport(node, voters, times);
     }
 
@@ -159,10 +159,10 @@ internal sealed class QuorumMachine
                 _effects.Add(new Answer(token, new VoteResponse(error, Leader, isGranted)));
                 break;
             case BeginEpochRequest begin:
-                _effects.Add(new Answer(token, new QuorumResponse(_news.Begin(now, begin), Leader)));
+                _effects.Add(new Answer(token, new QuorumResponse(_leaderTracker.Begin(now, begin), Leader)));
                 break;
             case EndEpochRequest end:
-                _effects.Add(new Answer(token, new QuorumResponse(_news.End(now, end), Leader)));
+                _effects.Add(new Answer(token, new QuorumResponse(_leaderTracker.End(now, end), Leader)));
                 break;
             case FetchRequest fetch when RefuseAsLeader(fetch.Epoch) is { } refusal:
                 _effects.Add(new Answer(token, new FetchResponse(refusal, Leader, -1)));
@@ -196,7 +196,7 @@ internal sealed class QuorumMachine
         if (_requests.TryComplete(from, requestId))
         {
             (QuorumRole role, LeaderAndEpoch leader) = (Role, Leader);
-            _news.Learn(now, response.Leader);
+            _leaderTracker.Learn(now, response.Leader);
             // Ignore a response to a request that this node sent in an earlier role.
             if (role == Role && leader == Leader)
             {

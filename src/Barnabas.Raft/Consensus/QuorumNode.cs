@@ -16,5 +16,5 @@ internal sealed record QuorumNode(Voter Self)
     public IReadOnlyList<int> Contacts { get; init; } = [];
 
     /// <summary>controller.quorum.auto.join.enable: this node makes itself a voter.</summary>
-    public bool JoinsByItself { get; init; }
+    public bool AutoJoins { get; init; }
 }

@@ -140,7 +140,7 @@ public sealed class MetadataLog : IDisposable
         {
             throw new RaftStorageException($"The metadata log in {Directory} cannot be appended to: {result.ErrorCode} {result.ErrorMessage}")
             {
-                IsOfDisk = result.ErrorCode == ErrorCode.KafkaStorageError,
+                IsDiskFailure = result.ErrorCode == ErrorCode.KafkaStorageError,
             };
         }
     }

@@ -30,7 +30,7 @@ internal sealed class QuorumAddresses(Voter self, IReadOnlyDictionary<int, NodeA
     /// Like <see cref="Learn"/>, but a response has the address of the listener that its sender prefers. While a cluster moves from one listener to another,
     /// that may be the wrong one for this node, and have another security protocol.
     /// </summary>
-    public void LearnFromAnswer(int leaderId, NodeAddress? address)
+    public void LearnFromResponse(int leaderId, NodeAddress? address)
     {
         bool mayBeOfOtherListener = listenerNames.Count > 1 && (_voters?.Current.Voters.Find(leaderId) is { Endpoints.Count: > 0 } leader
             ? leader.Endpoints.Any(endpoint => endpoint.Address == address && endpoint.Listener != listenerNames[0])

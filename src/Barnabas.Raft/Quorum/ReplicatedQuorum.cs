@@ -27,7 +27,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private readonly RecordBatchBuilder _builder = new();
     private IQuorumListener? _listener;
     private QuorumMachine? _machine;
-    private string? _lastDefect;
+    private string? _lastUnexpectedFailure;
 
     /// <summary>The end of the committed records delivered to the listener.</summary>
     private long _delivered;
@@ -42,7 +42,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private volatile QuorumDescription _description;
 
     /// <summary>The in-flight requests that announce this node's resignation.</summary>
-    private List<Task>? _farewells;
+    private List<Task>? _resignations;
 
     /// <param name="options">This node and the others.</param>
     /// <param name="log">Owned and disposed by the quorum.</param>
@@ -172,7 +172,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
 
     public Task<QuorumResponse> AskAsync(QuorumRequest request)
     {
-        var asked = new Asked(request, new(_options.Threads));
+        var asked = new InboundCall(request, new(_options.Threads));
         _post(() =>
         {
             if (request is BeginEpochRequest begin)
@@ -193,10 +193,10 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         var known = new Completion(_options.Threads);
         _post(() =>
         {
-            _farewells = [];
+            _resignations = [];
             Drive(static (machine, now) => machine.Resign(now));
-            _ = CompleteAfterAsync(_farewells, known);
-            _farewells = null;
+            _ = CompleteAfterAsync(_resignations, known);
+            _resignations = null;
         });
         return known.Task;
     }
@@ -208,9 +208,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _log.Dispose();
     }
 
-    private static async Task CompleteAfterAsync(List<Task> farewells, Completion known)
+    private static async Task CompleteAfterAsync(List<Task> resignations, Completion known)
     {
-        await Task.WhenAll(farewells).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(resignations).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         known.Complete();
     }
 
@@ -239,7 +239,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         {
             if (effects[i] is not SaveElection || !IsSavedAgain(effects, i))
             {
-                Carry(effects[i]);
+                Execute(effects[i]);
             }
         }
 
@@ -249,7 +249,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _timer.Change(next == long.MaxValue ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(Math.Max(next - Now, 0)), Timeout.InfiniteTimeSpan);
     }
 
-    private void Carry(QuorumEffect effect)
+    private void Execute(QuorumEffect effect)
     {
         switch (effect)
         {
@@ -285,16 +285,16 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 break;
             case SendRequest send:
                 Task sending = SendAsync(send);
-                _farewells?.Add(sending);
+                _resignations?.Add(sending);
                 break;
             case Answer answer:
                 Complete(answer.Token, answer.Response);
                 break;
             case AnswerWithBatches answer:
-                Complete(answer.Token, answer.Response with { Batches = ReadBatches(answer.Offset, ((Asked)answer.Token).Request) });
+                Complete(answer.Token, answer.Response with { Batches = ReadBatches(answer.Offset, ((InboundCall)answer.Token).Request) });
                 break;
             case AnswerWithSnapshot answer:
-                Complete(answer.Token, ReadSnapshot(answer, ((Asked)answer.Token).Request));
+                Complete(answer.Token, ReadSnapshot(answer, ((InboundCall)answer.Token).Request));
                 break;
             case Commit commit:
                 Deliver(commit.HighWatermark);
@@ -309,7 +309,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     }
 
     private void Complete(object token, QuorumResponse response) =>
-        ((Asked)token).Response.Complete(response with { LeaderAddress = _addresses.Find(response.Leader.LeaderId) });
+        ((InboundCall)token).Response.Complete(response with { LeaderAddress = _addresses.Find(response.Leader.LeaderId) });
 
     private IReadOnlyList<ReplicatedBatch> ReadBatches(long offset, QuorumRequest request) =>
         offset < _log.EndOffset ? _log.ReadReplicated(offset, MaxBytes((request as FetchRequest)?.MaxBytes)) : [];
@@ -331,14 +331,14 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             QuorumResponse response = await _options.Network!.SendAsync(send.NodeId, address, send.Request).ConfigureAwait(false);
             _post(() =>
             {
-                _addresses.LearnFromAnswer(response.Leader.LeaderId, response.LeaderAddress);
+                _addresses.LearnFromResponse(response.Leader.LeaderId, response.LeaderAddress);
                 Drive((machine, now) => machine.OnResponse(now, send.NodeId, send.RequestId, response));
             });
         }
         catch (Exception failure)
         {
             // Requests are retried many times a second, so only a new reason is logged.
-            if (failure is not IOException && Interlocked.Exchange(ref _lastDefect, failure.Message) != failure.Message)
+            if (failure is not IOException && Interlocked.Exchange(ref _lastUnexpectedFailure, failure.Message) != failure.Message)
             {
                 QuorumLog.RequestFailed(_logger, failure, send.Request.GetType().Name, send.NodeId);
             }
@@ -383,5 +383,5 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     }
 
     /// <summary>A request from another node that is waiting for its response.</summary>
-    private sealed record Asked(QuorumRequest Request, Completion<QuorumResponse> Response);
+    private sealed record InboundCall(QuorumRequest Request, Completion<QuorumResponse> Response);
 }

@@ -43,7 +43,7 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
             return isDue ? new UpdateVoterRequest(epoch, node.Self) : null;
         }
 
-        return !node.JoinsByItself || !current.IsDynamic ? null
+        return !node.AutoJoins || !current.IsDynamic ? null
             : known is not null ? new RemoveVoterRequest(known.Key)
             : new AddVoterRequest(node.Self, AwaitsCommit: false);
     }

@@ -11,7 +11,7 @@ internal static class SecurityKeys
     private static readonly string[] Schemes = ["sasl", "digest", "ip", "x509"];
 
     /// <summary>Each key, the only value that turns the feature off, and the remedy.</summary>
-    private static readonly (string Key, string? Harmless, string Remedy)[] NotBuilt =
+    private static readonly (string Key, string? Harmless, string Remedy)[] Unsupported =
     [
         ("quorum.auth.enableSasl", "false", "use sslQuorum=true"),
         ("quorum.auth.serverRequireSasl", "false", "use sslQuorum=true"),
@@ -32,7 +32,7 @@ internal static class SecurityKeys
 
     public static ServerSecurity Logins(ServerKeys keys)
     {
-        RefuseWhatIsNotBuilt(keys);
+        RefuseUnsupported(keys);
         var security = new ServerSecurity
         {
             Passwords = JaasSection.Users(keys.Properties, keys["sasl.serverconfig"] ?? "Server"),
@@ -85,9 +85,9 @@ internal static class SecurityKeys
             : schemes;
     }
 
-    private static void RefuseWhatIsNotBuilt(ServerKeys keys)
+    private static void RefuseUnsupported(ServerKeys keys)
     {
-        foreach ((string key, string? harmless, string remedy) in NotBuilt)
+        foreach ((string key, string? harmless, string remedy) in Unsupported)
         {
             if (keys[key] is { } value && !value.Equals(harmless, StringComparison.OrdinalIgnoreCase))
             {

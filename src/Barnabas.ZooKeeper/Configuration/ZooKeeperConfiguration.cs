@@ -13,7 +13,7 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
     private const int LongestRequest = 6 << 20;
 
     /// <summary>Prefixes of common keys that are not needed here, and are ignored without a warning.</summary>
-    private static readonly string[] Needless = ["initLimit", "autopurge.", "serverCnxnFactory", "standaloneEnabled", "extendedTypesEnabled", "peerType"];
+    private static readonly string[] UnneededPrefixes = ["initLimit", "autopurge.", "serverCnxnFactory", "standaloneEnabled", "extendedTypesEnabled", "peerType"];
 
     /// <summary>Keys that protect the server against floods of connections, so they must not be ignored.</summary>
     private static readonly string[] Throttles = ["connection_throttle_tokens", "netty.server.outstandingHandshake.limit"];
@@ -54,7 +54,7 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
     private static string[] IgnoredKeys(ServerKeys keys)
     {
         string[] known = [.. keys.Asked];
-        string[] ignored = [.. keys.Unasked.ToList().Where(key => keys[key] is not (null or "false") && !IsNeedless(key))];
+        string[] ignored = [.. keys.Unasked.ToList().Where(key => keys[key] is not (null or "false") && !IsUnneeded(key))];
         if (Array.Find(ignored, key => Throttles.Contains(key) && keys[key] is not ("0" or "-1")) is { } throttle)
         {
             throw new SettingException($"{throttle} limits new connections, which Barnabas does not do: remove the key, and use maxClientCnxns and maxCnxns.");
@@ -65,7 +65,7 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
     }
 
     /// <summary>A key store's type is detected from its content, and host names are checked only when a connection is made.</summary>
-    private static bool IsNeedless(string key) => Needless.Any(start => key.StartsWith(start, StringComparison.Ordinal))
+    private static bool IsUnneeded(string key) => UnneededPrefixes.Any(start => key.StartsWith(start, StringComparison.Ordinal))
         || key.EndsWith("Store.type", StringComparison.Ordinal) || key == "ssl.quorum.hostnameVerification";
 
     private static ServingOptions Serving(ServerKeys keys, int tick, Member? self)

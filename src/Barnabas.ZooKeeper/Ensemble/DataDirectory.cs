@@ -39,7 +39,7 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>0 until this server has received the ensemble's state. Thread-safe.</summary>
     public long EnsembleId { get; private set; }
 
-    public bool IsFounded => EnsembleId != 0;
+    public bool IsBootstrapped => EnsembleId != 0;
 
     private string NotePath => Path.Combine(_path, "server.properties");
 
@@ -92,9 +92,9 @@ internal sealed class DataDirectory : IDisposable
     public InvalidDataException LostLog() => new($"The log in {LogPath} is missing or damaged: check dataLogDir, restore the log, or move {Ours} away to start over.");
 
     /// <exception cref="InvalidDataException">The ensemble was bootstrapped without the data that this server has.</exception>
-    public void MarkFounded(KeeperMachine state)
+    public void MarkBootstrapped(KeeperMachine state)
     {
-        if (IsFounded)
+        if (IsBootstrapped)
         {
             return;
         }

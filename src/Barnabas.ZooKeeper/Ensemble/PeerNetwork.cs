@@ -18,7 +18,7 @@ internal sealed class PeerNetwork(EnsembleOptions options, Func<long> ensembleId
     private bool _isDisposed;
 
     /// <summary>Serves the requests of another server.</summary>
-    public async Task ServeAsync(Visitor peer, Func<QuorumRequest, Task<QuorumResponse>> answer)
+    public async Task ServeAsync(AcceptedConnection peer, Func<QuorumRequest, Task<QuorumResponse>> answer)
     {
         while (true)
         {

@@ -23,19 +23,19 @@ internal sealed class Replica
     private readonly SessionExpiry _expiry;
     private readonly Completion _started;
     private readonly Outbox _outbox = new();
-    private readonly List<(long SessionId, Completion Gone)> _condemned = [];
+    private readonly List<(long SessionId, Completion Gone)> _expiring = [];
 
     // Set when the loop begins.
     private DataDirectory _directory = null!;
     private CommandLog _log = null!;
 
     // The first field is used until the ensemble has a state, and the second from then on.
-    private Founding? _founding;
+    private EnsembleBootstrap? _bootstrap;
     private KeeperMachine? _machine;
 
-    private Proposal? _underWay;
+    private Proposal? _inFlight;
     private bool _reachesLeader;
-    private bool _isBeatDue;
+    private bool _isHeartbeatDue;
     private bool _isStopped;
     private long _sweptAt;
 
@@ -93,13 +93,13 @@ internal sealed class Replica
         var gone = new Completion(_threads);
         _loop.Post(() =>
         {
-            _condemned.Add((sessionId, gone));
-            _isBeatDue = true;
+            _expiring.Add((sessionId, gone));
+            _isHeartbeatDue = true;
         });
         return gone.Task;
     }
 
-    public Task ServePeerAsync(Visitor peer) => _network.ServeAsync(peer, request =>
+    public Task ServePeerAsync(AcceptedConnection peer) => _network.ServeAsync(peer, request =>
     {
         if (request is not Proposal proposal)
         {
@@ -120,10 +120,10 @@ internal sealed class Replica
     private IEnumerable<Task> Loop()
     {
         using DataDirectory directory = _directory = new(_options);
-        _founding = new(_options.Ensemble.Id, _options.Ensemble.Voters, directory.Inspect());
+        _bootstrap = new(_options.Ensemble.Id, _options.Ensemble.Voters, directory.Inspect());
         using CommandLog log = _log = new(directory.LogPath, _options, _network, _loop, _entropy) { Restored = Adopt, Committed = Apply, LeaderChanged = OnLeaderChange };
         var beat = TimeSpan.FromMilliseconds(Math.Clamp(_options.Serving.TickMs / 2, 1, 250));
-        using ITimer beats = _options.Time.CreateTimer(_ => _loop.Post(() => _isBeatDue = true), null, beat, beat);
+        using ITimer beats = _options.Time.CreateTimer(_ => _loop.Post(() => _isHeartbeatDue = true), null, beat, beat);
         log.Quorum.Start(log);
         if (!_options.Ensemble.IsAlone)
         {
@@ -143,7 +143,7 @@ internal sealed class Replica
     /// <summary>Everything that arrived during the last flush shares the next one.</summary>
     private void Step()
     {
-        if (_log.Quorum.Leader.LeaderId >= 0 && _underWay is null)
+        if (_log.Quorum.Leader.LeaderId >= 0 && _inFlight is null)
         {
             Propose();
         }
@@ -152,44 +152,44 @@ internal sealed class Replica
         if (_machine is not null)
         {
             _log.SnapshotIfDue(_machine);
-            _condemned.FindAll(session => !_machine.Has(session.SessionId)).ForEach(session => session.Gone.Complete());
-            _condemned.RemoveAll(session => !_machine.Has(session.SessionId));
+            _expiring.FindAll(session => !_machine.Has(session.SessionId)).ForEach(session => session.Gone.Complete());
+            _expiring.RemoveAll(session => !_machine.Has(session.SessionId));
         }
 
         if (_reachesLeader && Clients.Mode is null)
         {
-            FoundOrServe();
+            BootstrapOrServe();
         }
 
-        if (_isBeatDue)
+        if (_isHeartbeatDue)
         {
-            _isBeatDue = false;
+            _isHeartbeatDue = false;
             Beat(_options.Time.MonotonicMs);
         }
     }
 
-    private void FoundOrServe()
+    private void BootstrapOrServe()
     {
-        if (_founding is null)
+        if (_bootstrap is null)
         {
             _directory.ConfirmVoters();
             Clients.Mode = _options.Ensemble.IsAlone ? "standalone" : _log.IsLeader ? "leader" : _options.Ensemble.Self!.IsObserver ? "observer" : "follower";
             _options.Logger.Serving(Clients.Mode, _log.Quorum.Leader.Epoch);
             _started.Complete();
         }
-        else if (_log.IsLeader && _directory.IsFounded)
+        else if (_log.IsLeader && _directory.IsBootstrapped)
         {
             throw _directory.LostLog();
         }
         else
         {
-            _founding.Next(_entropy.Id).ToList().ForEach(Submit);
+            _bootstrap.Next(_entropy.Id).ToList().ForEach(Submit);
         }
     }
 
     private void Beat(long now)
     {
-        _condemned.ForEach(session => Expire(session.SessionId));
+        _expiring.ForEach(session => Expire(session.SessionId));
         foreach (Wire.Session session in _expiry.Check(now, _log.IsLeader && _machine is not null ? _machine.Sessions : []))
         {
             _options.Logger.Expiring(session.Id, session.TimeoutMs);
@@ -229,7 +229,7 @@ internal sealed class Replica
         Proposal proposal;
         lock (Clients.Gate)
         {
-            if (!_outbox.HasCommands && !_isBeatDue)
+            if (!_outbox.HasCommands && !_isHeartbeatDue)
             {
                 return;
             }
@@ -243,7 +243,7 @@ internal sealed class Replica
 
         if (!Accept(proposal))
         {
-            _ = ForwardAsync(leader.LeaderId, _underWay = proposal);
+            _ = ForwardAsync(leader.LeaderId, _inFlight = proposal);
         }
     }
 
@@ -275,9 +275,9 @@ internal sealed class Replica
         _loop.Post(() =>
         {
             // Otherwise the leader has changed in the meantime.
-            if (ReferenceEquals(_underWay, proposal))
+            if (ReferenceEquals(_inFlight, proposal))
             {
-                (_underWay, _reachesLeader) = (null, sent is { IsCompletedSuccessfully: true, Result.Error: ErrorCode.None });
+                (_inFlight, _reachesLeader) = (null, sent is { IsCompletedSuccessfully: true, Result.Error: ErrorCode.None });
                 if (!_reachesLeader)
                 {
                     Interrupt();
@@ -288,7 +288,7 @@ internal sealed class Replica
 
     private void OnLeaderChange()
     {
-        (_underWay, _reachesLeader, _isBeatDue) = (null, _log.IsLeader, true);
+        (_inFlight, _reachesLeader, _isHeartbeatDue) = (null, _log.IsLeader, true);
         _expiry.Restart();
         Interrupt();
     }
@@ -300,7 +300,7 @@ internal sealed class Replica
             _options.Logger.NotServing();
         }
 
-        _founding?.Restart();
+        _bootstrap?.Restart();
         DropClients();
     }
 
@@ -317,15 +317,15 @@ internal sealed class Replica
     /// <summary>Replaces the state. Clients are dropped, because their watches and outcomes may have been skipped.</summary>
     private void Adopt(KeeperMachine machine)
     {
-        _directory.MarkFounded(machine);
+        _directory.MarkBootstrapped(machine);
         machine.Tree.Replace(ZnodeTree.ConfigPath, machine.Tree[ZnodeTree.ConfigPath]! with { Data = Encoding.UTF8.GetBytes(string.Join('\n', Membership)) });
         DropClients();
-        (_founding, _machine, Clients.Tree) = (null, machine, machine.Tree);
+        (_bootstrap, _machine, Clients.Tree) = (null, machine, machine.Tree);
     }
 
     private void Apply(Command command)
     {
-        if (_founding?.Apply(command) is { } first)
+        if (_bootstrap?.Apply(command) is { } first)
         {
             Adopt(first);
         }

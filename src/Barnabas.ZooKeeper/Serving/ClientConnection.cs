@@ -11,17 +11,17 @@ namespace Barnabas.ZooKeeper.Serving;
 /// One client's requests, responded to in order. Writes go to the log at once. A read waits for the connection's earlier writes, and runs before its later ones
 /// are applied. Guarded by the service's lock.
 /// </summary>
-internal sealed class ClientConnection(ClientService service, Visitor visitor, long id, Session session)
+internal sealed class ClientConnection(ClientService service, AcceptedConnection accepted, long id, Session session)
 {
     // At these limits, the server stops reading from the connection.
-    private const int MostWaiting = 1000;
-    private const int MostBufferedBytes = 4 << 20;
+    private const int MaxWaiting = 1000;
+    private const int MaxBufferedBytes = 4 << 20;
 
     // Beyond these, it closes the connection.
-    private const int MostUnsentBytes = 64 << 20;
-    private const int MostNamesInMulti = 1_000_000;
-    private const int MostWatchBytes = 256 << 20;
-    private const int MostIdentityCharacters = 16 << 10;
+    private const int MaxUnsentBytes = 64 << 20;
+    private const int MaxNamesInMulti = 1_000_000;
+    private const int MaxWatchBytes = 256 << 20;
+    private const int MaxIdentityCharacters = 16 << 10;
 
     private readonly Queue<Request> _waiting = new();
     private Caller _caller = new(session.Id, []);
@@ -35,13 +35,13 @@ internal sealed class ClientConnection(ClientService service, Visitor visitor, l
 
     public Session Session => session;
 
-    public EndPoint? Peer => visitor.Transport.RemoteEndPoint;
+    public EndPoint? Peer => accepted.Transport.RemoteEndPoint;
 
     public int Waiting => _waiting.Count;
 
     public Traffic Traffic { get; } = new();
 
-    private bool HasRoom => _isClosed || (_isGranted && _waiting.Count < MostWaiting && _waitingBytes + visitor.Channel.Unsent < MostBufferedBytes);
+    private bool HasRoom => _isClosed || (_isGranted && _waiting.Count < MaxWaiting && _waitingBytes + accepted.Channel.Unsent < MaxBufferedBytes);
 
     /// <summary>Completes when the next request may be read.</summary>
     public Task WaitForRoom() => HasRoom ? Task.CompletedTask : (_room = new(service.Options.Sockets.Threads)).Value.Task;
@@ -59,7 +59,7 @@ internal sealed class ClientConnection(ClientService service, Visitor visitor, l
     public void Begin(CommandKind openOrResume)
     {
         Grant(new("ip", (Peer as IPEndPoint)?.Address.ToString() ?? ""));
-        if (visitor.Subject is { } subject)
+        if (accepted.Subject is { } subject)
         {
             Grant(new("x509", subject));
         }
@@ -139,12 +139,12 @@ internal sealed class ClientConnection(ClientService service, Visitor visitor, l
         _isClosed = true;
         _waiting.Clear();
         service.Forget(this);
-        visitor.Channel.Finish();
+        accepted.Channel.Finish();
         CheckRoom();
     }
 
-    private static bool IsTooLarge(IReadOnlyList<Reply> parts) => parts.Sum(part => (long)part.Children.Count) > MostNamesInMulti
-        || parts.Sum(part => (part.Data?.Length ?? 0) + part.Children.Sum(name => (long)name.Length)) > MostUnsentBytes;
+    private static bool IsTooLarge(IReadOnlyList<Reply> parts) => parts.Sum(part => (long)part.Children.Count) > MaxNamesInMulti
+        || parts.Sum(part => (part.Data?.Length ?? 0) + part.Children.Sum(name => (long)name.Length)) > MaxUnsentBytes;
 
     private Request Next()
     {
@@ -159,7 +159,7 @@ internal sealed class ClientConnection(ClientService service, Visitor visitor, l
         {
             Reply reply = Read(Next());
             service.Watches.Add(this, read.Operation.Path, WatchRules.SetBy(read.Operation, reply.Error));
-            if (service.Watches.BytesOf(this) > MostWatchBytes || IsTooLarge(reply.Parts))
+            if (service.Watches.BytesOf(this) > MaxWatchBytes || IsTooLarge(reply.Parts))
             {
                 Refuse("Its watches, or the reply to its read, would take too much memory.");
                 return;
@@ -196,7 +196,7 @@ internal sealed class ClientConnection(ClientService service, Visitor visitor, l
         }
 
         // Each write copies the identities into the log.
-        return _caller.Identities.Any(own => own.Scheme == auth.Scheme) && _caller.Identities.Sum(own => own.Id.Length) <= MostIdentityCharacters ? Reply.Ok : null;
+        return _caller.Identities.Any(own => own.Scheme == auth.Scheme) && _caller.Identities.Sum(own => own.Id.Length) <= MaxIdentityCharacters ? Reply.Ok : null;
     }
 
     private Reply? StepSasl(byte[]? token)
@@ -235,15 +235,15 @@ internal sealed class ClientConnection(ClientService service, Visitor visitor, l
 
     private void Send(byte[] frame)
     {
-        if (!_isClosed && visitor.Channel.Unsent > MostUnsentBytes)
+        if (!_isClosed && accepted.Channel.Unsent > MaxUnsentBytes)
         {
             Refuse("It does not read its replies.");
-            visitor.Channel.Dispose();
+            accepted.Channel.Dispose();
         }
 
         Traffic.Sent++;
         service.Traffic.Sent++;
-        visitor.Channel.Send(frame);
+        accepted.Channel.Send(frame);
     }
 
     private void Refuse(string reason)

@@ -100,23 +100,23 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
         }
     }
 
-    private async Task ServeAsync(Visitor visitor)
+    private async Task ServeAsync(AcceptedConnection accepted)
     {
-        if (FourLetterWords.Answer(this, await visitor.Channel.PeekLengthAsync().ConfigureAwait(false)) is { } answer)
+        if (FourLetterWords.Answer(this, await accepted.Channel.PeekLengthAsync().ConfigureAwait(false)) is { } answer)
         {
-            await visitor.Transport.SendAsync(Encoding.UTF8.GetBytes(answer), more: false).ConfigureAwait(false);
+            await accepted.Transport.SendAsync(Encoding.UTF8.GetBytes(answer), more: false).ConfigureAwait(false);
             return;
         }
 
-        ClientConnection connection = Admit(visitor, ConnectRequest.Read(await visitor.Channel.ReceiveAsync(LongestConnectRequest).ConfigureAwait(false)), out Task room);
-        using CancellationTokenRegistration late = visitor.Deadline.Token.Register(() => Locked(connection.Close));
+        ClientConnection connection = Admit(accepted, ConnectRequest.Read(await accepted.Channel.ReceiveAsync(LongestConnectRequest).ConfigureAwait(false)), out Task room);
+        using CancellationTokenRegistration late = accepted.Deadline.Token.Register(() => Locked(connection.Close));
         try
         {
             while (true)
             {
-                visitor.Deadline.CancelAfter(connection.Session.TimeoutMs);
+                accepted.Deadline.CancelAfter(connection.Session.TimeoutMs);
                 await room.ConfigureAwait(false);
-                room = OnFrame(connection, await visitor.Channel.ReceiveAsync(options.MaxRequestBytes, "jute.maxbuffer").ConfigureAwait(false));
+                room = OnFrame(connection, await accepted.Channel.ReceiveAsync(options.MaxRequestBytes, "jute.maxbuffer").ConfigureAwait(false));
             }
         }
         finally
@@ -125,12 +125,12 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
         }
     }
 
-    private ClientConnection Admit(Visitor visitor, ConnectRequest request, out Task granted)
+    private ClientConnection Admit(AcceptedConnection accepted, ConnectRequest request, out Task granted)
     {
         int timeout = Math.Clamp(request.TimeoutMs, options.MinSessionTimeoutMs, options.MaxSessionTimeoutMs);
         Session session = request.SessionId == 0 ? new(timeout, entropy.Id(), entropy.Bytes(ConnectRequest.PasswordBytes)) : new(timeout, request.SessionId, request.Password);
-        var connection = new ClientConnection(this, visitor, entropy.Id(), session);
-        visitor.Channel.Sent = () => Locked(connection.CheckRoom);
+        var connection = new ClientConnection(this, accepted, entropy.Id(), session);
+        accepted.Channel.Sent = () => Locked(connection.CheckRoom);
         lock (Gate)
         {
             if (Mode is null)

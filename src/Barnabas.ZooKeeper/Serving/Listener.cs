@@ -39,7 +39,7 @@ internal sealed class Listener : IAsyncDisposable
     public ListenerEndpoint Endpoint => _acceptor.Endpoint;
 
     /// <summary>Starts accepting connections. A connection is closed when <paramref name="serve"/> completes.</summary>
-    public void Start(Func<Visitor, Task> serve)
+    public void Start(Func<AcceptedConnection, Task> serve)
     {
         _acceptor.Listen();
         _accepting = _acceptor.RunAsync(_quotas, (_, transport) => Admit(transport, serve), _time, _logger);
@@ -52,7 +52,7 @@ internal sealed class Listener : IAsyncDisposable
         await _accepting.ConfigureAwait(false);
     }
 
-    private void Admit(Transport transport, Func<Visitor, Task> serve)
+    private void Admit(Transport transport, Func<AcceptedConnection, Task> serve)
     {
         if (_quotas.TryAdd(Endpoint, transport.RemoteEndPoint, out int open))
         {
@@ -64,7 +64,7 @@ internal sealed class Listener : IAsyncDisposable
         transport.Dispose();
     }
 
-    private async Task ServeAsync(Transport transport, Func<Visitor, Task> serve)
+    private async Task ServeAsync(Transport transport, Func<AcceptedConnection, Task> serve)
     {
         using var channel = new FrameChannel(transport, _options.Threads);
         using var deadline = new CancellationTokenSource(_options.LoginTimeout, _time);

@@ -11,7 +11,7 @@ namespace Barnabas.ZooKeeper.Sessions;
 /// </summary>
 internal sealed class ZooKeeperClient : IAsyncDisposable
 {
-    private static readonly TimeSpan ClosePatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
 
     private readonly ZooKeeperClientOptions _options;
     private readonly (string Host, int Port)[] _servers;
@@ -105,7 +105,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
         if (State == KeeperState.SyncConnected)
         {
             Task closed = SendAsync(new(OpCode.CloseSession));
-            await closed.WaitAsync(ClosePatience, _options.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await closed.WaitAsync(CloseTimeout, _options.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await AbandonAsync().ConfigureAwait(false);
@@ -159,7 +159,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
         {
             using FrameChannel channel = await FrameChannel.OpenAsync(_options.Dial, _options.Security.Tls, host, port, _options.Threads, silence.Token).ConfigureAwait(false);
             using CancellationTokenRegistration drop = silence.Token.Register(channel.Dispose);
-            if (await GreetAsync(channel).ConfigureAwait(false) is { } refusal)
+            if (await HandshakeAsync(channel).ConfigureAwait(false) is { } refusal)
             {
                 LastFailure = $"{host}:{port}: {(refusal == KeeperState.Expired ? "The session has expired." : "The login failed: check the user name and the password.")}";
                 return refusal;
@@ -181,7 +181,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
     }
 
     /// <summary>Opens or resumes the session and logs in. Returns the final state if the server refuses.</summary>
-    private async Task<KeeperState?> GreetAsync(FrameChannel channel)
+    private async Task<KeeperState?> HandshakeAsync(FrameChannel channel)
     {
         channel.Send(new ConnectRequest(_seenZxid, (int)_options.SessionTimeout.TotalMilliseconds, Session.Id, Session.Password).ToFrame());
         var granted = Session.Read(await channel.ReceiveAsync(_options.MaxReplyBytes).ConfigureAwait(false));
@@ -304,7 +304,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
 
     private void Disconnect(KeeperState state)
     {
-        bool isNews = state != State;
+        bool hasChanged = state != State;
         Call[] lost;
         lock (_lock)
         {
@@ -312,7 +312,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
             _calls.Clear();
         }
 
-        if (isNews)
+        if (hasChanged)
         {
             Raise(EventType.None, "");
         }

@@ -22,12 +22,12 @@ internal static class QuotaCommands
         new("setquota", "-n|-b|-N|-B val path", "n: b: N: B:", 1, SetAsync),
     ];
 
-    private static string HomeOf(ShellCall call) => ZnodeTree.QuotaPath + call.Path;
+    private static string QuotaPathOf(ShellCall call) => ZnodeTree.QuotaPath + call.Path;
 
     /// <summary>A quota's znode and its ancestors below <c>/zookeeper/quota</c>, the deepest first.</summary>
-    private static IEnumerable<string> Upwards(string path) => path.Length > ZnodeTree.QuotaPath.Length ? Upwards(ZnodePath.Parent(path)).Prepend(path) : [];
+    private static IEnumerable<string> WithAncestors(string path) => path.Length > ZnodeTree.QuotaPath.Length ? WithAncestors(ZnodePath.Parent(path)).Prepend(path) : [];
 
-    private static Task<Reply> ReadAsync(ShellCall call, string znode) => call.SendAsync(Operation.GetData(HomeOf(call) + znode), KeeperError.NoNode);
+    private static Task<Reply> ReadAsync(ShellCall call, string znode) => call.SendAsync(Operation.GetData(QuotaPathOf(call) + znode), KeeperError.NoNode);
 
     /// <summary>Returns the limits with new values for the call's flags. The stray equals sign is for ZooKeeper's old parser.</summary>
     private static byte[] Change(ShellCall call, byte[]? limits, Func<string, long?> valueOf)
@@ -39,7 +39,7 @@ internal static class QuotaCommands
 
     private static async Task ListAsync(ShellCall call)
     {
-        call.Error.WriteLine($"absolute path is {HomeOf(call)}{Limits}");
+        call.Error.WriteLine($"absolute path is {QuotaPathOf(call)}{Limits}");
         if (await Task.WhenAll(ReadAsync(call, Limits), ReadAsync(call, Usage)).ConfigureAwait(false) is [{ IsOk: true } limits, { IsOk: true } usage])
         {
             call.Print(limits, $"Output quota for {call.Path} {ShellText.Of(limits.Data)}", $"Output stat for {call.Path} {ShellText.Of(usage.Data)}");
@@ -52,7 +52,7 @@ internal static class QuotaCommands
 
     private static async Task SetAsync(ShellCall call)
     {
-        string home = HomeOf(call);
+        string home = QuotaPathOf(call);
         if (!Kinds.Any(kind => call.Number(kind.Flag) >= 0) || call.Path.StartsWith(ZnodeTree.QuotaPath, StringComparison.Ordinal))
         {
             throw new ShellException(call.Command.Usage);
@@ -64,7 +64,7 @@ internal static class QuotaCommands
         byte[] limits = Change(call, before.Data, flag => call.Number(flag));
         Operation[] writes = before.IsOk
             ? [Operation.SetData(home + Limits, limits)]
-            : [.. Upwards(home).Reverse().Select(path => Operation.Create(path)), Operation.Create(home + Limits, limits), Operation.Create(home + Usage, [.. "count=0,bytes=0"u8])];
+            : [.. WithAncestors(home).Reverse().Select(path => Operation.Create(path)), Operation.Create(home + Limits, limits), Operation.Create(home + Usage, [.. "count=0,bytes=0"u8])];
         foreach (Operation write in writes)
         {
             await call.SendAsync(write, KeeperError.NodeExists).ConfigureAwait(false);
@@ -73,8 +73,8 @@ internal static class QuotaCommands
 
     private static void RefuseNesting(ShellCall call, string znode)
     {
-        (string own, string other) = (HomeOf(call), ZnodePath.Parent(znode));
-        if (znode == other + Limits && own != other && (Upwards(own).Contains(other) || Upwards(other).Contains(own)))
+        (string own, string other) = (QuotaPathOf(call), ZnodePath.Parent(znode));
+        if (znode == other + Limits && own != other && (WithAncestors(own).Contains(other) || WithAncestors(other).Contains(own)))
         {
             throw new ShellException($"{call.Path} has a {(other.Length < own.Length ? "parent" : "child")} {other[ZnodeTree.QuotaPath.Length..]} which has a quota");
         }
@@ -82,7 +82,7 @@ internal static class QuotaCommands
 
     private static async Task DeleteAsync(ShellCall call)
     {
-        string home = HomeOf(call);
+        string home = QuotaPathOf(call);
         Reply before = await ReadAsync(call, Limits).ConfigureAwait(false);
         if (!before.IsOk)
         {
@@ -92,7 +92,7 @@ internal static class QuotaCommands
 
         Operation[] writes = Kinds.Any(kind => call.Has(kind.Flag))
             ? [Operation.SetData(home + Limits, Change(call, before.Data, _ => -1))]
-            : [Operation.Delete(home + Limits), .. Upwards(home + Usage).Select(path => Operation.Delete(path))];
+            : [Operation.Delete(home + Limits), .. WithAncestors(home + Usage).Select(path => Operation.Delete(path))];
         foreach (Operation write in writes)
         {
             await call.SendAsync(write, KeeperError.NotEmpty).ConfigureAwait(false);

@@ -116,8 +116,8 @@ internal sealed partial class ZooKeeperShell(TextReader input, TextWriter output
         await (_client?.DisposeAsync() ?? default).ConfigureAwait(false);
         (_arguments, _client) = (_arguments with { Servers = servers }, new(options));
         // At a terminal, a short wait keeps the first event from landing behind the prompt.
-        TimeSpan patience = _arguments.WaitsForConnection ? _arguments.Timeout : TimeSpan.FromSeconds(IsTerminal ? 1 : 0);
-        await ((Task)_client.Connected).WaitAsync(patience, options.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        TimeSpan timeout = _arguments.WaitsForConnection ? _arguments.Timeout : TimeSpan.FromSeconds(IsTerminal ? 1 : 0);
+        await ((Task)_client.Connected).WaitAsync(timeout, options.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_arguments.WaitsForConnection && _client.State != KeeperState.SyncConnected)
         {
             throw new ShellException($"KeeperErrorCode = ConnectionLoss\n{_client.LastFailure}");

@@ -18,7 +18,7 @@ internal enum CommandKind
     /// <summary>Deletes the containers and the znodes with a TTL that are unused at the command's time.</summary>
     Sweep = 5,
 
-    // See Founding.
+    // See EnsembleBootstrap.
     Offer = 6,
     Upload = 7,
     Found = 8,

@@ -38,7 +38,7 @@ public sealed class SelfReportTests
     {
         _voters.RestartAfter(default, new VoterState(kraftVersion, new VoterSet(voters)));
         _effects.Clear();
-        var report = new SelfReport(new QuorumNode(Self) { JoinsByItself = joinsByItself }, _voters, Times);
+        var report = new SelfReport(new QuorumNode(Self) { AutoJoins = joinsByItself }, _voters, Times);
         var requests = new PendingRequests(Times, _effects);
         Assert.False(report.TrySend(_now, Leader, requests));
         report.TrySend(_now += Times.FetchTimeout, Leader, requests);

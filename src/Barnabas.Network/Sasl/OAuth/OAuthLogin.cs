@@ -11,9 +11,9 @@ internal sealed class OAuthLogin(SaslSettings settings, Func<CancellationToken, 
     private const char Separator = '\u0001';
 
     /// <summary>The minimum age at which a rejected token is replaced, so that a client with wrong settings does not flood its identity provider.</summary>
-    private static readonly TimeSpan ShortestUse = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MinTokenAge = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan TokenTimeout = TimeSpan.FromSeconds(25);
 
     private readonly double _refreshFactor = settings.Number("sasl.login.refresh.window.factor") ?? 0.8;
     private readonly Turn _turn = new(settings.Threads);
@@ -49,9 +49,9 @@ internal sealed class OAuthLogin(SaslSettings settings, Func<CancellationToken, 
             long nowMs = Settings.Time.MonotonicMs;
             // The wall clock may have been set back, and the monotonic one may stop while the machine sleeps.
             var age = TimeSpan.FromMilliseconds(Math.Max((now - _obtainedAt).TotalMilliseconds, nowMs - _obtainedMs));
-            if (_token is not { ExpiresAt: { } end } || age >= (end - _obtainedAt) * _refreshFactor || (_token == _refused && age >= ShortestUse))
+            if (_token is not { ExpiresAt: { } end } || age >= (end - _obtainedAt) * _refreshFactor || (_token == _refused && age >= MinTokenAge))
             {
-                _token = await source(cancellation).WaitAsync(Patience, Settings.Time, cancellation).ConfigureAwait(false);
+                _token = await source(cancellation).WaitAsync(TokenTimeout, Settings.Time, cancellation).ConfigureAwait(false);
                 (_obtainedAt, _obtainedMs) = (now, nowMs);
             }
 

@@ -8,7 +8,7 @@ namespace Barnabas.Network.Sasl.Scram;
 internal sealed class ScramLogin(SaslSettings settings) : SaslLogin(settings)
 {
     /// <summary>Far above the 16,384 that Kafka stores, but low enough that no broker can keep a client computing for minutes.</summary>
-    private const int MostIterations = 1_000_000;
+    private const int MaxIterations = 1_000_000;
 
     private readonly ScramHash _hash = ScramHash.Of(settings.Mechanism);
     private readonly string _user = settings.Jaas.Require("username");
@@ -33,7 +33,7 @@ internal sealed class ScramLogin(SaslSettings settings) : SaslLogin(settings)
             || !nonce.StartsWith(ownNonce, StringComparison.Ordinal)
             || !Base64.IsValid(salt)
             || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out int iterations)
-            || iterations is < ScramHash.FewestIterations or > MostIterations)
+            || iterations is < ScramHash.FewestIterations or > MaxIterations)
         {
             throw new SaslException($"{channel.Host} sent a {_hash.Mechanism} challenge with an invalid nonce, salt or iteration count: check that the address is a broker of your cluster.");
         }

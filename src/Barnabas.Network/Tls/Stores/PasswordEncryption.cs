@@ -11,7 +11,7 @@ namespace Barnabas.Network.Tls.Stores;
 internal static class PasswordEncryption
 {
     /// <summary>Java's limit, which keeps a file from occupying a processor for hours.</summary>
-    public const int MostIterations = 5_000_000;
+    public const int MaxIterations = 5_000_000;
 
     public const string Pbes2 = "1.2.840.113549.1.5.13";
 
@@ -44,11 +44,11 @@ internal static class PasswordEncryption
     }
 
     /// <summary>Reads an iteration count.</summary>
-    /// <exception cref="NotSupportedException">It is above <see cref="MostIterations"/>.</exception>
+    /// <exception cref="NotSupportedException">It is above <see cref="MaxIterations"/>.</exception>
     public static int Iterations(AsnReader parameters) => parameters.ReadInteger() switch
     {
         { Sign: < 1 } => throw new AsnContentException("The iteration count is not positive."),
-        var count when count > MostIterations => throw new NotSupportedException($"more than {MostIterations} iterations"),
+        var count when count > MaxIterations => throw new NotSupportedException($"more than {MaxIterations} iterations"),
         var count => (int)count,
     };
 

@@ -145,8 +145,8 @@ internal sealed class Store
         Pkcs12LoaderLimits limits = new(Pkcs12LoaderLimits.DangerousNoLimits)
         {
             IgnorePrivateKeys = ignoresKeys,
-            MacIterationLimit = PasswordEncryption.MostIterations,
-            IndividualKdfIterationLimit = PasswordEncryption.MostIterations,
+            MacIterationLimit = PasswordEncryption.MaxIterations,
+            IndividualKdfIterationLimit = PasswordEncryption.MaxIterations,
         };
         try
         {

@@ -11,7 +11,7 @@ namespace Barnabas.ZooKeeper.Ensemble;
 /// <param name="self">This server.</param>
 /// <param name="voters">All voters.</param>
 /// <param name="own">The state to offer; null if this server knows that the log has one.</param>
-internal sealed class Founding(int self, IReadOnlyList<int> voters, KeeperMachine? own)
+internal sealed class EnsembleBootstrap(int self, IReadOnlyList<int> voters, KeeperMachine? own)
 {
     private readonly Dictionary<int, long> _offers = [];
     private readonly Dictionary<long, List<ReadOnlyMemory<byte>>> _uploads = [];

@@ -5,36 +5,36 @@ using Barnabas.Raft.Voters;
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>Tracks the leader and epoch that other nodes report in their requests and responses. Owned by <see cref="QuorumMachine"/>.</summary>
-internal sealed class LeaderNews(ReplicaKey self, QuorumTimes times, RoleState state)
+internal sealed class LeaderTracker(ReplicaKey self, QuorumTimes times, RoleState state)
 {
     /// <summary>Adopts a newer epoch, or the leader of the current one.</summary>
     /// <exception cref="InvalidOperationException">There are two leaders in one epoch. Continuing would lose records.</exception>
-    public void Learn(long now, LeaderAndEpoch news)
+    public void Learn(long now, LeaderAndEpoch reported)
     {
         LeaderAndEpoch known = state.Leader;
-        if (news.Epoch < known.Epoch || (news.Epoch == known.Epoch && news.LeaderId == self.Id))
+        if (reported.Epoch < known.Epoch || (reported.Epoch == known.Epoch && reported.LeaderId == self.Id))
         {
             return;
         }
 
-        if (news.LeaderId == self.Id)
+        if (reported.LeaderId == self.Id)
         {
-            state.ResignFromForgotten(now, news);
+            state.ResignFromForgotten(now, reported);
             return;
         }
 
-        if (news.Epoch == known.Epoch && news.LeaderId >= 0 && known.LeaderId >= 0 && news.LeaderId != known.LeaderId)
+        if (reported.Epoch == known.Epoch && reported.LeaderId >= 0 && known.LeaderId >= 0 && reported.LeaderId != known.LeaderId)
         {
-            throw new InvalidOperationException($"Epoch {news.Epoch} of the metadata quorum has two leaders, {known.LeaderId} and {news.LeaderId}.");
+            throw new InvalidOperationException($"Epoch {reported.Epoch} of the metadata quorum has two leaders, {known.LeaderId} and {reported.LeaderId}.");
         }
 
-        if (news.Epoch > known.Epoch && news.LeaderId < 0)
+        if (reported.Epoch > known.Epoch && reported.LeaderId < 0)
         {
-            state.Detach(now, news);
+            state.Detach(now, reported);
         }
-        else if (news.LeaderId >= 0 && news != known)
+        else if (reported.LeaderId >= 0 && reported != known)
         {
-            state.Follow(now, news);
+            state.Follow(now, reported);
         }
     }
 
