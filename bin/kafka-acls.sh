@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows and changes who may do what.
+# Lists, adds and removes ACLs.
 self=${BASH_SOURCE[0]}
 if [[ -L $self || $self != */* ]]; then self=$(readlink -f "$self"); fi
 . "${self%/*}/barnabas" acls "$@"

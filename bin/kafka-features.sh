@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows at which levels the cluster's features are, and changes them.
+# Shows and changes feature levels.
 self=${BASH_SOURCE[0]}
 if [[ -L $self || $self != */* ]]; then self=$(readlink -f "$self"); fi
 . "${self%/*}/barnabas" features "$@"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows where partitions begin and end, and which offset a time has.
+# Shows the start and end offsets of partitions, or the offset for a timestamp.
 self=${BASH_SOURCE[0]}
 if [[ -L $self || $self != */* ]]; then self=$(readlink -f "$self"); fi
 . "${self%/*}/barnabas" get-offsets "$@"

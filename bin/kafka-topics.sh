@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Creates, lists, describes, grows and deletes topics.
+# Creates, lists, describes, alters and deletes topics.
 self=${BASH_SOURCE[0]}
 if [[ -L $self || $self != */* ]]; then self=$(readlink -f "$self"); fi
 . "${self%/*}/barnabas" topics "$@"

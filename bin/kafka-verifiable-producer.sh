@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Sends increasing numbers, and prints what became of each.
+# Sends increasing numbers, and prints the outcome of each.
 self=${BASH_SOURCE[0]}
 if [[ -L $self || $self != */* ]]; then self=$(readlink -f "$self"); fi
 . "${self%/*}/barnabas" verifiable-producer "$@"

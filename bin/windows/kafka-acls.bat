@@ -1,2 +1,2 @@
-@rem Shows and changes who may do what.
+@rem Lists, adds and removes ACLs.
 @"%~dp0barnabas.bat" acls %*

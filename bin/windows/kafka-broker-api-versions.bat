@@ -1,2 +1,2 @@
-@rem Shows which versions of which API brokers answer.
+@rem Shows the API versions that brokers support.
 @"%~dp0barnabas.bat" broker-api-versions %*

@@ -1,2 +1,2 @@
-@rem Shows the cluster's id and its brokers, and forgets brokers that are gone.
+@rem Shows the cluster's id and its brokers, and unregisters brokers.
 @"%~dp0barnabas.bat" cluster %*

@@ -1,2 +1,2 @@
-@rem Lists and describes groups of consumers, moves their offsets, deletes them.
+@rem Lists, describes and deletes consumer groups, and resets their offsets.
 @"%~dp0barnabas.bat" consumer-groups %*

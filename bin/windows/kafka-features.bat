@@ -1,2 +1,2 @@
-@rem Shows at which levels the cluster's features are, and changes them.
+@rem Shows and changes feature levels.
 @"%~dp0barnabas.bat" features %*

@@ -1,2 +1,2 @@
-@rem Shows where partitions begin and end, and which offset a time has.
+@rem Shows the start and end offsets of partitions, or the offset for a timestamp.
 @"%~dp0barnabas.bat" get-offsets %*

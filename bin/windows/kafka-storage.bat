@@ -1,2 +1,2 @@
-@rem Formats the log directories of a node, and tells what they are formatted for.
+@rem Formats the log directories of a node, and shows what they are formatted for.
 @"%~dp0barnabas.bat" storage %*

@@ -1,2 +1,2 @@
-@rem Creates, lists, describes, grows and deletes topics.
+@rem Creates, lists, describes, alters and deletes topics.
 @"%~dp0barnabas.bat" topics %*

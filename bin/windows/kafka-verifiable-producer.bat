@@ -1,2 +1,2 @@
-@rem Sends increasing numbers, and prints what became of each.
+@rem Sends increasing numbers, and prints the outcome of each.
 @"%~dp0barnabas.bat" verifiable-producer %*

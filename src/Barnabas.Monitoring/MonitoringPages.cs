@@ -13,7 +13,7 @@ namespace Barnabas.Monitoring;
 /// <summary>Answers /metrics, /health/live and /health/ready, from before the node starts until after it has stopped. Thread-safe.</summary>
 internal sealed class MonitoringPages(ILogger logger) : IDisposable
 {
-    private const string Starting = "the node is starting: it recovers its logs or waits for the quorum";
+    private const string Starting = "the node is starting: it is recovering its logs or waiting for the quorum";
 
     private volatile KafkaBroker? _broker;
     private PrometheusText? _metrics;

@@ -95,6 +95,6 @@ internal sealed partial class OtlpExport : IAsyncDisposable
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The collector at {Address} does not take the metrics; the node keeps trying. barnabas.metrics.otlp.endpoint must name a receiver of OTLP over HTTP")]
+        Message = "The collector at {Address} does not accept the metrics; the node keeps trying. barnabas.metrics.otlp.endpoint must name a receiver of OTLP over HTTP")]
     private partial void LogRefused(string address);
 }

@@ -18,5 +18,5 @@ internal sealed class StorageTool : Tool
 
     internal override IEnumerable<Tool> Subtools => [new InfoTool(), new FormatTool(), new MoveVotersTool(), new VersionMappingTool(), new FeatureDependenciesTool(), new RandomUuidTool()];
 
-    internal override Task<int> RunAsync(Invocation run) => throw new UsageException($"What to do is missing: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
+    internal override Task<int> RunAsync(Invocation run) => throw new UsageException($"Specify a command: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
 }

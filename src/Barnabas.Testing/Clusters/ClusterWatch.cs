@@ -52,7 +52,7 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
         }
         catch (OperationCanceledException e) when (end.IsCancellationRequested)
         {
-            throw new TimeoutException($"Timed out after {timeout.TotalSeconds:0.###} s waiting until {what}. Seen last: {last}.", e);
+            throw new TimeoutException($"Timed out after {timeout.TotalSeconds:0.###} s waiting until {what}. Last seen: {last}.", e);
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
             int? leader = known is { Leader: >= 0 } ? known.Leader : null;
             return (leader is { } id && running.ContainsKey(id), leader);
         },
-        static leader => leader is null ? "no leader" : $"broker {leader}, which does not run",
+        static leader => leader is null ? "no leader" : $"broker {leader}, which is not running",
         bound,
         $"a running broker leads {partition}");
 

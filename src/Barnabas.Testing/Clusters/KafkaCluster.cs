@@ -151,7 +151,7 @@ public sealed class KafkaCluster : IAsyncDisposable
         KafkaNode[] stopped = [.. Nodes.Where(static node => !node.IsRunning)];
         if (stopped.Length == 0)
         {
-            throw new InvalidOperationException("The brokers of this cluster run already.");
+            throw new InvalidOperationException("The brokers of this cluster are already running.");
         }
 
         await Task.WhenAll(stopped.Select(node => node.StartAgainAsync(cancellation))).ConfigureAwait(false);
@@ -261,7 +261,7 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
     /// <exception cref="TimeoutException">The condition never held.</exception>
     public Task UntilAsync(Func<CancellationToken, Task<bool>> condition, string what, TimeSpan? bound = null) => _watch.UntilAsync(
-        async cancellation => (await condition(cancellation).ConfigureAwait(false), true), static _ => "that it is not so", bound, what);
+        async cancellation => (await condition(cancellation).ConfigureAwait(false), true), static _ => "the condition was false", bound, what);
 
     /// <summary>Stops the brokers and deletes their directories.</summary>
     public async ValueTask DisposeAsync()

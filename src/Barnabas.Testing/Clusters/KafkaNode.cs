@@ -58,7 +58,7 @@ public sealed class KafkaNode
 
     /// <summary>The running broker.</summary>
     /// <exception cref="InvalidOperationException">The broker is stopped.</exception>
-    public KafkaBroker Broker => _broker ?? throw new InvalidOperationException($"Broker {Id} of this cluster does not run; StartAgainAsync starts it.");
+    public KafkaBroker Broker => _broker ?? throw new InvalidOperationException($"Broker {Id} of this cluster is not running; StartAgainAsync starts it.");
 
     /// <summary>The broker's disk. <see cref="TestDisk.Fill"/> makes it full.</summary>
     public TestDisk Disk { get; }
@@ -107,7 +107,7 @@ public sealed class KafkaNode
     {
         if (IsRunning)
         {
-            throw new InvalidOperationException($"Broker {Id} of this cluster runs already.");
+            throw new InvalidOperationException($"Broker {Id} of this cluster is already running.");
         }
 
         await KillAsync().ConfigureAwait(false);

@@ -92,7 +92,7 @@ internal sealed class TappedHandler(RequestTap tap, IApiHandler handler) : IApiH
                 tap.Answered(Key);
                 throw new ConnectionRefusedException("the test loses the answer");
             case FakeReply.AnswerReply { Version: { } version } when version != context.ApiVersion:
-                throw new InvalidOperationException($"The client asked in version {context.ApiVersion}, and a broker answers in no other than that; the test wants {version}.");
+                throw new InvalidOperationException($"A broker must respond in the request's version, {context.ApiVersion}, but the test wants {version}.");
             case FakeReply.AnswerReply answer:
                 return answer.Response;
             default:

@@ -175,7 +175,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
 
     private static string Trimmed(string path) => Path.TrimEndingDirectorySeparator(path);
 
-    private static string ParentOf(string path) => Path.GetDirectoryName(path) ?? throw new IOException($"{path} is no path of a file.");
+    private static string ParentOf(string path) => Path.GetDirectoryName(path) ?? throw new IOException($"{path} is not a file path.");
 
     private string[] Below(string path) =>
         [.. _folders.Keys.Where(folder => folder == path || (folder.StartsWith(path, StringComparison.Ordinal) && folder[path.Length] == Path.DirectorySeparatorChar))];

@@ -18,13 +18,13 @@ internal sealed class AclSelection
     private readonly Option<string[]> _token = Flags.Texts("--delegation-token", "id", "A delegation token, or * for all.");
     private readonly Option<string[]> _user = Flags.Texts("--user-principal", "User:name", "A user whose tokens others may create or describe.");
     private readonly Option<string?> _pattern = Flags.Text(
-        "--resource-pattern-type", "type", "literal (default) or prefixed. To list and remove also any (both), or match (every ACL that applies to the name).");
+        "--resource-pattern-type", "type", "literal (default) or prefixed. --list and --remove also take any (both) and match (all ACLs that apply).");
 
     private readonly Option<string[]> _operation = Flags.Texts("--operation", "name", "What is allowed or denied, such as Read, Write or DescribeConfigs (default: All).");
-    private readonly Option<string[]> _allowed = Flags.Texts("--allow-principal", "User:name", "Who is allowed; User:* is everybody.");
-    private readonly Option<string[]> _allowedHost = Flags.Texts("--allow-host", "address", "The IP address from which they are allowed (default: *).");
-    private readonly Option<string[]> _denied = Flags.Texts("--deny-principal", "User:name", "Who is denied, whatever other ACLs allow.");
-    private readonly Option<string[]> _deniedHost = Flags.Texts("--deny-host", "address", "The IP address from which they are denied (default: *).");
+    private readonly Option<string[]> _allowed = Flags.Texts("--allow-principal", "User:name", "The principal to allow; User:* matches every user.");
+    private readonly Option<string[]> _allowedHost = Flags.Texts("--allow-host", "address", "The IP address to allow (default: *).");
+    private readonly Option<string[]> _denied = Flags.Texts("--deny-principal", "User:name", "The principal to deny, even if other ACLs allow it.");
+    private readonly Option<string[]> _deniedHost = Flags.Texts("--deny-host", "address", "The IP address to deny (default: *).");
     private readonly Option<bool> _producer = Flags.Switch("--producer", "A producer's rights: Write, Describe and Create on --topic, Write and Describe on --transactional-id.");
     private readonly Option<bool> _consumer = Flags.Switch("--consumer", "A consumer's rights: Read and Describe on --topic, Read on --group.");
     private readonly Option<bool> _idempotent = Flags.Switch("--idempotent", "With --producer: IdempotentWrite on the cluster, for brokers older than Kafka 2.8.");

@@ -12,7 +12,7 @@ internal sealed class AclsTool : Tool
 {
     internal override string Name => "acls";
 
-    internal override string Summary => "Shows and changes who may do what.";
+    internal override string Summary => "Lists, adds and removes ACLs.";
 
     internal override string[] Examples =>
     [
@@ -30,7 +30,7 @@ internal sealed class AclsTool : Tool
 
     private Option<bool> Add { get; } = Flags.Switch("--add", "Adds ACLs.");
 
-    private Option<bool> Remove { get; } = Flags.Switch("--remove", "Removes ACLs: all of the resources if no principal is named.");
+    private Option<bool> Remove { get; } = Flags.Switch("--remove", "Removes ACLs; without a principal, all ACLs of the resources.");
 
     private Option<string[]> Principal { get; } = Flags.Texts("--principal", "User:name", "Lists only the ACLs that name this principal.");
 

@@ -13,7 +13,7 @@ internal sealed class BrokerApiVersionsTool : Tool
 {
     internal override string Name => "broker-api-versions";
 
-    internal override string Summary => "Shows which versions of which API brokers answer, and which of them this client would use.";
+    internal override string Summary => "Shows the API versions that brokers support, and which of them this client would use.";
 
     internal override string[] Examples => ["--bootstrap-server localhost:9092"];
 

@@ -21,7 +21,7 @@ internal sealed class ClusterTool : Tool
 
     internal override string Name => "cluster";
 
-    internal override string Summary => "Shows the cluster's id and its brokers, forgets brokers that are gone, and runs a cluster on this machine.";
+    internal override string Summary => "Shows the cluster's id and its brokers, unregisters brokers, and runs a cluster on this machine.";
 
     internal override string[] Examples => ["cluster-id --bootstrap-server localhost:9092", "start"];
 
@@ -33,7 +33,7 @@ internal sealed class ClusterTool : Tool
 
     private Option<string?> Config { get; } = Flags.Text("--config", "file", "The older name of --command-config.");
 
-    internal override Task<int> RunAsync(Invocation run) => throw new UsageException($"What to do is missing: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
+    internal override Task<int> RunAsync(Invocation run) => throw new UsageException($"Specify a command: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
 
     internal bool AsksControllers(Invocation run) => Connection.AsksControllers(run.Parsed);
 

@@ -21,7 +21,7 @@ internal sealed class ListEndpointsTool(ClusterTool cluster) : Tool
 
     internal override IEnumerable<Option> Options => [IncludeFenced];
 
-    private Option<bool> IncludeFenced { get; } = Flags.Switch("--include-fenced-brokers", "Brokers that are registered and not in use, too.");
+    private Option<bool> IncludeFenced { get; } = Flags.Switch("--include-fenced-brokers", "Also lists fenced brokers.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

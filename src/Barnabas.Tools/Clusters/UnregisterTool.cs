@@ -18,7 +18,7 @@ internal sealed class UnregisterTool : Tool
 
     internal override string Name => "unregister";
 
-    internal override string Summary => "Forgets a broker that is gone for good.";
+    internal override string Summary => "Unregisters a broker that was permanently removed.";
 
     internal override string[] Examples => ["--bootstrap-server localhost:9092 --id 3"];
 

@@ -14,16 +14,16 @@ internal sealed class Connection
     private const string ServersKey = "bootstrap.servers";
     private const string ControllersKey = "bootstrap.controllers";
 
-    public Option<string?> BootstrapServer { get; init; } = Flags.Text("--bootstrap-server", "host:port", "A broker to begin with, or several, separated by commas.");
+    public Option<string?> BootstrapServer { get; init; } = Flags.Text("--bootstrap-server", "host:port", "The brokers to connect to, separated by commas.");
 
-    public Option<string?> CommandConfig { get; init; } = Flags.Text("--command-config", "file", "A file of client properties by Kafka's names, for example request.timeout.ms=5000.");
+    public Option<string?> CommandConfig { get; init; } = Flags.Text("--command-config", "file", "A file of Kafka client properties, for example request.timeout.ms=5000.");
 
     public IEnumerable<Option> All => [BootstrapServer, CommandConfig];
 
     /// <summary>The flags of a tool that can also connect to controllers.</summary>
     public IEnumerable<Option> WithControllers => [.. All, BootstrapController];
 
-    public Option<string?> BootstrapController { get; private init; } = Flags.Text("--bootstrap-controller", "host:port", "In place of --bootstrap-server: a controller to begin with, or several; controllers are asked then (KIP-919).");
+    public Option<string?> BootstrapController { get; private init; } = Flags.Text("--bootstrap-controller", "host:port", "The controllers to connect to, instead of --bootstrap-server (KIP-919).");
 
     /// <summary>The same cluster, with the properties file of another flag.</summary>
     public Connection WithCommandConfig(Option<string?> flag) => new() { BootstrapServer = BootstrapServer, BootstrapController = BootstrapController, CommandConfig = flag };
@@ -98,7 +98,7 @@ internal sealed class Connection
 
         if (parsed.Has(BootstrapServer))
         {
-            throw new UsageException("--bootstrap-server and --bootstrap-controller cannot be used together: the one names brokers, the other controllers.");
+            throw new UsageException("--bootstrap-server and --bootstrap-controller cannot be used together: one names brokers, the other controllers.");
         }
 
         properties.Remove(ServersKey);

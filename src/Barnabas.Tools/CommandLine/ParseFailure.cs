@@ -31,7 +31,7 @@ internal static class ParseFailure
         }
 
         return parsed.CommandResult.Command is RootCommand && parsed.Tokens.Count == 0
-            ? "What to do is missing: a command, such as topics, console-consumer or top."
+            ? "Specify a command, such as topics, console-consumer or top."
             : parsed.Errors[0].Message;
     }
 

@@ -32,7 +32,7 @@ internal sealed partial record ConfigChange(IReadOnlyDictionary<string, string> 
 
         if (added.Keys.FirstOrDefault(static key => !Key().IsMatch(key)) is { } wrong)
         {
-            throw new UsageException($"'{wrong}' is not the name of a configuration: it has other characters than letters, digits, '.', '_', '-' and '$'.");
+            throw new UsageException($"'{wrong}' is not the name of a configuration: it may contain only letters, digits, '.', '_', '-' and '$'.");
         }
 
         return new ConfigChange(added, [.. run.All(flags.Delete).SelectMany(static keys => keys.Split(',')).Select(static key => key.Trim()).Where(static key => key.Length > 0)]);
@@ -58,7 +58,7 @@ internal sealed partial record ConfigChange(IReadOnlyDictionary<string, string> 
             if (sides.Length != 2)
             {
                 // The text is not repeated, because it may hold a password.
-                throw new UsageException($"Part {index + 1} of --add-config is not key=value; a value with a comma or an equals sign stands in brackets: k1=v1,k2=[v1,v2].");
+                throw new UsageException($"Part {index + 1} of --add-config is not key=value; put a value with a comma or an equals sign in brackets: k1=v1,k2=[v1,v2].");
             }
 
             yield return (sides[0].Trim(), JavaText.Trim(sides[1].Replace("[", "", StringComparison.Ordinal).Replace("]", "", StringComparison.Ordinal)));

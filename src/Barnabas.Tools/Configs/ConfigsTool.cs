@@ -26,25 +26,25 @@ internal sealed class ConfigsTool : Tool
 
     internal Connection Connection { get; } = new();
 
-    internal Option<bool> Describe { get; } = Flags.Switch("--describe", "Shows what was set by this tool and its like; with --all everything.");
+    internal Option<bool> Describe { get; } = Flags.Switch("--describe", "Shows dynamic configurations; with --all, every configuration.");
 
     internal Option<bool> Alter { get; } = Flags.Switch("--alter", "Changes configurations.");
 
-    internal Option<bool> All { get; } = Flags.Switch("--all", "Describes all configurations, also those of the broker's file and the defaults.");
+    internal Option<bool> All { get; } = Flags.Switch("--all", "Describes all configurations, including static values and defaults.");
 
-    internal Option<string[]> Type { get; } = Flags.Texts("--entity-type", "type", $"What is meant: {string.Join(", ", EntityType.All)}; users and clients may come together.");
+    internal Option<string[]> Type { get; } = Flags.Texts("--entity-type", "type", $"What is meant: {string.Join(", ", EntityType.All)}; users and clients can be combined.");
 
     internal Option<string[]> EntityName { get; } = Flags.Texts("--entity-name", "name", "The name that belongs to --entity-type.");
 
-    internal Option<bool> Default { get; } = Flags.Switch("--entity-default", "In place of --entity-name: what holds for all users, clients, brokers or addresses that have nothing of their own.");
+    internal Option<bool> Default { get; } = Flags.Switch("--entity-default", "Instead of --entity-name: the default for all users, clients, brokers or addresses.");
 
-    internal Option<string[]> Add { get; } = Flags.Texts("--add-config", "k1=v1,k2=[v1,v2]", "Configurations to set; a value with commas stands in brackets.");
+    internal Option<string[]> Add { get; } = Flags.Texts("--add-config", "k1=v1,k2=[v1,v2]", "Configurations to set; put a value with commas in brackets.");
 
     internal Option<string?> AddFile { get; } = Flags.Text("--add-config-file", "file", "A properties file of configurations to set.");
 
-    internal Option<string[]> Delete { get; } = Flags.Texts("--delete-config", "k1,k2", "Configurations that go back to their defaults.");
+    internal Option<string[]> Delete { get; } = Flags.Texts("--delete-config", "k1,k2", "Configurations to reset to their defaults.");
 
-    internal Option<bool> Force { get; } = Flags.Switch("--force", "Taken as Kafka's tool took it; nothing is ever asked.");
+    internal Option<bool> Force { get; } = Flags.Switch("--force", "Accepted for compatibility; this tool never prompts.");
 
     /// <summary>Flags that give type and name at once.</summary>
     internal IReadOnlyDictionary<Option<string?>, string> Named { get; } = new Dictionary<Option<string?>, string>
@@ -55,7 +55,7 @@ internal sealed class ConfigsTool : Tool
         [Flags.Text("--broker", "id", "A broker.")] = EntityType.Brokers,
         [Flags.Text("--broker-logger", "id", "A broker, for the levels of its loggers.")] = EntityType.BrokerLoggers,
         [Flags.Text("--ip", "address", "An address.")] = EntityType.Ips,
-        [Flags.Text("--client-metrics", "name", "A subscription of client metrics.")] = EntityType.ClientMetrics,
+        [Flags.Text("--client-metrics", "name", "A client metrics subscription.")] = EntityType.ClientMetrics,
         [Flags.Text("--group", "group", "A group.")] = EntityType.Groups,
     };
 

@@ -25,7 +25,7 @@ internal static class EntitySelection
         ConfigEntity[] entities = [.. General(run, flags), .. Specific(run, flags)];
         if (entities.Length == 0)
         {
-            throw new UsageException("What is meant is missing: name it with --topic, --broker, --broker-defaults, --group, --user, --client or the like, or with --entity-type.");
+            throw new UsageException("The entity is missing: name it with --topic, --broker, --broker-defaults, --group, --user, --client or the like, or with --entity-type.");
         }
 
         foreach (var entity in entities)
@@ -71,7 +71,7 @@ internal static class EntitySelection
         string[] names = [.. NamesInOrder(run.Parsed.Tokens, flags)];
         if (names.Length > types.Length)
         {
-            throw new UsageException("There are more of --entity-name and --entity-default than of --entity-type.");
+            throw new UsageException("Each --entity-name and --entity-default needs its own --entity-type.");
         }
 
         return types.Select((type, i) => new ConfigEntity(type, i < names.Length ? names[i] : null));

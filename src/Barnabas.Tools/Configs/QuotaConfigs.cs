@@ -62,7 +62,7 @@ internal sealed class QuotaConfigs(Invocation run, IAdminClient admin, ConfigEnt
         if (unknown.Length > 0)
         {
             string also = MayHaveCredentials ? $", {string.Join(", ", ScramConfigs.Mechanisms)}" : "";
-            throw new UsageException($"{string.Join(", ", unknown)} cannot be set here; known are {string.Join(", ", known)}{also}.");
+            throw new UsageException($"{string.Join(", ", unknown)} cannot be set here; use one of {string.Join(", ", known)}{also}.");
         }
 
         if (mechanisms.Length == 0)
@@ -117,7 +117,7 @@ internal sealed class QuotaConfigs(Invocation run, IAdminClient admin, ConfigEnt
         }
         catch (KafkaException e) when (e.Code == Protocol.Errors.ErrorCode.UnsupportedVersion)
         {
-            run.Context.Error.WriteLine("WARN The brokers do not tell of SCRAM credentials.");
+            run.Context.Error.WriteLine("WARN The brokers cannot describe SCRAM credentials.");
             return [];
         }
     }

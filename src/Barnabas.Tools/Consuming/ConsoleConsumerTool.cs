@@ -30,42 +30,42 @@ internal sealed class ConsoleConsumerTool : Tool
         KeyDeserializer, ValueDeserializer, Isolation, SkipOnError, CommandProperties, SystestEvents, OldProperties, OldConsumerProperties, OldConfig,
     ];
 
-    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of consumer properties by Kafka's names; --command-property wins over it.") };
+    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of consumer properties; --command-property overrides it.") };
 
     private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "What to read.");
 
     private Option<string?> Include { get; } = Flags.Text("--include", "regex", "Reads all topics whose names match the regular expression.");
 
-    private Option<bool> FromBeginning { get; } = Flags.Switch("--from-beginning", "Begins with the first record, where nothing is committed; otherwise only new records are read.");
+    private Option<bool> FromBeginning { get; } = Flags.Switch("--from-beginning", "Starts at the first record if no offset is committed. By default, only new records are read.");
 
     private Option<string?> Group { get; } = Flags.Text("--group", "group", "Reads as a member of this group, and commits.");
 
-    private Option<int?> Partition { get; } = Flags.Number("--partition", "n", "Reads this partition only; from its end, where --offset does not say otherwise.");
+    private Option<int?> Partition { get; } = Flags.Number("--partition", "n", "Reads this partition only; from its end, unless --offset is given.");
 
     private Option<string?> Offset { get; } = Flags.Text("--offset", "offset", "Where to begin in the partition: earliest, latest, or an offset.");
 
-    private Option<int?> MaxMessages { get; } = Flags.Number("--max-messages", "n", "Ends after so many records.");
+    private Option<int?> MaxMessages { get; } = Flags.Number("--max-messages", "n", "Stops after this many records.");
 
-    private Option<long?> TimeoutMs { get; } = Flags.LongNumber("--timeout-ms", "ms", "Ends when no record came for so long.");
+    private Option<long?> TimeoutMs { get; } = Flags.LongNumber("--timeout-ms", "ms", "Stops if no record arrives for this long.");
 
     private Option<string[]> FormatterProperties { get; } = Flags.Texts(
         "--formatter-property",
         "key=value",
         "What is printed: print.key, print.value, print.timestamp, print.partition, print.offset, print.epoch, print.headers (true or false), key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer, headers.deserializer.");
 
-    private Option<string?> FormatterConfig { get; } = Flags.Text("--formatter-config", "file", "A file of properties as --formatter-property has them; that flag wins over it.");
+    private Option<string?> FormatterConfig { get; } = Flags.Text("--formatter-config", "file", "A file of formatter properties; --formatter-property overrides it.");
 
-    private Option<string?> Formatter { get; } = Flags.Text("--formatter", "class", "Kafka's name of a formatter: DefaultMessageFormatter, LoggingMessageFormatter, NoOpMessageFormatter, or for the topics of brokers OffsetsMessageFormatter, GroupMetadataMessageFormatter and others.");
+    private Option<string?> Formatter { get; } = Flags.Text("--formatter", "class", "Kafka's name of a formatter: DefaultMessageFormatter, LoggingMessageFormatter, NoOpMessageFormatter, or for internal topics OffsetsMessageFormatter, GroupMetadataMessageFormatter and others.");
 
     private Option<string?> KeyDeserializer { get; } = Flags.Text("--key-deserializer", "class", "Kafka's name of a deserializer, for example org.apache.kafka.common.serialization.LongDeserializer.");
 
     private Option<string?> ValueDeserializer { get; } = Flags.Text("--value-deserializer", "class", "The same for the value.");
 
-    private Option<string?> Isolation { get; } = Flags.Text("--isolation-level", "level", "read_committed passes over what transactions have not committed; read_uncommitted does not (default).");
+    private Option<string?> Isolation { get; } = Flags.Text("--isolation-level", "level", "read_committed skips uncommitted and aborted records; read_uncommitted (default) does not.");
 
-    private Option<bool> SkipOnError { get; } = Flags.Switch("--skip-message-on-error", "Goes on after a record that cannot be printed.");
+    private Option<bool> SkipOnError { get; } = Flags.Switch("--skip-message-on-error", "Continues after a record that cannot be printed.");
 
-    private Option<string[]> CommandProperties { get; } = Flags.Texts("--command-property", "key=value", "A consumer property by Kafka's name, for example fetch.max.wait.ms=100.");
+    private Option<string[]> CommandProperties { get; } = Flags.Texts("--command-property", "key=value", "A consumer property, for example fetch.max.wait.ms=100.");
 
     private Option<bool> SystestEvents { get; } = Flags.Switch("--enable-systest-events", "Prints shutdown_complete at the end.");
 
@@ -109,7 +109,7 @@ internal sealed class ConsoleConsumerTool : Tool
         }
         else if (run.Has(Offset))
         {
-            throw new UsageException("--partition is missing: --offset is about one partition.");
+            throw new UsageException("--partition is missing: --offset applies to one partition.");
         }
 
         _ = Connection.ServersOf(run.Parsed);
@@ -134,7 +134,7 @@ internal sealed class ConsoleConsumerTool : Tool
             Earliest => StartingPoint.OfPartition(new(topic, partition), StartingPoint.Beginning),
             Latest => StartingPoint.OfPartition(new(topic, partition), StartingPoint.End),
             _ when long.TryParse(offset, NumberStyles.None, CultureInfo.InvariantCulture, out long number) => StartingPoint.OfPartition(new(topic, partition), number),
-            _ => throw new UsageException($"--offset is '{offset}'; it is earliest, latest, or a number that is not negative."),
+            _ => throw new UsageException($"--offset is '{offset}'; it is earliest, latest, or a non-negative number."),
         };
     }
 
@@ -170,7 +170,7 @@ internal sealed class ConsoleConsumerTool : Tool
             "NoOpMessageFormatter" => new SilentRecordFormatter(),
             _ => CoordinatorRecordFormatter.Find(simple)
                 ?? throw new UsageException(
-                    $"--formatter is '{formatter}': Java classes cannot be loaded here; known are DefaultMessageFormatter, LoggingMessageFormatter, NoOpMessageFormatter, and for the topics of brokers" +
+                    $"--formatter is '{formatter}': Java classes cannot be loaded here; use one of DefaultMessageFormatter, LoggingMessageFormatter, NoOpMessageFormatter, and for internal topics" +
                     " OffsetsMessageFormatter, GroupMetadataMessageFormatter, TransactionLogMessageFormatter and ShareGroupStateMessageFormatter."),
         };
     }
@@ -188,7 +188,7 @@ internal sealed class ConsoleConsumerTool : Tool
 
         if (groups.Length > 0 && run.Has(Partition))
         {
-            throw new UsageException("--group cannot be used with --partition: a group gives out partitions by itself.");
+            throw new UsageException("--group cannot be used with --partition: a group assigns partitions itself.");
         }
 
         foreach (var (key, value) in given)

@@ -38,7 +38,7 @@ internal sealed class ValueText
             "BytesDeserializer" => Escaped,
             "ByteArrayDeserializer" => Encoding.UTF8.GetString,
             "VoidDeserializer" => static _ => "null",
-            _ => throw new UsageException($"{key} is '{name}': Java classes cannot be loaded here; known are the deserializers of {Package}* for String, Boolean, Short, Integer, Long, Float, Double, UUID, Bytes, ByteArray and Void."),
+            _ => throw new UsageException($"{key} is '{name}': Java classes cannot be loaded here; use one of the deserializers in {Package}* for String, Boolean, Short, Integer, Long, Float, Double, UUID, Bytes, ByteArray and Void."),
         });
     }
 

@@ -12,7 +12,7 @@ internal sealed class DumpLogTool(Predicate<string> isPublicKey) : Tool
 
     internal override string Name => "dump-log";
 
-    internal override string Summary => "Shows and checks what is in segments, indexes and snapshots on disk; asks no broker.";
+    internal override string Summary => "Shows and checks segments, indexes and snapshots on disk; needs no broker.";
 
     internal override string[] Examples =>
     [
@@ -30,31 +30,31 @@ internal sealed class DumpLogTool(Predicate<string> isPublicKey) : Tool
 
     internal Option<bool> PrintDataLog { get; } = Flags.Switch("--print-data-log", "Shows keys and values of records.");
 
-    internal Option<bool> DeepIteration { get; } = Flags.Switch("--deep-iteration", "Shows every record of a batch; also with --print-data-log and with a decoder.");
+    internal Option<bool> DeepIteration { get; } = Flags.Switch("--deep-iteration", "Shows every record of a batch; implied by --print-data-log and by a decoder.");
 
-    internal Option<bool> SkipRecordMetadata { get; } = Flags.Switch("--skip-record-metadata", "Shows nothing of records but keys and values.");
+    internal Option<bool> SkipRecordMetadata { get; } = Flags.Switch("--skip-record-metadata", "Shows only the keys and values of records.");
 
-    internal Option<int?> MaxBytes { get; } = Flags.Number("--max-bytes", "bytes", "Reads no more of each segment than this.");
+    internal Option<int?> MaxBytes { get; } = Flags.Number("--max-bytes", "bytes", "The maximum number of bytes to read from each segment.");
 
-    internal Option<int?> MaxMessageSize { get; } = Flags.Number("--max-message-size", "bytes", "The largest batch that an index entry may lead to (default: 5242880).");
+    internal Option<int?> MaxMessageSize { get; } = Flags.Number("--max-message-size", "bytes", "The largest batch that an index entry may point to (default: 5242880).");
 
-    internal Option<bool> VerifyIndexOnly { get; } = Flags.Switch("--verify-index-only", "Holds indexes against the segment without showing them.");
+    internal Option<bool> VerifyIndexOnly { get; } = Flags.Switch("--verify-index-only", "Verifies indexes against the segment without showing them.");
 
-    internal Option<bool> IndexSanityCheck { get; } = Flags.Switch("--index-sanity-check", "Checks of indexes only what a broker checks at its start.");
+    internal Option<bool> IndexSanityCheck { get; } = Flags.Switch("--index-sanity-check", "Runs only the index checks that a broker runs at startup.");
 
     internal Option<string?> KeyDecoder { get; } = Flags.TextOrNothing("--key-decoder-class", "class", "How keys are read: StringDecoder, IntegerDecoder, LongDecoder or DefaultDecoder.");
 
     internal Option<string?> ValueDecoder { get; } = Flags.TextOrNothing("--value-decoder-class", "class", "How values are read, as for keys.");
 
-    internal Option<bool> OffsetsDecoder { get; } = Flags.Switch("--offsets-decoder", "Records are those of __consumer_offsets.");
+    internal Option<bool> OffsetsDecoder { get; } = Flags.Switch("--offsets-decoder", "Decodes the records of __consumer_offsets.");
 
-    internal Option<bool> TransactionLogDecoder { get; } = Flags.Switch("--transaction-log-decoder", "Records are those of __transaction_state.");
+    internal Option<bool> TransactionLogDecoder { get; } = Flags.Switch("--transaction-log-decoder", "Decodes the records of __transaction_state.");
 
-    internal Option<bool> ClusterMetadataDecoder { get; } = Flags.Switch("--cluster-metadata-decoder", "Records are those of __cluster_metadata.");
+    internal Option<bool> ClusterMetadataDecoder { get; } = Flags.Switch("--cluster-metadata-decoder", "Decodes the records of __cluster_metadata.");
 
-    internal Option<bool> RemoteLogMetadataDecoder { get; } = Flags.Switch("--remote-log-metadata-decoder", "Records are those of __remote_log_metadata.");
+    internal Option<bool> RemoteLogMetadataDecoder { get; } = Flags.Switch("--remote-log-metadata-decoder", "Decodes the records of __remote_log_metadata.");
 
-    internal Option<bool> ShareGroupStateDecoder { get; } = Flags.Switch("--share-group-state-decoder", "Records are those of __share_group_state.");
+    internal Option<bool> ShareGroupStateDecoder { get; } = Flags.Switch("--share-group-state-decoder", "Decodes the records of __share_group_state.");
 
     internal override Task<int> RunAsync(Invocation run)
     {

@@ -16,7 +16,7 @@ internal static class PlainDecoder
         "DefaultDecoder" => static bytes => Convert.ToHexStringLower(bytes.Span),
         "IntegerDecoder" => static bytes => bytes.Length == sizeof(int) ? BinaryPrimitives.ReadInt32BigEndian(bytes.Span).ToString(CultureInfo.InvariantCulture) : $"(no integer: {bytes.Length} bytes)",
         "LongDecoder" => static bytes => bytes.Length == sizeof(long) ? BinaryPrimitives.ReadInt64BigEndian(bytes.Span).ToString(CultureInfo.InvariantCulture) : $"(no long: {bytes.Length} bytes)",
-        _ => throw new UsageException($"{flag} is '{name}': Java classes cannot be loaded here; known are StringDecoder, IntegerDecoder, LongDecoder and DefaultDecoder."),
+        _ => throw new UsageException($"{flag} is '{name}': Java classes cannot be loaded here; use one of StringDecoder, IntegerDecoder, LongDecoder and DefaultDecoder."),
     };
 
     private static string Text(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span);

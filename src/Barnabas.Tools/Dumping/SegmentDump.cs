@@ -30,7 +30,7 @@ internal sealed class SegmentDump(Dump dump, DumpOptions options, CancellationTo
         if (rest > 0 && options.MaxBytes == int.MaxValue)
         {
             dump.Say($"Found {rest} invalid bytes at the end of {Path.GetFileName(path)}");
-            dump.Complain($"Invalid bytes in {Path.GetFullPath(path)}", $"{rest} bytes from position {segment.Next} on are no whole batch");
+            dump.Complain($"Invalid bytes in {Path.GetFullPath(path)}", $"{rest} bytes from position {segment.Next} on are not a complete batch");
         }
     }
 

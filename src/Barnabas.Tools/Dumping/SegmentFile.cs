@@ -47,7 +47,7 @@ internal sealed class SegmentFile : IDisposable
     /// <exception cref="ToolException">The name contains no offset.</exception>
     public static long BaseOffsetOf(string path) => long.TryParse(Path.GetFileName(path).Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out long offset)
         ? offset
-        : throw new ToolException($"{path} is not named by its first offset, as 00000000000000000042{Path.GetExtension(path)} is.");
+        : throw new ToolException($"{path} is not named by its first offset, like 00000000000000000042{Path.GetExtension(path)}.");
 
     public void MoveTo(long position) => Next = position;
 

@@ -18,7 +18,7 @@ internal sealed class DescribeFeaturesTool(FeaturesTool features) : Tool
 
     internal override IEnumerable<Option> Options => [NodeId];
 
-    private Option<int?> NodeId { get; } = Flags.Number("--node-id", "id", "The node whose supported levels are shown; any where not given.");
+    private Option<int?> NodeId { get; } = Flags.Number("--node-id", "id", "The node whose supported levels are shown (default: any).");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

@@ -15,7 +15,7 @@ internal sealed class FeatureDependenciesTool : Tool
 
     internal override string Name => "feature-dependencies";
 
-    internal override string Summary => "Shows what a level of a feature needs.";
+    internal override string Summary => "Shows the dependencies of a feature level.";
 
     internal override string[] Examples => ["--feature eligible.leader.replicas.version=1"];
 
@@ -66,7 +66,7 @@ internal sealed class FeatureDependenciesTool : Tool
 
         if (!range.Contains(level))
         {
-            throw new ToolException($"Unknown level {level} of {feature}: known are {range}.");
+            throw new ToolException($"Unknown level {level} of {feature}: the supported levels are {range}.");
         }
     }
 }

@@ -10,7 +10,7 @@ internal sealed class FeaturesTool : Tool
 {
     internal override string Name => "features";
 
-    internal override string Summary => "Shows at which levels the cluster's features are, and changes them.";
+    internal override string Summary => "Shows and changes the cluster's feature levels.";
 
     internal override string[] Examples =>
     [
@@ -30,7 +30,7 @@ internal sealed class FeaturesTool : Tool
     private Connection Connection { get; } = new();
 
     internal override Task<int> RunAsync(Invocation run) =>
-        throw new UsageException($"What to do is missing: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
+        throw new UsageException($"Specify a command: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
 
     internal Task<AdminClient> OpenAdminAsync(Invocation run) => run.OpenAdminAsync(Connection);
 }

@@ -16,8 +16,8 @@ internal sealed class UpdateFeaturesTool(FeaturesTool features, FeatureAction ac
     internal override string Summary => action switch
     {
         FeatureAction.Upgrade => "Raises features to higher levels.",
-        FeatureAction.Downgrade => "Lowers features, where no metadata is lost.",
-        _ => "Takes features away: lowers them to level 0.",
+        FeatureAction.Downgrade => "Lowers feature levels, if no metadata is lost.",
+        _ => "Disables features by lowering them to level 0.",
     };
 
     internal override string[] Examples => action switch
@@ -40,13 +40,13 @@ internal sealed class UpdateFeaturesTool(FeaturesTool features, FeatureAction ac
         ? Flags.Texts("--feature", "feature", "The feature; may be given several times.")
         : Flags.Texts("--feature", "feature=level", "The feature and its new level; may be given several times.");
 
-    private Option<string?> Release { get; } = Flags.Text("--release-version", "release", "All features to the levels of a release, for example 4.3; version-mapping shows them.");
+    private Option<string?> Release { get; } = Flags.Text("--release-version", "release", "Sets all features to the levels of a release, for example 4.3; version-mapping shows them.");
 
     private Option<string?> OldRelease { get; } = Flags.Text("--metadata", "release", "The older way to name a metadata.version.");
 
-    private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Only asks whether it could be done.");
+    private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Validates the change without making it.");
 
-    private Option<bool> Unsafe { get; } = Flags.Switch("--unsafe", "Also where metadata is lost for good.");
+    private Option<bool> Unsafe { get; } = Flags.Switch("--unsafe", "Proceeds even if metadata is permanently lost.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

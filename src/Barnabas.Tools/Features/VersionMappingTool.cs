@@ -15,13 +15,13 @@ internal sealed class VersionMappingTool : Tool
 
     internal override string Name => "version-mapping";
 
-    internal override string Summary => "Shows the levels of features that belong to a release.";
+    internal override string Summary => "Shows the feature levels of a release.";
 
     internal override string[] Examples => ["--release-version 4.0"];
 
     internal override IEnumerable<Option> Options => [Release];
 
-    private Option<string?> Release { get; } = Flags.Text("--release-version", "release", "The release, for example 4.0 or 4.0-IV3; the latest where not given.");
+    private Option<string?> Release { get; } = Flags.Text("--release-version", "release", "The release, for example 4.0 or 4.0-IV3 (default: the latest).");
 
     internal override Task<int> RunAsync(Invocation run)
     {

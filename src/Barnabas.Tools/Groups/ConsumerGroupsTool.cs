@@ -15,7 +15,7 @@ internal sealed class ConsumerGroupsTool : Tool
 
     internal override string Name => "consumer-groups";
 
-    internal override string Summary => "Lists and describes groups of consumers, moves their offsets, deletes them.";
+    internal override string Summary => "Lists, describes and deletes consumer groups, and resets their offsets.";
 
     internal override string[] Examples =>
     [
@@ -35,13 +35,13 @@ internal sealed class ConsumerGroupsTool : Tool
 
     internal Option<bool> Describe { get; } = Flags.Switch("--describe", "Describes groups: offsets and lag, or --members, or --state.");
 
-    internal Option<bool> ResetOffsets { get; } = Flags.Switch("--reset-offsets", "Moves the offsets of groups without members; only shows where to, unless --execute says otherwise.");
+    internal Option<bool> ResetOffsets { get; } = Flags.Switch("--reset-offsets", "Resets the offsets of groups without members; a dry run unless --execute is given.");
 
     internal Option<bool> Delete { get; } = Flags.Switch("--delete", "Deletes groups without members, and their offsets.");
 
     internal Option<bool> DeleteOffsets { get; } = Flags.Switch("--delete-offsets", "Deletes the offsets of topics that no member of the group reads.");
 
-    internal Option<string?> ValidateRegex { get; } = Flags.Text("--validate-regex", "regex", "Says whether a regular expression has the syntax (RE2) that brokers evaluate.");
+    internal Option<string?> ValidateRegex { get; } = Flags.Text("--validate-regex", "regex", "Checks that a regular expression is valid in RE2, the syntax that brokers use.");
 
     internal Option<string[]> Group { get; } = Flags.Texts("--group", "group", "The group; may be given several times.");
 
@@ -49,9 +49,9 @@ internal sealed class ConsumerGroupsTool : Tool
 
     internal Option<string[]> Topic { get; } = Flags.Texts("--topic", "topic[:0,1]", "A topic, or some of its partitions; may be given several times.");
 
-    internal Option<bool> AllTopics { get; } = Flags.Switch("--all-topics", "All topics that the group has offsets of.");
+    internal Option<bool> AllTopics { get; } = Flags.Switch("--all-topics", "All topics for which the group has offsets.");
 
-    internal Option<bool> Offsets { get; } = Flags.Switch("--offsets", "Describes offsets and lag; also without this flag.");
+    internal Option<bool> Offsets { get; } = Flags.Switch("--offsets", "Describes offsets and lag (default).");
 
     internal Option<bool> Members { get; } = Flags.Switch("--members", "Describes the members.");
 
@@ -61,25 +61,25 @@ internal sealed class ConsumerGroupsTool : Tool
 
     internal Option<bool> Verbose { get; } = Flags.Switch("--verbose", "Describes more: assignments and epochs.");
 
-    internal Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Only shows where offsets would go; also without this flag.");
+    internal Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Shows the new offsets without committing them (default).");
 
     internal Option<bool> Execute { get; } = Flags.Switch("--execute", "Moves the offsets.");
 
     internal Option<bool> Export { get; } = Flags.Switch("--export", "Prints the new offsets as CSV, for --from-file.");
 
-    internal Option<bool> ToEarliest { get; } = Flags.Switch("--to-earliest", "To the first record that is there.");
+    internal Option<bool> ToEarliest { get; } = Flags.Switch("--to-earliest", "To the earliest offset.");
 
     internal Option<bool> ToLatest { get; } = Flags.Switch("--to-latest", "Behind the last record.");
 
-    internal Option<bool> ToCurrent { get; } = Flags.Switch("--to-current", "To what is committed; behind the last record where nothing is.");
+    internal Option<bool> ToCurrent { get; } = Flags.Switch("--to-current", "To the committed offset, or to the end if there is none.");
 
     internal Option<long?> ToOffset { get; } = Flags.LongNumber("--to-offset", "n", "To this offset.");
 
-    internal Option<long?> ShiftBy { get; } = Flags.LongNumber("--shift-by", "n", "By so many records ahead, or back.");
+    internal Option<long?> ShiftBy { get; } = Flags.LongNumber("--shift-by", "n", "By this many records, forward or back.");
 
-    internal Option<string?> ToDatetime { get; } = Flags.Text("--to-datetime", "time", "To the first record of this time or later: YYYY-MM-DDTHH:mm:SS.sss, with Z or +hh:mm where it is not UTC.");
+    internal Option<string?> ToDatetime { get; } = Flags.Text("--to-datetime", "time", "To the first record at or after this time: YYYY-MM-DDTHH:mm:SS.sss, with Z or +hh:mm for a time zone.");
 
-    internal Option<string?> ByDuration { get; } = Flags.Text("--by-duration", "duration", "To the first record that is this young or younger, as PnDTnHnMnS: PT1H is an hour.");
+    internal Option<string?> ByDuration { get; } = Flags.Text("--by-duration", "duration", "To the first record within this duration before now, as PnDTnHnMnS: PT1H is an hour.");
 
     internal Option<string?> FromFile { get; } = Flags.Text("--from-file", "file", "To the offsets in a CSV file: topic,partition,offset for one group, group,topic,partition,offset for several.");
 
@@ -198,7 +198,7 @@ internal sealed class ConsumerGroupsTool : Tool
         {
             yield return Enum.TryParse(name, ignoreCase: true, out T value) && !name.Equals("Unknown", StringComparison.OrdinalIgnoreCase) && !char.IsAsciiDigit(name[0])
                 ? value
-                : throw new UsageException($"{option.Name} has '{name}'; known are {string.Join(", ", Enum.GetNames<T>().Where(static known => known != "Unknown"))}.");
+                : throw new UsageException($"{option.Name} has '{name}'; use one of {string.Join(", ", Enum.GetNames<T>().Where(static known => known != "Unknown"))}.");
         }
     }
 

@@ -24,11 +24,11 @@ internal sealed class GroupsTool : Tool
 
     private Option<bool> List { get; } = Flags.Switch("--list", "Lists the groups.");
 
-    private Option<bool> Consumer { get; } = Flags.Switch("--consumer", "Only groups of consumers, of both protocols, and those that only commit offsets.");
+    private Option<bool> Consumer { get; } = Flags.Switch("--consumer", "Only consumer groups, of both protocols, and groups that only commit offsets.");
 
     private Option<bool> Share { get; } = Flags.Switch("--share", "Only share groups.");
 
-    private Option<bool> Streams { get; } = Flags.Switch("--streams", "Only groups of Kafka Streams.");
+    private Option<bool> Streams { get; } = Flags.Switch("--streams", "Only Kafka Streams groups.");
 
     private Option<string?> Type { get; } = Flags.Text("--group-type", "type", "Only groups of this type: classic, consumer, share or streams.");
 

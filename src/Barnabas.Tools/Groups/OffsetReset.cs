@@ -28,7 +28,7 @@ internal sealed class OffsetReset(ConsumerGroupsTool flags, Invocation run, IAdm
             : 0;
         if (!run.Has(flags.Execute) && !run.Has(flags.DryRun))
         {
-            run.Context.Error.WriteLine("WARN: No action will be performed as the --execute option is missing. --dry-run says that this is meant.");
+            run.Context.Error.WriteLine("WARN: No action will be performed as the --execute option is missing. Pass --dry-run if that is intended.");
         }
 
         string[] groups = await flags.GroupsAsync(run, admin).ConfigureAwait(false);

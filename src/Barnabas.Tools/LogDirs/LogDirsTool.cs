@@ -14,7 +14,7 @@ internal sealed class LogDirsTool : Tool
 {
     internal override string Name => "log-dirs";
 
-    internal override string Summary => "Shows what is in the log directories of brokers, and how much.";
+    internal override string Summary => "Shows the replicas in the brokers' log directories, and their sizes.";
 
     internal override string[] Examples => ["--bootstrap-server localhost:9092 --describe --topic-list orders"];
 
@@ -24,7 +24,7 @@ internal sealed class LogDirsTool : Tool
 
     private Option<bool> Describe { get; } = Flags.Switch("--describe", "Describes the log directories.");
 
-    private Option<string?> BrokerList { get; } = Flags.Text("--broker-list", "1,2", "Only those of these brokers.");
+    private Option<string?> BrokerList { get; } = Flags.Text("--broker-list", "1,2", "Only the directories of these brokers.");
 
     private Option<string?> TopicList { get; } = Flags.Text("--topic-list", "t1,t2", "Only partitions of these topics.");
 

@@ -27,21 +27,21 @@ internal sealed class ConsumerPerfTool : Tool
         .. Connection.All, CommandProperties, PrintMetrics, OldConfig,
     ];
 
-    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of consumer properties by Kafka's names; --command-property wins over it.") };
+    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of consumer properties; --command-property overrides it.") };
 
     private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "What is read.");
 
-    private Option<string?> Include { get; } = Flags.Text("--include", "regex", "Topics that are read, as a regular expression of the whole name.");
+    private Option<string?> Include { get; } = Flags.Text("--include", "regex", "The topics to read, as a regular expression that matches the whole name.");
 
-    private Option<long?> NumRecords { get; } = Flags.LongNumber("--num-records", "n", "Ends after so many records.");
+    private Option<long?> NumRecords { get; } = Flags.LongNumber("--num-records", "n", "Stops after this many records.");
 
     private Option<long?> Messages { get; } = Flags.LongNumber("--messages", "n", "Deprecated: --num-records is the newer name.");
 
-    private Option<string?> Group { get; } = Flags.Text("--group", "group", "Reads as a member of this group; by itself of one for this run.");
+    private Option<string?> Group { get; } = Flags.Text("--group", "group", "Reads as a member of this group (default: a new group for this run).");
 
-    private Option<bool> FromLatest { get; } = Flags.Switch("--from-latest", "Where the group has committed nothing it begins at the end, not at the beginning.");
+    private Option<bool> FromLatest { get; } = Flags.Switch("--from-latest", "Starts at the end instead of the beginning if the group has no committed offset.");
 
-    private Option<string?> TimeoutMs { get; } = Flags.TextOrNothing("--timeout", "ms", "Ends when no record came for so long (default: 10000).");
+    private Option<string?> TimeoutMs { get; } = Flags.TextOrNothing("--timeout", "ms", "Stops if no record arrives for this long (default: 10000).");
 
     private Option<int?> FetchSize { get; } = Flags.Number("--fetch-size", "bytes", "max.partition.fetch.bytes (default: 1048576).");
 
@@ -49,15 +49,15 @@ internal sealed class ConsumerPerfTool : Tool
 
     private Option<bool> ShowDetailedStats { get; } = Flags.Switch("--show-detailed-stats", "Prints a line for each interval, instead of one at the end.");
 
-    private Option<long?> ReportingInterval { get; } = Flags.LongNumber("--reporting-interval", "ms", "Length of such an interval (default: 5000).");
+    private Option<long?> ReportingInterval { get; } = Flags.LongNumber("--reporting-interval", "ms", "The length of a reporting interval (default: 5000).");
 
-    private Option<bool> HideHeader { get; } = Flags.Switch("--hide-header", "Leaves the names of the columns out.");
+    private Option<bool> HideHeader { get; } = Flags.Switch("--hide-header", "Omits the header line.");
 
-    private Option<string?> DateFormat { get; } = Flags.Text("--date-format", "pattern", "How times are written, as Java's SimpleDateFormat has it (default: yyyy-MM-dd HH:mm:ss:SSS).");
+    private Option<string?> DateFormat { get; } = Flags.Text("--date-format", "pattern", "The time format, as a Java SimpleDateFormat pattern (default: yyyy-MM-dd HH:mm:ss:SSS).");
 
-    private Option<string[]> CommandProperties { get; } = Flags.Texts("--command-property", "key=value", "A consumer property by Kafka's name, for example fetch.min.bytes=100000.");
+    private Option<string[]> CommandProperties { get; } = Flags.Texts("--command-property", "key=value", "A consumer property, for example fetch.min.bytes=100000.");
 
-    private Option<bool> PrintMetrics { get; } = Flags.Switch("--print-metrics", "Prints what the client counted, at the end.");
+    private Option<bool> PrintMetrics { get; } = Flags.Switch("--print-metrics", "Prints the client's metrics at the end.");
 
     private Option<string?> OldConfig { get; } = Flags.Text("--consumer.config", "file", "Deprecated: --command-config is the newer name.");
 

@@ -24,7 +24,7 @@ internal sealed class EndToEndLatencyTool : Tool
 
     internal override IEnumerable<Argument> Arguments => [Positional];
 
-    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of properties, by Kafka's names, for producer, consumer and admin client.") };
+    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of properties for producer, consumer and admin client.") };
 
     private Argument<string[]> Positional { get; } = new("arguments")
     {
@@ -32,19 +32,19 @@ internal sealed class EndToEndLatencyTool : Tool
         Arity = ArgumentArity.ZeroOrMore,
     };
 
-    private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "Where the records go and come from; created with one partition where it does not exist.");
+    private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "The topic; created with one partition if it does not exist.");
 
     private Option<int?> NumRecords { get; } = Flags.Number("--num-records", "n", "How many records are sent.");
 
-    private Option<string?> ProducerAcks { get; } = Flags.Text("--producer-acks", "acks", "1 or all: what a record must have before it counts as sent.");
+    private Option<string?> ProducerAcks { get; } = Flags.Text("--producer-acks", "acks", "The producer's acks: 1 or all.");
 
-    private Option<int?> RecordSize { get; } = Flags.Number("--record-size", "bytes", "Of each value.");
+    private Option<int?> RecordSize { get; } = Flags.Number("--record-size", "bytes", "The size of each value.");
 
-    private Option<int?> RecordKeySize { get; } = Flags.Number("--record-key-size", "bytes", "Of each key; none by itself.");
+    private Option<int?> RecordKeySize { get; } = Flags.Number("--record-key-size", "bytes", "The size of each key (default: no key).");
 
-    private Option<int?> RecordHeaderKeySize { get; } = Flags.Number("--record-header-key-size", "bytes", "Of each header's key (default: 0).");
+    private Option<int?> RecordHeaderKeySize { get; } = Flags.Number("--record-header-key-size", "bytes", "The size of each header key (default: 0).");
 
-    private Option<int?> RecordHeaderSize { get; } = Flags.Number("--record-header-size", "bytes", "Of each header's value; -1 for a null value (default: 0).");
+    private Option<int?> RecordHeaderSize { get; } = Flags.Number("--record-header-size", "bytes", "The size of each header value; -1 for null (default: 0).");
 
     private Option<int?> NumHeaders { get; } = Flags.Number("--num-headers", "n", "How many headers each record has (default: 0).");
 
@@ -82,7 +82,7 @@ internal sealed class EndToEndLatencyTool : Tool
     {
         if (words.Length is not (5 or 6))
         {
-            throw new UsageException($"There are {words.Length} arguments without a flag; 5 or 6 are taken, in this order: bootstrap-server topic num-records producer-acks record-size [command-config].");
+            throw new UsageException($"There are {words.Length} arguments without a flag; expected 5 or 6, in this order: bootstrap-server topic num-records producer-acks record-size [command-config].");
         }
 
         run.Context.Error.WriteLine("Arguments without flags are deprecated: use --bootstrap-server, --topic, --num-records, --producer-acks, --record-size and --command-config.");
@@ -99,7 +99,7 @@ internal sealed class EndToEndLatencyTool : Tool
     {
         string? wrong = plan switch
         {
-            { Acks: not ("1" or "all") } => $"--producer-acks is '{plan.Acks}'; the latency of a record that waits for no answer cannot be measured: use 1 or all.",
+            { Acks: not ("1" or "all") } => $"--producer-acks is '{plan.Acks}'; latency cannot be measured without acknowledgements: use 1 or all.",
             { Records: <= 0 } => "--num-records should be greater than zero.",
             { Bytes: < 0 } => "--record-size cannot be negative.",
             { KeyBytes: < 0 } => "--record-key-size cannot be negative.",

@@ -105,7 +105,7 @@ internal sealed class LatencyRun(Invocation run, LatencyPlan plan)
 
         if (read.Count > 1 || !Same(sent.Value, read[0].Value) || !Same(sent.Key, read[0].Key) || read[0].Headers.Count != plan.Headers)
         {
-            throw new ToolException($"What was read from {plan.Topic} is not the one record that was sent: somebody else writes to the topic. Use one for this test alone.");
+            throw new ToolException($"What was read from {plan.Topic} is not the one record that was sent: somebody else writes to the topic. Use a dedicated topic.");
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed class Payloads
         }
         catch (RegexParseException e)
         {
-            throw new UsageException($"--payload-delimiter is '{delimiter}', which is no regular expression: {e.Message}");
+            throw new UsageException($"--payload-delimiter is '{delimiter}', which is not a regular expression: {e.Message}");
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed class ProducerPerfTool : Tool
 
     internal override string Name => "producer-perf-test";
 
-    internal override string Summary => "Measures how fast records can be sent, and how long each takes to be confirmed.";
+    internal override string Summary => "Measures how fast records can be sent, and how long each takes to be acknowledged.";
 
     internal override string[] Examples =>
     [
@@ -30,27 +30,27 @@ internal sealed class ProducerPerfTool : Tool
 
     internal Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "Where the records go.");
 
-    internal Option<bool> PrintMetrics { get; } = Flags.Switch("--print-metrics", "Prints what the producer counted, at the end.");
+    internal Option<bool> PrintMetrics { get; } = Flags.Switch("--print-metrics", "Prints the producer's metrics at the end.");
 
-    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of producer properties by Kafka's names; --command-property wins over it.") };
+    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of producer properties; --command-property overrides it.") };
 
     private Option<long?> NumRecords { get; } = Flags.LongNumber("--num-records", "n", "How many records are sent.");
 
-    private Option<int?> RecordSize { get; } = Flags.Number("--record-size", "bytes", "Records of this size, of letters by chance.");
+    private Option<int?> RecordSize { get; } = Flags.Number("--record-size", "bytes", "Sends random letters, in records of this size.");
 
-    private Option<string?> PayloadFile { get; } = Flags.Text("--payload-file", "file", "A file of UTF-8 text with the values, of which each record gets one by chance.");
+    private Option<string?> PayloadFile { get; } = Flags.Text("--payload-file", "file", "A UTF-8 file of values; each record gets a random one.");
 
-    private Option<string?> PayloadDelimiter { get; } = Flags.Text("--payload-delimiter", "regex", "What stands between two values in the file (default: \\n).");
+    private Option<string?> PayloadDelimiter { get; } = Flags.Text("--payload-delimiter", "regex", "The delimiter between values in the file (default: \\n).");
 
     private Option<bool> PayloadMonotonic { get; } = Flags.Switch("--payload-monotonic", "Records that hold their number, as text.");
 
-    private Option<double?> Throughput { get; } = Flags.RealNumber("--throughput", "records/s", "Sends about so many records a second; -1 for as many as possible.");
+    private Option<double?> Throughput { get; } = Flags.RealNumber("--throughput", "records/s", "Sends about this many records per second; -1 for as many as possible.");
 
-    private Option<string[]> CommandProperties { get; } = Flags.List("--command-property", "key=value", "Producer properties by Kafka's names, for example linger.ms=10 batch.size=32768.");
+    private Option<string[]> CommandProperties { get; } = Flags.List("--command-property", "key=value", "Producer properties, for example linger.ms=10 batch.size=32768.");
 
-    private Option<long?> WarmupRecords { get; } = Flags.LongNumber("--warmup-records", "n", "So many records at the beginning are left out of a second summary, of the steady state.");
+    private Option<long?> WarmupRecords { get; } = Flags.LongNumber("--warmup-records", "n", "The number of initial records to exclude from a second, steady-state summary.");
 
-    private Option<long?> ReportingInterval { get; } = Flags.LongNumber("--reporting-interval", "ms", "How often a line tells how it goes (default: 5000).");
+    private Option<long?> ReportingInterval { get; } = Flags.LongNumber("--reporting-interval", "ms", "The interval between progress reports (default: 5000).");
 
     private Option<string[]> OldProperties { get; } = Flags.List("--producer-props", "key=value", "Deprecated: --command-property is the newer name.");
 
@@ -58,7 +58,7 @@ internal sealed class ProducerPerfTool : Tool
 
     private Option<string?> TransactionalId { get; } = Flags.Text("--transactional-id", "id", "Sends in transactions of a producer with this id; transactional.id in the properties does the same.");
 
-    private Option<long?> TransactionDuration { get; } = Flags.LongNumber("--transaction-duration-ms", "ms", "Commits a transaction after this time (default: 3000). Without an id, the producer gets one by chance.");
+    private Option<long?> TransactionDuration { get; } = Flags.LongNumber("--transaction-duration-ms", "ms", "Commits a transaction after this time (default: 3000). Without an id, the producer gets a random one.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

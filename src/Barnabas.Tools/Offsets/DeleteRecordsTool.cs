@@ -14,7 +14,7 @@ internal sealed class DeleteRecordsTool : Tool
 {
     internal override string Name => "delete-records";
 
-    internal override string Summary => "Deletes the records of partitions before an offset, for good.";
+    internal override string Summary => "Permanently deletes the records of partitions before an offset.";
 
     internal override string[] Examples => ["--bootstrap-server localhost:9092 --offset-json-file before.json"];
 
@@ -23,7 +23,7 @@ internal sealed class DeleteRecordsTool : Tool
     private Connection Connection { get; } = new();
 
     private Option<string?> File { get; } = Flags.Text(
-        "--offset-json-file", "file", """Offsets before which records go, -1 for all: {"version":1, "partitions":[{"topic":"orders", "partition":0, "offset":42}]}.""");
+        "--offset-json-file", "file", """The offsets to delete up to, -1 for all: {"version":1, "partitions":[{"topic":"orders", "partition":0, "offset":42}]}.""");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

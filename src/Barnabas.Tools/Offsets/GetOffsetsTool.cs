@@ -15,7 +15,7 @@ internal sealed class GetOffsetsTool : Tool
 {
     internal override string Name => "get-offsets";
 
-    internal override string Summary => "Shows where partitions begin and end, and which offset a time has.";
+    internal override string Summary => "Shows the start and end offsets of partitions, or the offset for a timestamp.";
 
     internal override string[] Examples =>
     [
@@ -27,16 +27,16 @@ internal sealed class GetOffsetsTool : Tool
 
     private Connection Connection { get; } = new();
 
-    private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "The topics, as a regular expression; all where not given.");
+    private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "The topics, as a regular expression (default: all).");
 
     private Option<string?> Partitions { get; } = Flags.Text("--partitions", "0,1", "Only these partitions.");
 
-    private Option<string?> TopicPartitions { get; } = Flags.Text("--topic-partitions", "orders:1,.*:0-2", "Topics, as regular expressions, each with a partition or a range of them (whose end is not part of it).");
+    private Option<string?> TopicPartitions { get; } = Flags.Text("--topic-partitions", "orders:1,.*:0-2", "Topics, as regular expressions, each with a partition or a range of them (the end is exclusive).");
 
     private Option<string?> Time { get; } = Flags.Text(
-        "--time", "time", "Which offset: latest (-1, also without this flag), earliest (-2), max-timestamp (-3), earliest-local (-4), latest-tiered (-5), earliest-pending-upload (-6), or of the first record of a time in ms since 1970 or later.");
+        "--time", "time", "Which offset: latest (-1, the default), earliest (-2), max-timestamp (-3), earliest-local (-4), latest-tiered (-5), earliest-pending-upload (-6), or the first at or after a time in ms since 1970.");
 
-    private Option<bool> ExcludeInternal { get; } = Flags.Switch("--exclude-internal-topics", "Leaves the cluster's own topics out.");
+    private Option<bool> ExcludeInternal { get; } = Flags.Switch("--exclude-internal-topics", "Excludes internal topics.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

@@ -30,20 +30,20 @@ internal sealed class ConsoleProducerTool : Tool
         RequestTimeout, MetadataExpiry, MaxBlock, MaxMemory, MaxPartitionMemory, SocketBuffer, LineReader, OldProperties, OldProducerProperties, OldConfig,
     ];
 
-    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of producer properties by Kafka's names; --command-property wins over it.") };
+    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of producer properties; --command-property overrides it.") };
 
     private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "Where the records go.");
 
-    private Option<string[]> CommandProperties { get; } = Flags.Texts("--command-property", "key=value", "A producer property by Kafka's name, for example linger.ms=20.");
+    private Option<string[]> CommandProperties { get; } = Flags.Texts("--command-property", "key=value", "A producer property, for example linger.ms=20.");
 
     private Option<string[]> ReaderProperties { get; } = Flags.Texts(
         "--reader-property",
         "key=value",
         "How lines are read: parse.key, key.separator (tab), parse.headers, headers.delimiter (tab), headers.separator (,), headers.key.separator (:), ignore.error, null.marker.");
 
-    private Option<string?> ReaderConfig { get; } = Flags.Text("--reader-config", "file", "A file of properties as --reader-property has them; that flag wins over it.");
+    private Option<string?> ReaderConfig { get; } = Flags.Text("--reader-config", "file", "A file of reader properties; --reader-property overrides it.");
 
-    private Option<string?> Compression { get; } = Flags.TextOrNothing("--compression-codec", "codec", "none, gzip, snappy, lz4 or zstd; gzip where the flag has no value.");
+    private Option<string?> Compression { get; } = Flags.TextOrNothing("--compression-codec", "codec", "none, gzip, snappy, lz4 or zstd; gzip if the flag has no value.");
 
     private Option<bool> Sync { get; } = Flags.Switch("--sync", "Waits for each record to be acknowledged before it reads the next line.");
 
@@ -51,7 +51,7 @@ internal sealed class ConsoleProducerTool : Tool
 
     private Option<int?> BatchSize { get; } = Flags.Number("--batch-size", "bytes", "batch.size (default: 16384).");
 
-    private Option<long?> Timeout { get; } = Flags.LongNumber("--timeout", "ms", "linger.ms: how long a record waits for company (default: 1000).");
+    private Option<long?> Timeout { get; } = Flags.LongNumber("--timeout", "ms", "linger.ms: how long to wait for a batch to fill (default: 1000).");
 
     private Option<int?> Retries { get; } = Flags.Number("--message-send-max-retries", "n", "retries (default: 3).");
 

@@ -19,7 +19,7 @@ internal sealed class AddControllerTool(MetadataQuorumTool quorum) : Tool
 
     internal override IEnumerable<Option> Options => [DryRun];
 
-    private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Only says what would be done.");
+    private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Shows the change without making it.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

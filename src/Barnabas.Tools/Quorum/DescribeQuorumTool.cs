@@ -21,9 +21,9 @@ internal sealed class DescribeQuorumTool(MetadataQuorumTool quorum) : Tool
 
     private Option<bool> Status { get; } = Flags.Switch("--status", "Leader, epoch, high watermark, voters and observers.");
 
-    private Option<bool> Replication { get; } = Flags.Switch("--replication", "How far each replica is.");
+    private Option<bool> Replication { get; } = Flags.Switch("--replication", "The progress of each replica.");
 
-    private Option<bool> HumanReadable { get; } = Flags.Switch("--human-readable", "With --replication: how long ago, in place of points in time.");
+    private Option<bool> HumanReadable { get; } = Flags.Switch("--human-readable", "With --replication: shows ages instead of timestamps.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {
@@ -46,7 +46,7 @@ internal sealed class DescribeQuorumTool(MetadataQuorumTool quorum) : Tool
         var described = await admin.DescribeMetadataQuorumAsync(null, run.Cancellation).ConfigureAwait(false);
         if (described.Voters.All(voter => voter.Id != described.LeaderId))
         {
-            throw new ToolException("The metadata quorum has no leader at this moment: try again, and look whether a majority of the controllers runs.");
+            throw new ToolException("The metadata quorum has no leader at this moment: try again, and check that a majority of the controllers is running.");
         }
 
         if (run.Has(Replication))

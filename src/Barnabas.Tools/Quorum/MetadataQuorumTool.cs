@@ -20,7 +20,7 @@ internal sealed class MetadataQuorumTool : Tool
 
     private Connection Connection { get; } = new();
 
-    internal override Task<int> RunAsync(Invocation run) => throw new UsageException("What to do is missing: describe, add-controller or remove-controller.");
+    internal override Task<int> RunAsync(Invocation run) => throw new UsageException("Specify a command: describe, add-controller or remove-controller.");
 
     internal Task<AdminClient> OpenAdminAsync(Invocation run, bool isNodeFile = false) => run.OpenAdminAsync(Connection, isNodeFile);
 

@@ -21,7 +21,7 @@ internal sealed class RemoveControllerTool : Tool
 
     internal override string Name => "remove-controller";
 
-    internal override string Summary => "Takes a voter out of the quorum; describe --status shows ids and directory ids.";
+    internal override string Summary => "Removes a voter from the quorum; describe --status shows ids and directory ids.";
 
     internal override string[] Examples => ["--bootstrap-server localhost:9092 --controller-id 3 --controller-directory-id 07R5amHmR32VDA6jHkGbTA --dry-run"];
 
@@ -31,7 +31,7 @@ internal sealed class RemoveControllerTool : Tool
 
     private Option<string?> DirectoryId { get; } = Flags.Text("--controller-directory-id", "id", "The id of its metadata directory.");
 
-    private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Only says what would be done.");
+    private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Shows the change without making it.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

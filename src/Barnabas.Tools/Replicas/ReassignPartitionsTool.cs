@@ -33,7 +33,7 @@ internal sealed class ReassignPartitionsTool : Tool
 
     private Option<bool> Execute { get; } = Flags.Switch("--execute", "Starts the moves in --reassignment-json-file.");
 
-    private Option<bool> Verify { get; } = Flags.Switch("--verify", "Tells how far the moves in --reassignment-json-file are, and removes the throttle once no partition moves any more.");
+    private Option<bool> Verify { get; } = Flags.Switch("--verify", "Shows the progress of the moves in --reassignment-json-file, and removes the throttle once none is active.");
 
     private Option<bool> Cancel { get; } = Flags.Switch("--cancel", "Cancels the moves in --reassignment-json-file.");
 
@@ -48,11 +48,11 @@ internal sealed class ReassignPartitionsTool : Tool
     private Option<string?> MovesFile { get; } = Flags.Text(
         "--reassignment-json-file", "file", """The moves, as --generate prints them: {"version":1, "partitions":[{"topic":"orders", "partition":0, "replicas":[1,2]}]}.""");
 
-    private Option<bool> Additional { get; } = Flags.Switch("--additional", "Starts the moves although others are under way, or changes the throttle of those.");
+    private Option<bool> Additional { get; } = Flags.Switch("--additional", "Starts the moves even if others are in progress, or changes their throttle.");
 
-    private Option<long?> Throttle { get; } = Flags.LongNumber("--throttle", "bytes/s", "The most that each broker copies for moves between brokers.");
+    private Option<long?> Throttle { get; } = Flags.LongNumber("--throttle", "bytes/s", "The rate limit of each broker for moves between brokers.");
 
-    private Option<long?> DirectoryThrottle { get; } = Flags.LongNumber("--replica-alter-log-dirs-throttle", "bytes/s", "The most that each broker copies between its log directories.");
+    private Option<long?> DirectoryThrottle { get; } = Flags.LongNumber("--replica-alter-log-dirs-throttle", "bytes/s", "The rate limit of each broker for moves between its log directories.");
 
     private Option<long?> Timeout { get; } = Flags.LongNumber("--timeout", "ms", "How long to wait until moves between log directories can start; 10000 by default.");
 

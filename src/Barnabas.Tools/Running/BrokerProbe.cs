@@ -97,7 +97,7 @@ internal static class BrokerProbe
                         return null;
                     }
 
-                    reason = $"{address} takes connections, but does not answer";
+                    reason = $"{address} accepts connections, but does not answer";
                     byte[]? answer = await AskAsync(socket, time, cancellation).ConfigureAwait(false);
                     reason = $"{address} is another service, or wants TLS";
                     if (answer is not null)

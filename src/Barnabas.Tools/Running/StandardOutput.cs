@@ -46,7 +46,7 @@ internal sealed partial class StandardOutput : Stream
 
             if (error != Interrupted)
             {
-                throw new OutputException($"Standard output takes no more: {Marshal.GetPInvokeErrorMessage(error)}.");
+                throw new OutputException($"Cannot write to standard output: {Marshal.GetPInvokeErrorMessage(error)}.");
             }
         }
     }

@@ -25,7 +25,7 @@ public abstract class Tool
 
     private Option<string?> Output { get; } = OutputFlag();
 
-    private Option<bool> Version { get; } = Flags.Switch("--version", "Prints the version of Kafka that this tool stands in for, and its own.");
+    private Option<bool> Version { get; } = Flags.Switch("--version", "Prints this tool's version, and the Kafka version that it corresponds to.");
 
     /// <summary>Runs the tool.</summary>
     /// <returns>The exit code.</returns>
@@ -62,7 +62,7 @@ public abstract class Tool
 
     private static Option<string?> OutputFlag()
     {
-        var flag = Flags.Text("--output", "form", "How results look: plain (Kafka's text), table or json; by itself a table at a terminal and plain elsewhere.");
+        var flag = Flags.Text("--output", "form", "The output format: plain (Kafka's text), table or json (default: table on a terminal, otherwise plain).");
         flag.CompletionSources.Add("plain", "table", "json");
         return flag;
     }

@@ -13,7 +13,7 @@ internal sealed class DelegationTokensTool : Tool
 {
     internal override string Name => "delegation-tokens";
 
-    internal override string Summary => "Creates, renews, expires and shows the tokens with which jobs log in for a user.";
+    internal override string Summary => "Creates, renews, expires and describes delegation tokens, with which jobs log in as a user.";
 
     internal override string[] Examples =>
     [
@@ -27,7 +27,7 @@ internal sealed class DelegationTokensTool : Tool
 
     private Option<bool> Create { get; } = Flags.Switch("--create", "Creates a token.");
 
-    private Option<bool> Renew { get; } = Flags.Switch("--renew", "Puts off the expiry of a token.");
+    private Option<bool> Renew { get; } = Flags.Switch("--renew", "Extends the expiry time of a token.");
 
     private Option<bool> Expire { get; } = Flags.Switch("--expire", "Lets a token expire.");
 
@@ -41,7 +41,7 @@ internal sealed class DelegationTokensTool : Tool
 
     private Option<long?> RenewPeriod { get; } = Flags.LongNumber("--renew-time-period", "ms", "How long the renewed token is valid (default: -1, for delegation.token.expiry.time.ms).");
 
-    private Option<long?> ExpiryPeriod { get; } = Flags.LongNumber("--expiry-time-period", "ms", "How long until the token expires (default: -1, for at once).");
+    private Option<long?> ExpiryPeriod { get; } = Flags.LongNumber("--expiry-time-period", "ms", "How long until the token expires (default: -1, immediately).");
 
     private Option<string?> Hmac { get; } = Flags.Text("--hmac", "base64", "The token's secret, as --create and --describe show it.");
 

@@ -12,7 +12,7 @@ internal sealed class TopicsTool : Tool
 {
     internal override string Name => "topics";
 
-    internal override string Summary => "Creates, lists, describes, grows and deletes topics.";
+    internal override string Summary => "Creates, lists, describes, alters and deletes topics.";
 
     internal override string[] Examples =>
     [
@@ -34,17 +34,18 @@ internal sealed class TopicsTool : Tool
 
     internal Option<bool> Describe { get; } = Flags.Switch("--describe", "Describes topics: partitions, leaders, replicas, configuration.");
 
-    internal Option<bool> Alter { get; } = Flags.Switch("--alter", "Gives topics more partitions; configurations are changed with kafka-configs.");
+    internal Option<bool> Alter { get; } = Flags.Switch("--alter", "Adds partitions to topics; configurations are changed with kafka-configs.");
 
-    internal Option<bool> Delete { get; } = Flags.Switch("--delete", "Deletes topics and all that is in them.");
+    internal Option<bool> Delete { get; } = Flags.Switch("--delete", "Deletes topics and their records.");
 
-    internal Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "The topic; but for --create also a regular expression, or several with commas.");
+    internal Option<string?> Topic { get; } =
+        Flags.Text("--topic", "topic", "The topic; except with --create, also a comma-separated list of regular expressions.");
 
     internal Option<string?> TopicId { get; } = Flags.Text("--topic-id", "id", "The topic to describe, by its id.");
 
-    internal Option<int?> Partitions { get; } = Flags.Number("--partitions", "n", "How many partitions; the cluster's default where not given. Keys go to other partitions when a topic grows.");
+    internal Option<int?> Partitions { get; } = Flags.Number("--partitions", "n", "How many partitions (default: the cluster's). Keys go to other partitions when a topic grows.");
 
-    internal Option<int?> ReplicationFactor { get; } = Flags.Number("--replication-factor", "n", "How many replicas a partition has; the cluster's default where not given.");
+    internal Option<int?> ReplicationFactor { get; } = Flags.Number("--replication-factor", "n", "How many replicas a partition has (default: the cluster's).");
 
     internal Option<string?> ReplicaAssignment { get; } = Flags.Text("--replica-assignment", "0:1,1:2,…", "Brokers of each partition, the preferred leader first: colons between brokers, commas between partitions.");
 
@@ -52,9 +53,9 @@ internal sealed class TopicsTool : Tool
 
     internal Option<string[]> DeleteConfigs { get; } = Flags.Texts("--delete-config", "key", "No longer supported, as in Kafka since 4.0: use kafka-configs.");
 
-    internal Option<bool> IfNotExists { get; } = Flags.Switch("--if-not-exists", "With --create: no error where the topic exists.");
+    internal Option<bool> IfNotExists { get; } = Flags.Switch("--if-not-exists", "With --create: no error if the topic exists.");
 
-    internal Option<bool> IfExists { get; } = Flags.Switch("--if-exists", "With --alter, --delete, --describe: no error where the topic does not exist.");
+    internal Option<bool> IfExists { get; } = Flags.Switch("--if-exists", "With --alter, --delete, --describe: no error if the topic does not exist.");
 
     internal Option<bool> UnderReplicated { get; } = Flags.Switch("--under-replicated-partitions", "Describes only partitions with replicas that are not in sync.");
 
@@ -62,13 +63,13 @@ internal sealed class TopicsTool : Tool
 
     internal Option<bool> UnderMinIsr { get; } = Flags.Switch("--under-min-isr-partitions", "Describes only partitions with fewer replicas in sync than min.insync.replicas.");
 
-    internal Option<bool> AtMinIsr { get; } = Flags.Switch("--at-min-isr-partitions", "Describes only partitions with just min.insync.replicas in sync.");
+    internal Option<bool> AtMinIsr { get; } = Flags.Switch("--at-min-isr-partitions", "Describes only partitions with exactly min.insync.replicas in sync.");
 
     internal Option<bool> WithOverrides { get; } = Flags.Switch("--topics-with-overrides", "Describes only topics whose configuration differs from the defaults.");
 
-    internal Option<bool> ExcludeInternal { get; } = Flags.Switch("--exclude-internal", "Leaves the cluster's own topics out of lists and descriptions.");
+    internal Option<bool> ExcludeInternal { get; } = Flags.Switch("--exclude-internal", "Excludes internal topics from lists and descriptions.");
 
-    internal Option<int?> PartitionsPerAnswer { get; } = Flags.Number("--partition-size-limit-per-response", "n", "Most partitions in one answer of the broker.");
+    internal Option<int?> PartitionsPerAnswer { get; } = Flags.Number("--partition-size-limit-per-response", "n", "The maximum number of partitions in one response.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

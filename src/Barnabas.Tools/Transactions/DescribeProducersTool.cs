@@ -21,7 +21,7 @@ internal sealed class DescribeProducersTool(Connection connection) : Tool
 
     private Option<int?> Partition { get; } = Flags.Number("--partition", "number", "The partition's number.");
 
-    private Option<int?> Broker { get; } = Flags.Number("--broker-id", "id", "Asks the replica on this broker instead of the leader.");
+    private Option<int?> Broker { get; } = Flags.Number("--broker-id", "id", "Queries the replica on this broker instead of the leader.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

@@ -30,7 +30,7 @@ internal sealed class FindHangingTool(Connection connection) : Tool
     {
         if (!run.Has(Topic) && (run.Has(Partition) || !run.Has(Broker)))
         {
-            throw new UsageException(run.Has(Partition) ? "--partition needs --topic." : "Where to search is missing: give --topic or --broker-id.");
+            throw new UsageException(run.Has(Partition) ? "--partition needs --topic." : "Specify where to search: --topic or --broker-id.");
         }
 
         await using var admin = await run.OpenAdminAsync(connection).ConfigureAwait(false);

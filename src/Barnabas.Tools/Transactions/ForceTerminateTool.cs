@@ -18,7 +18,7 @@ internal sealed class ForceTerminateTool : Tool
 
     internal override string Name { get; }
 
-    internal override string Summary => "Has the coordinator abort the open transaction of a transactional id, and fence its producer.";
+    internal override string Summary => "Makes the coordinator abort the open transaction of a transactional id, and fence its producer.";
 
     internal override string[] Examples => ["--bootstrap-server localhost:9092 --transactional-id billing"];
 

@@ -23,5 +23,5 @@ internal sealed class TransactionsTool : Tool
 
     private Connection Connection { get; } = new();
 
-    internal override Task<int> RunAsync(Invocation run) => throw new UsageException($"What to do is missing: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
+    internal override Task<int> RunAsync(Invocation run) => throw new UsageException($"Specify a command: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
 }

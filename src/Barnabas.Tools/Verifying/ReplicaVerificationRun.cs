@@ -80,7 +80,7 @@ internal sealed class ReplicaVerificationRun(Invocation run, ClusterClient clust
         }
         catch (KafkaException failure) when (failure.IsRetriable)
         {
-            run.Context.Error.WriteLine($"{broker} does not answer, and is asked again: {failure.Message}");
+            run.Context.Error.WriteLine($"{broker} does not answer; retrying: {failure.Message}");
             foreach (var partition in there)
             {
                 _comparisons[partition.Id].Add(broker.Id, -1, []);

@@ -23,17 +23,17 @@ internal sealed class ReplicaVerificationTool : Tool
 
     internal override IEnumerable<Option> Options => [.. Connection.All, TopicsInclude, Time, FetchSize, MaxWait, ReportInterval];
 
-    private Connection Connection { get; } = new() { BootstrapServer = Flags.Text("--broker-list", "host:port", "A broker to begin with, or several, separated by commas.") };
+    private Connection Connection { get; } = new() { BootstrapServer = Flags.Text("--broker-list", "host:port", "The brokers to connect to, separated by commas.") };
 
-    private Option<string?> TopicsInclude { get; } = Flags.Text("--topics-include", "topics", "The topics, as a regular expression; all where not given.");
+    private Option<string?> TopicsInclude { get; } = Flags.Text("--topics-include", "topics", "The topics, as a regular expression (default: all).");
 
-    private Option<long?> Time { get; } = Flags.LongNumber("--time", "time", "Where to begin: at the end (-1, also without this flag), at the start (-2), or at a time in ms since 1970.");
+    private Option<long?> Time { get; } = Flags.LongNumber("--time", "time", "Where to begin: at the end (-1, the default), at the start (-2), or at a time in ms since 1970.");
 
     private Option<int?> FetchSize { get; } = Flags.Number("--fetch-size", "bytes", "How much to fetch of each partition at a time (default: 1048576).");
 
     private Option<int?> MaxWait { get; } = Flags.Number("--max-wait-ms", "ms", "How long brokers wait for new records (default: 1000).");
 
-    private Option<long?> ReportInterval { get; } = Flags.LongNumber("--report-interval-ms", "ms", "How often to say how far the comparison is (default: 30000).");
+    private Option<long?> ReportInterval { get; } = Flags.LongNumber("--report-interval-ms", "ms", "The interval between progress reports (default: 30000).");
 
     internal override async Task<int> RunAsync(Invocation run)
     {

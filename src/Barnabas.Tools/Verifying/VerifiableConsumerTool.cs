@@ -13,7 +13,7 @@ internal sealed class VerifiableConsumerTool : Tool
 
     internal override string Name => "verifiable-consumer";
 
-    internal override string Summary => "Reads as a member of a group, and prints what it reads, commits and is assigned as a JSON object a line.";
+    internal override string Summary => "Reads as a member of a group, and prints what it reads, commits and is assigned as one JSON object per line.";
 
     internal override string[] Examples =>
     [
@@ -27,13 +27,13 @@ internal sealed class VerifiableConsumerTool : Tool
         .. Connection.All, OldConfig,
     ];
 
-    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of consumer properties by Kafka's names; the flags win over it.") };
+    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of consumer properties; flags override it.") };
 
     private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "What is read.");
 
     private Option<string?> GroupId { get; } = Flags.Text("--group-id", "group", "The group to be a member of.");
 
-    private Option<string?> GroupInstanceId { get; } = Flags.Text("--group-instance-id", "id", "Makes a static member of this name.");
+    private Option<string?> GroupInstanceId { get; } = Flags.Text("--group-instance-id", "id", "Joins as a static member with this instance id.");
 
     private Option<string?> GroupProtocol { get; } = Flags.Text("--group-protocol", "protocol", "classic or consumer (default: classic).");
 
@@ -41,13 +41,13 @@ internal sealed class VerifiableConsumerTool : Tool
 
     private Option<string?> AssignmentStrategy { get; } = Flags.Text("--assignment-strategy", "class", "The assignor, in the classic protocol (default: org.apache.kafka.clients.consumer.RangeAssignor).");
 
-    private Option<long?> MaxMessages { get; } = Flags.LongNumber("--max-messages", "n", "Ends after so many; -1 goes on until SIGTERM or Ctrl-C (default: -1).");
+    private Option<long?> MaxMessages { get; } = Flags.LongNumber("--max-messages", "n", "Stops after this many records; -1 runs until SIGTERM or Ctrl-C (default: -1).");
 
     private Option<int?> SessionTimeout { get; } = Flags.Number("--session-timeout", "ms", "session.timeout.ms, in the classic protocol.");
 
     private Option<bool> Verbose { get; } = Flags.Switch("--verbose", "Prints each record, too.");
 
-    private Option<bool> EnableAutocommit { get; } = Flags.Switch("--enable-autocommit", "Leaves commits to the client, which does them now and then, untold.");
+    private Option<bool> EnableAutocommit { get; } = Flags.Switch("--enable-autocommit", "Enables auto-commit; those commits are not printed.");
 
     private Option<string?> ResetPolicy { get; } = Flags.Text("--reset-policy", "policy", "Where to begin without a committed offset: earliest, latest or none (default: earliest).");
 
@@ -75,7 +75,7 @@ internal sealed class VerifiableConsumerTool : Tool
                 Set(properties, "session.timeout.ms", run.Get(SessionTimeout)?.ToString(CultureInfo.InvariantCulture));
                 break;
             case Consumer:
-                run.Refuse("the consumer protocol: the broker says it there", SessionTimeout);
+                run.Refuse("the consumer protocol: the broker sets it", SessionTimeout);
                 Set(properties, "group.remote.assignor", run.Get(GroupRemoteAssignor));
                 break;
             default:

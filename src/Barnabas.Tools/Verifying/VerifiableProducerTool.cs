@@ -10,7 +10,7 @@ internal sealed class VerifiableProducerTool : Tool
 {
     internal override string Name => "verifiable-producer";
 
-    internal override string Summary => "Sends increasing numbers, and prints what became of each as a JSON object a line.";
+    internal override string Summary => "Sends increasing numbers, and prints the outcome of each as one JSON object per line.";
 
     internal override string[] Examples =>
     [
@@ -20,21 +20,21 @@ internal sealed class VerifiableProducerTool : Tool
 
     internal override IEnumerable<Option> Options => [Topic, MaxMessages, Throughput, Acks, MessageCreateTime, ValuePrefix, RepeatingKeys, .. Connection.All, OldConfig];
 
-    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of producer properties by Kafka's names; they win over the flags.") };
+    private Connection Connection { get; } = new() { CommandConfig = Flags.Text("--command-config", "file", "A file of producer properties, which override the flags.") };
 
     private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "Where the numbers go.");
 
-    private Option<long?> MaxMessages { get; } = Flags.LongNumber("--max-messages", "n", "How many are sent; -1 for as many as there is time for, until SIGTERM or Ctrl-C (default: -1).");
+    private Option<long?> MaxMessages { get; } = Flags.LongNumber("--max-messages", "n", "The number of records to send; -1 runs until SIGTERM or Ctrl-C (default: -1).");
 
-    private Option<long?> Throughput { get; } = Flags.LongNumber("--throughput", "records/s", "Sends about so many a second; -1 for as many as possible (default: -1).");
+    private Option<long?> Throughput { get; } = Flags.LongNumber("--throughput", "records/s", "Sends about this many records per second; -1 for as many as possible (default: -1).");
 
     private Option<int?> Acks { get; } = Flags.Number("--acks", "acks", "0, 1, or -1 for all replicas in sync (default: -1).");
 
     private Option<long?> MessageCreateTime { get; } = Flags.LongNumber("--message-create-time", "ms", "Timestamps begin here, in milliseconds since the epoch; -1 for now (default: -1).");
 
-    private Option<int?> ValuePrefix { get; } = Flags.Number("--value-prefix", "n", "Stands before each number, with a dot between.");
+    private Option<int?> ValuePrefix { get; } = Flags.Number("--value-prefix", "n", "A prefix for each number, separated by a dot.");
 
-    private Option<int?> RepeatingKeys { get; } = Flags.Number("--repeating-keys", "n", "Records have keys, from 0 to one less than this, and again; none by themselves.");
+    private Option<int?> RepeatingKeys { get; } = Flags.Number("--repeating-keys", "n", "Cycles through keys from 0 to one less than this (default: no keys).");
 
     private Option<string?> OldConfig { get; } = Flags.Text("--producer.config", "file", "Deprecated: --command-config is the newer name.");
 

@@ -20,9 +20,9 @@ internal sealed class TopTool : Tool
     internal override string Name => "top";
 
     internal override string Summary =>
-        "Shows what goes on in a cluster: topics by records in and out, groups by lag, partitions by size, brokers.\n" +
-        "Records in are how far end offsets move. Records out are how far groups commit, which they do now and then; readers without a group are not seen. " +
-        "Connections are told of brokers on this machine only: no API of Kafka tells them. q or Ctrl-C ends it.";
+        "Shows the activity in a cluster: topics by records in and out, groups by lag, partitions by size, brokers.\n" +
+        "Records in come from end offsets, and records out from committed offsets, so consumers without a group are not counted. " +
+        "Connections are shown only for brokers on this machine, because no Kafka API reports them. Press q or Ctrl-C to quit.";
 
     internal override string[] Examples =>
     [
@@ -35,13 +35,13 @@ internal sealed class TopTool : Tool
 
     private Connection Connection { get; } = new();
 
-    private Option<double?> Interval { get; } = Flags.RealNumber("--interval", "seconds", "Between two looks (default: 2).");
+    private Option<double?> Interval { get; } = Flags.RealNumber("--interval", "seconds", "The time between two samples (default: 2).");
 
-    private Option<bool> Once { get; } = Flags.Switch("--once", "Looks twice, an interval apart, prints that, and ends; by itself where the output is a pipe.");
+    private Option<bool> Once { get; } = Flags.Switch("--once", "Takes two samples, prints the result and exits; the default if the output is a pipe.");
 
-    private Option<int?> Rows { get; } = Flags.Number("--rows", "n", "Most rows of topics, groups and partitions each, with --once (default: 20).");
+    private Option<int?> Rows { get; } = Flags.Number("--rows", "n", "With --once, the maximum number of rows in each table (default: 20).");
 
-    private Option<bool> IncludeInternal { get; } = Flags.Switch("--include-internal", "Shows the cluster's own topics, too.");
+    private Option<bool> IncludeInternal { get; } = Flags.Switch("--include-internal", "Includes internal topics.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {
@@ -98,7 +98,7 @@ internal sealed class TopTool : Tool
                 }
                 catch (KafkaException e) when (!ended.IsCancellationRequested)
                 {
-                    remark = $"The cluster does not answer, this is what was last seen: {e.Message}";
+                    remark = $"The cluster does not answer; showing the last sample: {e.Message}";
                 }
 
                 screen.Draw(last, remark);

@@ -121,7 +121,7 @@ public sealed class ClusterHookTests
         Assert.Contains("nothing committed", late.Message);
 
         var mistaken = await Assert.ThrowsAsync<TimeoutException>(() => kafka.ConsumedAsync("readers", "order", TimeSpan.FromMilliseconds(200)));
-        Assert.Contains("group readers has committed all of topic order. Seen last: no such topic.", mistaken.Message);
+        Assert.Contains("group readers has committed all of topic order. Last seen: no such topic.", mistaken.Message);
 
         var consumed = kafka.ConsumedAsync("readers", Orders, 1);
         await using var consumer = kafka.CreateConsumer<string, string>("readers");

@@ -40,7 +40,7 @@ public sealed class ExportTests : IDisposable
         Assert.Equal(("/v1/metrics", "application/x-protobuf"), (push.Request.RawUrl, push.Request.ContentType));
         Assert.Contains("kafka.controller.kafkacontroller.activecontrollercount", await body.ReadToEndAsync());
         collector.Close();
-        await node.SeeAsync("does not take the metrics");
+        await node.SeeAsync("does not accept the metrics");
 
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new($"http://127.0.0.1:{web}") };
         Assert.Equal("ok\n", await http.GetStringAsync("/health/live"));

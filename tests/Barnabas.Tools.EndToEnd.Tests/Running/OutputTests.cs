@@ -10,14 +10,14 @@ public sealed class OutputTests(ToolsCluster cluster)
     public async Task A_result_that_was_not_written_is_told_of()
     {
         var result = (await RunAsync("topics --list")).Failed();
-        Assert.Equal("Standard output takes no more: No space left on device.\n", result.Error);
+        Assert.Equal("Cannot write to standard output: No space left on device.\n", result.Error);
     }
 
     [Fact]
     public async Task Records_that_were_not_written_are_not_committed()
     {
         var result = (await RunAsync("console-consumer --topic orders --group disk-full --from-beginning")).Failed();
-        Assert.Equal("Standard output takes no more: No space left on device.\nProcessed a total of 0 messages\n", result.Error);
+        Assert.Equal("Cannot write to standard output: No space left on device.\nProcessed a total of 0 messages\n", result.Error);
         var committed = (await cluster.Admin.ListConsumerGroupOffsetsAsync("disk-full")).EnsureSuccess();
         Assert.Equal(0, committed.Values.Sum(static offset => offset?.Offset ?? 0));
     }

@@ -41,7 +41,7 @@ public sealed class ClusterToolsTests(ToolsCluster cluster)
     }
 
     [Theory]
-    [InlineData("cluster", "", "What to do is missing: cluster-id, list-endpoints, unregister, start, status, stop, kill, delete.")]
+    [InlineData("cluster", "", "Specify a command: cluster-id, list-endpoints, unregister, start, status, stop, kill, delete.")]
     [InlineData("cluster", "cluster-id --config a --command-config b", "are the same flag")]
     [InlineData("cluster", "list-endpoints --bootstrap-controller 127.0.0.1:1", "--bootstrap-server and --bootstrap-controller cannot be used together")]
     [InlineData("metadata-quorum", "add-controller", "You must supply the configuration file of the controller you are adding when using add-controller")]
@@ -51,7 +51,7 @@ public sealed class ClusterToolsTests(ToolsCluster cluster)
     [InlineData("metadata-quorum", "remove-controller -i 2 -d x", "Failed to parse --controller-directory-id: 'x'")]
     [InlineData("log-dirs", "", "--describe")]
     [InlineData("log-dirs", "--describe --broker-list one", "which is not the id of a broker")]
-    [InlineData("metadata-quorum", "", "What to do is missing: describe, add-controller or remove-controller.")]
+    [InlineData("metadata-quorum", "", "Specify a command: describe, add-controller or remove-controller.")]
     [InlineData("metadata-quorum", "describe", "One of --status or --replication must be specified")]
     [InlineData("metadata-quorum", "describe --status --replication", "Only one of --status or --replication")]
     [InlineData("metadata-quorum", "describe --status --human-readable", "--human-readable is only supported along with --replication")]

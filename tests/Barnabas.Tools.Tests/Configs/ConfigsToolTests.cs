@@ -86,7 +86,7 @@ public sealed class ConfigsToolTests(ToolsCluster cluster)
     }
 
     [Theory]
-    [InlineData("--describe", "What is meant is missing")]
+    [InlineData("--describe", "The entity is missing")]
     [InlineData("--describe --topic a --broker 1", "Only users and clients can be named together.")]
     [InlineData("--describe --entity-type topics --topic a", "--entity-type cannot be used with --topic.")]
     [InlineData("--describe --entity-type tables", "--entity-type is 'tables'")]
@@ -97,7 +97,7 @@ public sealed class ConfigsToolTests(ToolsCluster cluster)
     [InlineData("--alter --entity-type topics --add-config a=b", "--entity-name is needed for topics")]
     [InlineData("--alter --topic a --add-config a", "Part 1 of --add-config is not key=value")]
     [InlineData("--alter --topic a --add-config a/b=1", "'a/b' is not the name of a configuration")]
-    [InlineData("--alter --user u --add-config retention.ms=1", "retention.ms cannot be set here; known are producer_byte_rate")]
+    [InlineData("--alter --user u --add-config retention.ms=1", "retention.ms cannot be set here; use one of producer_byte_rate")]
     [InlineData("--alter --user u --add-config producer_byte_rate=fast", "Cannot parse quota configuration value for producer_byte_rate: fast")]
     [InlineData("--alter --user u --add-config SCRAM-SHA-256=[iterations=1,password=p]", "Iterations 1 is less than the minimum 4096")]
     [InlineData("--alter --topic orders --add-config retention.ms=long", "retention.ms")]

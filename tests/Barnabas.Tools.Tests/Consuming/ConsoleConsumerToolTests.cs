@@ -109,7 +109,7 @@ public sealed class ConsoleConsumerToolTests(ToolsCluster cluster)
     [Theory]
     [InlineData("", "Exactly one of --topic, --include is needed.")]
     [InlineData("--topic t --offset 3", "--partition is missing")]
-    [InlineData("--topic t --partition 0 --offset soon", "--offset is 'soon'; it is earliest, latest, or a number that is not negative.")]
+    [InlineData("--topic t --partition 0 --offset soon", "--offset is 'soon'; it is earliest, latest, or a non-negative number.")]
     [InlineData("--topic t --partition 0 --group g", "--group cannot be used with --partition")]
     [InlineData("--topic t --from-beginning --command-property auto.offset.reset=latest", "--from-beginning cannot be used with auto.offset.reset=latest")]
     [InlineData("--topic t --group a --command-property group.id=b", "do not match: 'a', 'b'")]

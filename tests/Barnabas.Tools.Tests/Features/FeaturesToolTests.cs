@@ -35,7 +35,7 @@ public sealed class FeaturesToolTests(ToolsCluster cluster)
     }
 
     [Theory]
-    [InlineData("", "What to do is missing: describe, upgrade")]
+    [InlineData("", "Specify a command: describe, upgrade")]
     [InlineData("upgrade --feature group.version", "Can't parse feature=level string group.version: equals sign not found.")]
     [InlineData("upgrade --feature group.version=x", "unable to parse x as a short")]
     [InlineData("upgrade --feature a=1 --feature a=2", "Feature a was specified more than once.")]

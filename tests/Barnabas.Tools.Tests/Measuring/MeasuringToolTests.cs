@@ -113,7 +113,7 @@ public sealed partial class MeasuringToolTests(ToolsCluster cluster)
     [InlineData("consumer-perf-test", "--topic t --num-records 1 --date-format yyyy-ww", "'w' cannot be written here")]
     [InlineData("e2e-latency", "--topic t --num-records 1 --producer-acks 0 --record-size 1", "use 1 or all")]
     [InlineData("e2e-latency", "--topic t --num-records 0 --producer-acks 1 --record-size 1", "--num-records should be greater than zero")]
-    [InlineData("e2e-latency", "a b", "There are 2 arguments without a flag; 5 or 6 are taken")]
+    [InlineData("e2e-latency", "a b", "There are 2 arguments without a flag; expected 5 or 6")]
     public async Task A_wrong_flag_gets_a_sentence_and_exit_code_1(string tool, string arguments, string sentence)
     {
         var result = (await OurTool.RunAsync(tool, $"--bootstrap-server {cluster.BootstrapServers} {arguments}")).Failed();

@@ -96,7 +96,7 @@ public sealed class StorageToolTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "What to do is missing: info, format")]
+    [InlineData("", "Specify a command: info, format")]
     [InlineData("info", "--config is missing")]
     [InlineData("info -c /nowhere/server.properties", "/nowhere/server.properties cannot be used")]
     [InlineData("format -c {config}", "--cluster-id is missing")]

@@ -62,8 +62,8 @@ public sealed class TransactionsToolTests
     }
 
     [Theory]
-    [InlineData("", "What to do is missing: list, describe,")]
-    [InlineData("find-hanging", "give --topic or --broker-id")]
+    [InlineData("", "Specify a command: list, describe,")]
+    [InlineData("find-hanging", "Specify where to search")]
     [InlineData("find-hanging --broker-id 1 --partition 0", "--partition needs --topic")]
     [InlineData("abort --topic t --partition 0", "Exactly one of --start-offset, --producer-id")]
     [InlineData("abort --topic t --partition 0 --producer-id 1 --producer-epoch 0", "--coordinator-epoch is missing")]

@@ -27,5 +27,5 @@ internal sealed class DefaultAnswers
     /// <summary>Returns the response, or null if the client expects none.</summary>
     public Task<IResponse?> AnswerAsync(FakeRequest request) => _answers.TryGetValue(request.Key, out var answer)
         ? answer(request)
-        : throw new NotSupportedException($"A fake broker has no answer of its own to {request.Key}: the test has to say what it is.");
+        : throw new NotSupportedException($"A fake broker has no default response to {request.Key}: the test must script one.");
 }
