@@ -11,9 +11,9 @@ using Barnabas.Protocol.MetadataRecords;
 namespace Barnabas.Metadata.Control;
 
 /// <summary>
-/// The active controller as a state machine. Each request method decides on records and a reply but changes nothing; only <see cref="Replay"/>
-/// changes metadata. The surrounding loop appends the records, replays them, and sends the reply once they are committed. Owned by one loop; the
-/// images that it hands out are immutable.
+/// The active controller as a state machine. Each request method decides on records and a reply but changes nothing; only <see cref="Replay"/> changes
+/// metadata. The surrounding loop appends the records, replays them, and sends the reply once they are committed. Owned by one loop; the images that it returns
+/// are immutable.
 /// </summary>
 public sealed class Controller
 {
@@ -71,7 +71,7 @@ public sealed class Controller
     public MetadataChange? Replay(IReadOnlyList<VersionedRecord> records, long baseOffset, int epoch, long timestamp) =>
         _replay.Replay(records, baseOffset, epoch, timestamp);
 
-    /// <summary>Replaces the state: with an earlier one if replayed records could not be committed, or with that of a snapshot.</summary>
+    /// <summary>Replaces the state: with an earlier one if replayed records could not be committed, or with a snapshot's.</summary>
     public void Reset(MetadataImage image)
     {
         _replay.Reset(image);
@@ -176,7 +176,7 @@ public sealed class Controller
     /// <summary>Call this periodically. The reply says whether a broker was fenced; if so, call again.</summary>
     public ControllerResult<bool> FenceStaleBroker(ControllerContext context) => _heartbeats.FenceStaleBroker(Image, context);
 
-    /// <summary>Fences a broker, registered in that epoch, whose process has ended.</summary>
+    /// <summary>Fences the broker registered with that epoch, because its process has exited.</summary>
     public ControllerResult<bool> FenceEndedBroker(int brokerId, long epoch) => _heartbeats.FenceEndedBroker(Image, brokerId, epoch);
 
     public ControllerResult<AllocateProducerIdsResponse> AllocateProducerIds(AllocateProducerIdsRequest request) =>
@@ -206,8 +206,8 @@ public sealed class Controller
     }
 
     /// <summary>
-    /// Called after <see cref="Activate"/>. If the last active controller is also a broker, it has probably been silent for the whole election, which counts towards
-    /// its session.
+    /// Called after <see cref="Activate"/>. If the previous active controller is also a broker, it has probably been silent for the whole election, which
+    /// counts towards its session.
     /// </summary>
     internal void Succeed(int predecessor) => _sessions.Shorten(predecessor);
 

@@ -5,6 +5,6 @@ namespace Barnabas.Metadata.Control;
 /// </summary>
 public readonly record struct ControllerContext(long NowMs, long NextOffset)
 {
-    /// <summary>The time for sessions and intervals, which a step of the wall clock, <see cref="NowMs"/>, must not affect.</summary>
+    /// <summary>The time for sessions and intervals, which must not be affected by a jump of the wall clock, <see cref="NowMs"/>.</summary>
     internal long MonotonicMs { get; init; } = NowMs;
 }

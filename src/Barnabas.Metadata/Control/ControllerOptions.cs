@@ -10,8 +10,8 @@ public sealed record ControllerOptions
     public required string ClusterId { get; init; }
 
     /// <summary>
-    /// Whether this process also runs a broker with the same node id (process.roles=broker,controller). The broker's earlier incarnation then ended
-    /// with the earlier process, so a new registration need not wait for a session to time out.
+    /// Whether this process also runs a broker with the same node id (process.roles=broker,controller). The broker's earlier incarnation then stopped with the
+    /// earlier process, so a new registration need not wait for a session to time out.
     /// </summary>
     public bool IsCombined { get; init; }
 
@@ -24,7 +24,7 @@ public sealed record ControllerOptions
     /// <summary>default.replication.factor</summary>
     public short DefaultReplicationFactor { get; init; } = 1;
 
-    /// <summary>The most replicas that a partition may have, however many brokers there are.</summary>
+    /// <summary>The maximum number of replicas per partition, regardless of the number of brokers.</summary>
     public short MaxReplicationFactor { get; init; } = short.MaxValue;
 
     /// <summary>min.insync.replicas</summary>
@@ -60,7 +60,7 @@ public sealed record ControllerOptions
     /// <summary>Whether ZooKeeper has a topic of this name that the image lacks, usually because it is being deleted.</summary>
     internal Func<string, bool> IsNameTaken { get; init; } = static _ => false;
 
-    /// <summary>Whether a log directory of this node ignores case. The controller cannot know that of other nodes.</summary>
+    /// <summary>Whether a log directory of this node ignores case. The controller cannot know this about other nodes.</summary>
     internal bool IgnoresCase { get; init; }
 
     /// <summary>Whether Windows reserves the directory names of a topic. Applies only with <see cref="IgnoresCase"/>.</summary>

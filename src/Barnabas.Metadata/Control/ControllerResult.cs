@@ -8,6 +8,8 @@ namespace Barnabas.Metadata.Control;
 /// </summary>
 public sealed record ControllerResult<T>(IReadOnlyList<VersionedRecord> Records, T Reply)
 {
-    /// <summary>Whether all records must be in one batch. If not, the state is sound after each of them, and a long list can become several batches.</summary>
+    /// <summary>
+    /// Whether all records must be in one batch. If not, the state is consistent after each of them, and a long list can become several batches.
+    /// </summary>
     public bool IsAtomic { get; init; } = true;
 }

@@ -9,6 +9,6 @@ internal static class ControllerResults
 
     public static ControllerResult<T> Of<T>(IReadOnlyList<VersionedRecord> records, T reply) => new(records, reply);
 
-    /// <summary>A decision that may change any number of partitions, each for itself.</summary>
+    /// <summary>A decision that may change any number of partitions, each independently.</summary>
     public static ControllerResult<T> InBatches<T>(IReadOnlyList<VersionedRecord> records, T reply) => new(records, reply) { IsAtomic = false };
 }

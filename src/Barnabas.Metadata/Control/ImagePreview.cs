@@ -3,7 +3,7 @@ using Barnabas.Metadata.Records;
 
 namespace Barnabas.Metadata.Control;
 
-/// <summary>Shows what records will lead to before they are appended, for decisions in several steps. Stateless.</summary>
+/// <summary>Previews the image that records will produce before they are appended, for multi-step decisions. Stateless.</summary>
 internal static class ImagePreview
 {
     public static MetadataImage After(this MetadataImage image, IReadOnlyList<VersionedRecord> records)

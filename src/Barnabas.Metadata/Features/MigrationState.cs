@@ -1,18 +1,18 @@
 namespace Barnabas.Metadata.Features;
 
-/// <summary>Where a cluster is on its way from ZooKeeper to KRaft (KIP-866), with the numbers of Kafka's records and metrics.</summary>
+/// <summary>The state of a cluster's migration from ZooKeeper to KRaft (KIP-866), with the numbers of Kafka's records and metrics.</summary>
 internal enum MigrationState : sbyte
 {
     /// <summary>The cluster has always run on KRaft.</summary>
     None = 0,
 
-    /// <summary>The quorum decides, and keeps ZooKeeper up to date so that the cluster can go back.</summary>
+    /// <summary>The quorum is the controller, and keeps ZooKeeper up to date so that the cluster can roll back.</summary>
     DualWrite = 1,
 
     /// <summary>The quorum waits for the brokers. ZooKeeper still has the metadata.</summary>
     Waiting = 2,
 
-    /// <summary>The cluster has left ZooKeeper for good.</summary>
+    /// <summary>The cluster has left ZooKeeper permanently.</summary>
     Final = 3,
 
     /// <summary>The metadata was read from ZooKeeper. Never written to a metadata log.</summary>

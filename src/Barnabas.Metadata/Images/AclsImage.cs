@@ -9,7 +9,7 @@ public sealed record AclsImage(ImmutableDictionary<Guid, AccessControlEntryRecor
 {
     public static AclsImage Empty { get; } = new(ImmutableDictionary<Guid, AccessControlEntryRecord>.Empty);
 
-    /// <summary>The entries by resource. A delta hands on the index that it has kept up to date; without one it is built at first use.</summary>
+    /// <summary>The entries by resource. A delta passes on the index that it has kept up to date; without one it is built at first use.</summary>
     internal AclIndex Index
     {
         get => field ??= Entries.Values.Aggregate(AclIndex.Empty, static (index, acl) => index.With(acl));

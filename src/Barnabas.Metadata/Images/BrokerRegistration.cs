@@ -31,7 +31,7 @@ public sealed record BrokerRegistration(
 
             var usable = CordonedDirectories is { IsEmpty: false } cordoned ? Directories.RemoveRange(cordoned) : Directories;
 
-            // A broker of Apache Kafka with a failed disk creates a log only if it is unassigned: one that is "migrating" might be on that disk.
+            // An Apache Kafka broker with a failed disk creates a log only if it is unassigned: one that is "migrating" might be on that disk.
             return usable.Length == 1 ? usable[0] : KafkaUuid.UnassignedDirectory;
         }
     }
@@ -40,8 +40,8 @@ public sealed record BrokerRegistration(
     public bool TakesNewReplicas => Directories.IsEmpty || CordonedDirectories is not { } cordoned || Directories.Any(directory => !cordoned.Contains(directory));
 
     /// <summary>
-    /// Whether a replica in this directory can be served. Before the first report of its place it counts as online, and so does every directory of a broker that
-    /// registered without naming any.
+    /// Whether a replica in this directory can be served. Until its directory is first reported it counts as online, and so does every directory of a broker
+    /// that registered without naming any.
     /// </summary>
     public bool IsOnline(Guid directory) =>
         directory == KafkaUuid.UnassignedDirectory || directory == KafkaUuid.MigratingDirectory

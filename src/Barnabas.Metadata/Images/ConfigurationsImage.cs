@@ -14,7 +14,7 @@ public sealed record ConfigurationsImage(ImmutableDictionary<ConfigResource, Imm
 
     public ImmutableSortedDictionary<string, string> OfTopic(string topic) => Of(ConfigResource.Topic(topic));
 
-    /// <summary>Returns the resource that a request means. Earlier releases stored names that a request can only give in their shortened form.</summary>
+    /// <summary>Returns the resource that a request refers to. Earlier releases stored names that a request can only give in their shortened form.</summary>
     internal ConfigResource Resolve(ConfigResourceType type, string name) =>
         new(type, StringLimit.Resolve(name, Resources.Keys.Where(resource => resource.Type == type).Select(static resource => resource.Name)));
 }

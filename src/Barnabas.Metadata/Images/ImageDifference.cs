@@ -4,7 +4,7 @@ using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
-/// <summary>Compares two images that no common log connects. Parts that they share are skipped, and the order of results is fixed. Stateless.</summary>
+/// <summary>Compares two images that do not come from the same log. Parts that they share are skipped, and the order of results is fixed. Stateless.</summary>
 internal static class ImageDifference
 {
     /// <summary>Returns the step from one image to another. Its delta has brokers, topics, configurations and quotas; subscribers read the rest from the image.</summary>

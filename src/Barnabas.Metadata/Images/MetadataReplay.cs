@@ -4,8 +4,8 @@ using Barnabas.Protocol.MetadataRecords;
 namespace Barnabas.Metadata.Images;
 
 /// <summary>
-/// Carries an image along the metadata log, batch by batch. Records between BeginTransaction and EndTransaction (KIP-868) take effect
-/// together at the end; AbortTransaction drops them. Owned by one loop; the images are immutable.
+/// Advances an image through the metadata log, batch by batch. Records between BeginTransaction and EndTransaction (KIP-868) take effect together at the end;
+/// AbortTransaction drops them. Owned by one loop; the images are immutable.
 /// </summary>
 public sealed class MetadataReplay
 {
@@ -29,8 +29,7 @@ public sealed class MetadataReplay
     }
 
     /// <summary>
-    /// Starts over from the state of another replay. Of an open transaction only the fact that it is open is taken over, because whoever goes on from here has to
-    /// abort it.
+    /// Starts over from the state of another replay. If a transaction is open, only that fact is copied, because the new owner has to abort it.
     /// </summary>
     public void Reset(MetadataReplay other)
     {

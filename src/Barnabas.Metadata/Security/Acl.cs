@@ -3,10 +3,10 @@ namespace Barnabas.Metadata.Security;
 /// <summary>The names and numbers that have a meaning in ACLs and their filters. Stateless.</summary>
 internal static class Acl
 {
-    /// <summary>As a literal resource name it stands for every resource of the type, as a host for every address.</summary>
+    /// <summary>As a literal resource name it matches every resource of the type, and as a host it matches every address.</summary>
     public const string Wildcard = "*";
 
-    /// <summary>Stands for every principal, also those of other types.</summary>
+    /// <summary>Matches every principal, including those of other types.</summary>
     public const string Everybody = "User:*";
 
     /// <summary>The name of the only resource of type <see cref="ResourceType.Cluster"/>.</summary>

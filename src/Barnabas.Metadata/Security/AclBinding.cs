@@ -4,7 +4,7 @@ using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Security;
 
-/// <summary>An ACL without its id: allows or denies a principal on a host an operation on the resources that match a pattern. Immutable.</summary>
+/// <summary>An ACL without its id: allows or denies an operation, for a principal and host, on the resources that match a pattern. Immutable.</summary>
 internal readonly record struct AclBinding(ResourceType Type, string Name, sbyte PatternType, string Principal, string Host, sbyte Operation, sbyte Permission)
 {
     /// <summary>Why the ACL cannot be created; null if it can.</summary>

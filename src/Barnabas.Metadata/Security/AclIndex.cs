@@ -3,10 +3,10 @@ using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Security;
 
-/// <summary>The ACLs of an image, arranged for look-ups. Immutable; each change shares the rest with the index before it.</summary>
+/// <summary>The ACLs of an image, arranged for lookups. Immutable; each change shares the rest with the index before it.</summary>
 internal sealed class AclIndex
 {
-    /// <summary>By the number of the resource type.</summary>
+    /// <summary>Indexed by resource type number.</summary>
     private readonly ImmutableArray<AclTree> _trees;
 
     private readonly ImmutableDictionary<string, ImmutableHashSet<AccessControlEntryRecord>> _topicWrites;
@@ -51,7 +51,7 @@ internal sealed class AclIndex
         var type = (ResourceType)acl.ResourceType;
         if (!Enum.IsDefined(type))
         {
-            // A newer controller wrote it, about resources that this node does not have.
+            // A newer controller wrote this ACL for a resource type that this node does not know.
             return this;
         }
 

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Barnabas.Metadata.Security;
 
 /// <summary>
-/// The ACLs of one resource type in a radix tree of their names. One walk along a name passes every prefix that applies to it, so a look-up costs as much as the
-/// name is long, however many ACLs there are. Immutable; a change copies only the path to its node.
+/// The ACLs of one resource type in a radix tree of their names. One walk along a name passes every prefix that applies to it, so the cost of a lookup depends
+/// only on the length of the name, however many ACLs there are. Immutable; a change copies only the path to its node.
 /// </summary>
 /// <param name="Name">The name of this node, with which all names below it begin.</param>
 internal sealed record AclTree(string Name)
@@ -20,7 +20,7 @@ internal sealed record AclTree(string Name)
 
     private ImmutableArray<AclTree> Children { get; init; } = [];
 
-    /// <summary>Returns the child whose name is a prefix of <paramref name="name"/>, as that of this node must be.</summary>
+    /// <summary>Returns the child whose name is a prefix of <paramref name="name"/>, which must start with this node's name.</summary>
     public AclTree? Towards(string name) =>
         name.Length > Name.Length && Keys.IndexOf(name[Name.Length]) is >= 0 and int index && name.StartsWith(Children[index].Name, StringComparison.Ordinal)
             ? Children[index]
@@ -58,7 +58,7 @@ internal sealed record AclTree(string Name)
         return node;
     }
 
-    /// <summary>Creates a leaf, or a fork where the name parts from that of an existing child.</summary>
+    /// <summary>Creates a leaf, or a fork where the name diverges from that of an existing child.</summary>
     private AclTree NewChildTowards(string name) => Keys.IndexOf(name[Name.Length]) is >= 0 and int index
         ? new AclTree(name[..name.AsSpan().CommonPrefixLength(Children[index].Name)]).WithChild(Children[index])
         : new(name);

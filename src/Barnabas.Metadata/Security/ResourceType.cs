@@ -1,6 +1,6 @@
 namespace Barnabas.Metadata.Security;
 
-/// <summary>What an ACL is about, with its number in the protocol.</summary>
+/// <summary>The type of resource that an ACL applies to, numbered as in the protocol.</summary>
 internal enum ResourceType : sbyte
 {
     Topic = 2,

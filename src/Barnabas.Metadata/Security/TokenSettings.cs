@@ -6,7 +6,7 @@ using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Security;
 
-/// <summary>How delegation tokens are signed, and how long they live. Not a record, whose text would show the secret. Thread-safe.</summary>
+/// <summary>How delegation tokens are signed, and how long they live. Not a record, because its ToString would reveal the secret. Thread-safe.</summary>
 /// <param name="secret">delegation.token.secret.key; without it there are no tokens.</param>
 /// <param name="expiryMs">delegation.token.expiry.time.ms</param>
 /// <param name="maxLifetimeMs">delegation.token.max.lifetime.ms</param>
@@ -14,7 +14,7 @@ internal sealed class TokenSettings(string? secret, long expiryMs, long maxLifet
 {
     private readonly byte[] _key = Encoding.UTF8.GetBytes(secret ?? "");
 
-    /// <summary>Clients name a token by its HMAC, and the search for it must not sign every token again.</summary>
+    /// <summary>Clients identify a token by its HMAC, so the HMACs are cached to avoid signing every token on each lookup.</summary>
     private readonly ConditionalWeakTable<DelegationTokenRecord, byte[]> _hmacs = [];
 
     public bool IsEnabled => _key.Length > 0;

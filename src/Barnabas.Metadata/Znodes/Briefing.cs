@@ -4,10 +4,9 @@ using Barnabas.Metadata.Znodes.Formats;
 
 namespace Barnabas.Metadata.Znodes;
 
-/// <summary>What a controller wants the brokers in ZooKeeper mode to know. Immutable.</summary>
-/// <param name="Controller">The controller.</param>
-/// <param name="ControllerEpoch">Its epoch in ZooKeeper.</param>
-/// <param name="Image">Brokers and partitions.</param>
+/// <summary>
+/// The state that a controller sends to brokers in ZooKeeper mode: its identity, its ZooKeeper epoch, and the brokers and partitions. Immutable.
+/// </summary>
 internal sealed record Briefing(ControllerClaim Controller, int ControllerEpoch, MetadataImage Image)
 {
     /// <summary>The topics that are marked for deletion, by name.</summary>

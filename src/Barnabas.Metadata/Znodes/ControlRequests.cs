@@ -5,26 +5,28 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Znodes;
 
-/// <summary>The UpdateMetadata, StopReplica and LeaderAndIsr requests that take a broker from one briefing to the next. Immutable.</summary>
-/// <param name="broker">The broker.</param>
-/// <param name="told">What it has acknowledged; null if nothing from this controller.</param>
-/// <param name="next">What it is to know.</param>
-/// <param name="listenerName">By which brokers reach each other.</param>
+/// <summary>
+/// The UpdateMetadata, StopReplica and LeaderAndIsr requests that take a broker from one <see cref="MetadataUpdate"/> to the next. Immutable.
+/// </summary>
+/// <param name="broker">The broker that receives the requests.</param>
+/// <param name="told">The last update that it acknowledged; null if it has none from this controller.</param>
+/// <param name="next">The update to send.</param>
+/// <param name="listenerName">The inter-broker listener.</param>
 internal sealed class ControlRequests(BrokerRegistration broker, Briefing? told, Briefing next, string listenerName)
 {
-    /// <summary>Stands for the leader, and for its epoch, of a partition that is being deleted.</summary>
+    /// <summary>The leader and leader epoch of a partition that is being deleted.</summary>
     private const int DuringDeletion = -2;
     private const sbyte Unspecified = 0, Incremental = 1, Full = 2;
 
     private readonly TopicsImage _before = told?.Image.Topics ?? TopicsImage.Empty;
     private readonly bool _haveBrokersChanged = !ImageDifference.HaveSameBrokers(told?.Image.Cluster, next.Image.Cluster);
 
-    /// <summary>A KRaft controller does not remember deleted topics. Instead, its first requests say that they name everything.</summary>
+    /// <summary>A KRaft controller does not remember deleted topics. Instead, its first requests are marked as full.</summary>
     private sbyte Extent => !next.Controller.IsOfQuorum ? Unspecified : told is null ? Full : Incremental;
 
     /// <summary>
-    /// Returns the requests in the order in which to send them. Deletions come first, because a name may be in use again. Apache Kafka's followers look up their
-    /// leaders in what UpdateMetadata has told them.
+    /// Returns the requests in the order in which to send them. Deletions come first, because a name may be in use again. Apache Kafka's followers look up
+    /// their leaders in the metadata from UpdateMetadata.
     /// </summary>
     public List<IRequest> Create()
     {
@@ -35,7 +37,7 @@ internal sealed class ControlRequests(BrokerRegistration broker, Briefing? told,
         Entry[] stopped = [.. deleted.SelectMany(AsDeleted).Where(IsHosted), .. changed.Where(HasMovedAway)];
         Entry[] hosted = [.. changed.Where(entry => IsHosted(entry) && NeedsRole(entry))];
 
-        // A broker that is shutting down only has to stop leading. If it caught up again, its leaders would wait for it until its session ends.
+        // A broker that is shutting down only has to stop leading. If it caught up again, its leaders would wait for it until its session expires.
         bool isLeaving = !next.Controller.IsOfQuorum && next.Image.Cluster.Broker(broker.Id) is { InControlledShutdown: true };
         Entry[] roles = isLeaving ? Array.FindAll(hosted, entry => entry.Old?.Leader == broker.Id) : hosted;
 
@@ -87,7 +89,7 @@ internal sealed class ControlRequests(BrokerRegistration broker, Briefing? told,
 
     private bool NeedsRole(Entry entry) => next.Controller.IsOfQuorum || !WasHosted(entry) || entry.Old!.LeaderEpoch != entry.New.LeaderEpoch;
 
-    /// <summary>Somebody may have edited the assignment by hand, so a replica is deleted only if another one leads without it.</summary>
+    /// <summary>An operator may have edited the assignment by hand, so a replica is deleted only if another one leads without it.</summary>
     private bool HasMovedAway(Entry entry) => WasHosted(entry) && !IsHosted(entry) && entry.New.Leader >= 0 && !entry.New.Isr.Contains(broker.Id);
 
     private UpdateMetadataRequest UpdateMetadata(IEnumerable<Entry> entries) => new()

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Barnabas.Metadata.Znodes;
 
-/// <summary>Where Kafka keeps what in ZooKeeper, below the cluster's root. Stateless.</summary>
+/// <summary>Kafka's ZooKeeper paths, relative to the cluster's root. Stateless.</summary>
 internal static class KafkaPaths
 {
     public const string Root = "/";
@@ -30,7 +30,7 @@ internal static class KafkaPaths
 
     private const string IsrChanges = "/isr_change_notification";
 
-    /// <summary>What every cluster has from its first start on.</summary>
+    /// <summary>The znodes that every cluster has from its first start.</summary>
     public static ImmutableArray<string> Permanent { get; } =
     [
         Brokers, Topics, BrokerSequence, Deletions, ProducerIds, DirectoryEvents, IsrChanges, ConfigChanges,
@@ -58,14 +58,14 @@ internal static class KafkaPaths
 
     public static string[] Split(string path) => path.Split('/', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Whether ZooKeeper accepts a text as the name of a znode.</summary>
+    /// <summary>Whether ZooKeeper accepts a string as the name of a znode.</summary>
     public static bool IsName(string name) =>
         name is not ("" or "." or "..") && !name.Any(static c => c is '/' or (>= '\ud800' and <= '\uf8ff') or >= '\ufff0' || char.IsControl(c));
 
     /// <summary>Whether a znode may hold credentials, so that <c>zookeeper.set.acl</c> hides it from others.</summary>
     public static bool IsSecret(string path) => Split(path) is ["config", "users" or "brokers", ..] or ["delegation_token", "tokens", ..];
 
-    /// <summary>What a broker has to know of a znode. Other applications, and other clusters, may have znodes under the same root.</summary>
+    /// <summary>Whether a broker needs a znode's data and its children. Other applications, and other clusters, may have znodes under the same root.</summary>
     public static (bool Data, bool Children) InterestIn(string path) => Split(path) switch
     {
         ["brokers", "topics", _] or ["config", "users", _] => (true, true),

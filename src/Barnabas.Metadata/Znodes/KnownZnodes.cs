@@ -17,7 +17,7 @@ internal sealed class KnownZnodes
     /// <summary>The names of a znode's children, sorted.</summary>
     public IReadOnlyCollection<string> Children(string path) => _children.GetValueOrDefault(path) ?? (IReadOnlyCollection<string>)[];
 
-    /// <summary>The paths of a znode and of all below it, children before their parents. Empty if it does not exist.</summary>
+    /// <summary>The paths of a znode and of its descendants, children before their parents. Empty if it does not exist.</summary>
     public IEnumerable<string> Subtree(string path) =>
         _nodes.ContainsKey(path) ? Children(path).SelectMany(name => Subtree(KafkaPaths.Join(path, name))).Append(path) : [];
 
@@ -42,7 +42,7 @@ internal sealed class KnownZnodes
         }
     }
 
-    /// <summary>Removes a znode with all below it.</summary>
+    /// <summary>Removes a znode and its descendants.</summary>
     public void Remove(string path)
     {
         foreach (string gone in Subtree(path).ToArray())

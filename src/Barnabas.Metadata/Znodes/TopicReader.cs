@@ -9,8 +9,8 @@ using Barnabas.Protocol.MetadataRecords;
 namespace Barnabas.Metadata.Znodes;
 
 /// <summary>
-/// Reads the znodes of a topic together: replicas, states, settings and the mark for deletion. Where one of them is malformed or has been deleted by itself, its
-/// last content stands, because defaults could delete records or count every replica as in sync. Owned by its <see cref="ZnodeReader"/>.
+/// Reads the znodes of a topic together: replicas, states, settings and the deletion marker. If one of them is malformed or has been deleted on its own, its
+/// last content is kept, because defaults could delete records or count every replica as in sync. Owned by its <see cref="ZnodeReader"/>.
 /// </summary>
 internal sealed class TopicReader(KnownZnodes znodes, ZnodeFaults faults, bool deletesTopics)
 {
@@ -50,7 +50,7 @@ internal sealed class TopicReader(KnownZnodes znodes, ZnodeFaults faults, bool d
         : (topic.Id == Guid.Empty || topic.Id == old?.Id) && topic.Partitions.Length < old?.Partitions.Length ? throw new FormatException("A topic cannot lose partitions.")
         : topic;
 
-    /// <summary>A broker ignores an invalid setting, which is harmless unless the setting keeps records.</summary>
+    /// <summary>A broker ignores an invalid setting, which is harmless unless the setting controls retention.</summary>
     private static Dictionary<string, string> Checked(Dictionary<string, string> settings) => settings.FirstOrDefault(static setting => setting.Key switch
     {
         "retention.ms" or "retention.bytes" => !long.TryParse(setting.Value, CultureInfo.InvariantCulture, out _),
@@ -65,7 +65,7 @@ internal sealed class TopicReader(KnownZnodes znodes, ZnodeFaults faults, bool d
             : node.Data.Length == 0 ? old
             : faults.Try(path, () => Checked(image, old, TopicZnodes.ReadAssignment(name, node.Data))) ?? old;
 
-        // Apache Kafka's controller deletes a topic only after its reassignments, which could not end if the brokers stopped serving it.
+        // Apache Kafka's controller deletes a topic only after its reassignments, which could not complete if the brokers stopped serving it.
         bool isDeleting = topic is not null && deletesTopics && znodes[KafkaPaths.Deletion(name)] is not null
             && !topic.Partitions.Any(static partition => Reassignment.Of(partition).IsUnderWay);
         bool lacksId = topic?.Id == Guid.Empty;

@@ -2,14 +2,14 @@ using Barnabas.Metadata.Znodes.Formats;
 
 namespace Barnabas.Metadata.Znodes;
 
-/// <summary>The znodes that cannot be read at present, and why. Owned by a <see cref="ZnodeReader"/>.</summary>
+/// <summary>The znodes that currently cannot be read, and why. Owned by a <see cref="ZnodeReader"/>.</summary>
 internal sealed class ZnodeFaults
 {
     private readonly SortedDictionary<string, string> _reasons = new(StringComparer.Ordinal);
 
     public IEnumerable<string> Messages => _reasons.Select(static fault => $"{fault.Key} in ZooKeeper cannot be read: {fault.Value}");
 
-    /// <summary>Returns null, and notes why, if the znode is malformed.</summary>
+    /// <summary>Returns null, and records why, if the znode is malformed.</summary>
     public T? Try<T>(string path, Func<T> read)
         where T : class
     {

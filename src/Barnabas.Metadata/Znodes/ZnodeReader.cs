@@ -19,7 +19,7 @@ internal sealed class ZnodeReader(KnownZnodes znodes, IPasswordEncoder passwords
     private readonly Dictionary<string, Guid[]> _aclIds = new(StringComparer.Ordinal);
     private readonly ZnodeFaults _faults = new();
 
-    /// <summary>Has the brokers that are alive, and the topics that clients may use.</summary>
+    /// <summary>The live brokers, and the topics that clients may use.</summary>
     public MetadataImage Image { get; private set; } = MetadataImage.Empty with
     {
         Features = new(FeaturesImage.Empty.Levels.Add(FeatureName.MetadataVersion, MetadataVersion.LastWithZooKeeper.Level), (sbyte)MigrationState.ZooKeeper),
@@ -36,7 +36,7 @@ internal sealed class ZnodeReader(KnownZnodes znodes, IPasswordEncoder passwords
     /// <summary>How far a KRaft quorum has copied its log to ZooKeeper: -1 if not at all yet, null if no migration has begun.</summary>
     public long? MigratedOffset { get; private set; }
 
-    /// <summary>What cannot be read at present, and why.</summary>
+    /// <summary>The znodes that currently cannot be read, and why.</summary>
     public IEnumerable<string> Faults => _faults.Messages;
 
     /// <summary>Applies what has changed in the znodes since the last call.</summary>
@@ -48,7 +48,7 @@ internal sealed class ZnodeReader(KnownZnodes znodes, IPasswordEncoder passwords
             Apply(_faults.Try(path, () => Read(path, znodes[path]).ToList()) ?? []);
         }
 
-        // Topics that have gone come first, so that their ids are free.
+        // Deleted topics come first, so that their ids are free.
         foreach (var topic in changed.GroupBy(TopicReader.TopicOf).Where(static paths => paths.Key is not null).OrderBy(paths => znodes[KafkaPaths.Topic(paths.Key!)] is not null))
         {
             Apply(Topics.Read(Image, topic.Key!, topic));

@@ -5,20 +5,20 @@ using Barnabas.Metadata.Znodes.Formats;
 namespace Barnabas.Metadata.Znodes;
 
 /// <summary>
-/// Says which znodes have to change to get from one image to another. ZooKeeper limits the size of a transaction, so the changes come in an order in which a
-/// controller can go on from any point. Immutable.
+/// Determines which znodes have to change to get from one image to another. ZooKeeper limits the size of a transaction, so the changes come in an order in
+/// which a controller can resume from any point. Immutable.
 /// </summary>
 /// <param name="nodeId">The node that writes.</param>
-/// <param name="controllerEpoch">The current one.</param>
+/// <param name="controllerEpoch">The current controller epoch.</param>
 internal sealed class ZnodeWriter(int nodeId, int controllerEpoch)
 {
     /// <summary>Whether a removed topic is only marked, and keeps its znodes until all brokers have deleted their replicas.</summary>
     public bool MarksDeletions { get; init; }
 
-    /// <summary>Whether partitions get their states from somebody else, the controller.</summary>
+    /// <summary>Whether partition states are left for the controller to write.</summary>
     public bool OmitsStates { get; init; }
 
-    /// <summary>Removes the znodes of a topic; its mark last, so that the rest never looks like a topic again.</summary>
+    /// <summary>Removes the znodes of a topic; its deletion marker goes last, so that the rest never looks like a topic again.</summary>
     public static IEnumerable<ZnodeChange> Remove(string topic) => [new(KafkaPaths.Topic(topic), null), new(KafkaPaths.TopicConfig(topic), null), new(KafkaPaths.Deletion(topic), null)];
 
     public IEnumerable<ZnodeChange> All(MetadataImage before, MetadataImage after, IPasswordEncoder passwords) =>
@@ -83,7 +83,7 @@ internal sealed class ZnodeWriter(int nodeId, int controllerEpoch)
         ];
         if (changed.Any(static partition => !ImageDifference.HaveSameReplicas(partition.Old, partition.New)))
         {
-            // A replica is assigned before it is in a state, and leaves the state before it leaves the assignment.
+            // A replica is added to the assignment before it appears in the partition state, and is removed from the state before the assignment.
             bool grows = changed.Any(static partition => partition.New.Replicas.Except(partition.Old?.Replicas ?? []).Any());
             changes.Insert(grows ? 0 : changes.Count, new(KafkaPaths.Topic(topic.Name), TopicZnodes.WriteAssignment(topic)));
         }

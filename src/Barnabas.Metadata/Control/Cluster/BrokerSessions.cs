@@ -1,7 +1,8 @@
 namespace Barnabas.Metadata.Control.Cluster;
 
 /// <summary>
-/// Tracks when each broker was last heard from. Not replicated: a new controller gives every broker that is not fenced a fresh session. Owned by the controller's loop.
+/// Tracks when each broker last sent a heartbeat. Not replicated: a new controller gives every broker that is not fenced a fresh session. Owned by the
+/// controller's loop.
 /// </summary>
 internal sealed class BrokerSessions(long timeoutMs)
 {
@@ -38,7 +39,7 @@ internal sealed class BrokerSessions(long timeoutMs)
 
     public bool IsValid(int brokerId, long nowMs) => _sessions.TryGetValue(brokerId, out Session session) && nowMs - session.LastContactMs < timeoutMs;
 
-    /// <summary>When the next session ends unless its broker is heard from; null if none is valid.</summary>
+    /// <summary>When the next session expires unless its broker sends a heartbeat; null if no session is valid.</summary>
     public long? NextEndMs(long nowMs) => _sessions.Values.Select(session => (long?)session.LastContactMs + timeoutMs).Where(end => end > nowMs).Min();
 
     /// <summary>How far the broker has reported reading the metadata log, or -1 if it has not reported yet.</summary>

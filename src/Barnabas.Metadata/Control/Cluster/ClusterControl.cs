@@ -149,8 +149,8 @@ internal sealed class ClusterControl(ControllerOptions options, BrokerSessions s
     }
 
     /// <summary>
-    /// Whether the earlier process of a broker has certainly ended, so that this one need not wait for the end of its session: it was this process, it has announced its end,
-    /// or its clean shutdown has left its epoch on the disk, as that of the last broker of a stopped cluster does.
+    /// Whether a broker's previous incarnation has certainly exited, so that the new one need not wait for its session to expire. That is so if it ran in this
+    /// process, announced its shutdown, or left its epoch on disk in a clean shutdown, as the last broker of a stopped cluster does.
     /// </summary>
     private bool HasEnded(BrokerRegistration earlier, BrokerRegistrationRequest request) =>
         (options.IsCombined && request.BrokerId == options.NodeId) || earlier.InControlledShutdown || request.PreviousBrokerEpoch == earlier.Epoch;

@@ -63,7 +63,7 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
         AddCordonedDirectories(image, broker, request, records);
         if (next == BrokerState.ShutdownNow)
         {
-            // It is about to end, and its successor need not wait for the end of a session.
+            // The broker is about to exit, and its next incarnation need not wait for the session to expire.
             sessions.Remove(broker.Id);
         }
         else
@@ -95,7 +95,7 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
         return ControllerResults.Reply(false);
     }
 
-    /// <summary>Fences a broker whose process has ended. Its successor need not wait for the end of the session.</summary>
+    /// <summary>Fences a broker whose process has exited. Its next incarnation need not wait for the session to expire.</summary>
     public ControllerResult<bool> FenceEndedBroker(MetadataImage image, int brokerId, long epoch)
     {
         var records = new List<VersionedRecord>();
@@ -128,8 +128,8 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
     }
 
     /// <summary>
-    /// Takes the directories that have failed since the last heartbeat out of the registration (KIP-858). They come back when the broker registers again. A broker
-    /// without any stops by itself.
+    /// Removes the directories that have failed since the last heartbeat from the registration (KIP-858). They come back when the broker registers again. A
+    /// broker with no directories left stops by itself.
     /// </summary>
     private void RemoveFailedDirectories(MetadataImage image, BrokerRegistration broker, BrokerHeartbeatRequest request, List<VersionedRecord> records)
     {

@@ -34,7 +34,7 @@ internal static class ClientQuotaControl
         return ControllerResults.InBatches(request.ValidateOnly ? [] : records, response);
     }
 
-    /// <summary>If a type is given more than once, the last name counts.</summary>
+    /// <summary>If a type is given more than once, the last name wins.</summary>
     public static ClientQuotaEntity EntityOf(AlterClientQuotasRequest.EntryData entry) =>
         new(entry.Entity.GroupBy(static part => part.EntityType).Select(static type => KeyValuePair.Create(type.Key, type.Last().EntityName)));
 
@@ -45,7 +45,7 @@ internal static class ClientQuotaControl
         Entity = [.. entity.Parts.Select(static part => new AlterClientQuotasResponse.EntityData { EntityType = part.Key, EntityName = part.Value })],
     };
 
-    /// <summary>Whether the quotas of an entity, which may have none, are already as a change wants them.</summary>
+    /// <summary>Whether the quotas of an entity, which may have none, already match a change.</summary>
     public static bool IsApplied(IReadOnlyDictionary<string, double>? quotas, AlterClientQuotasRequest.OpData change) =>
         quotas is not null && quotas.TryGetValue(change.Key, out double value) ? !change.Remove && value == change.Value : change.Remove;
 

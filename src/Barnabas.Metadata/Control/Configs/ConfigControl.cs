@@ -145,7 +145,7 @@ internal sealed class ConfigControl(IConfigValidator validator)
         }
     }
 
-    /// <summary>The records that end eligibility go first, so that they are safe in batches of their own.</summary>
+    /// <summary>Builds the result. The records that clear ELRs go first, so that it is safe to split the records into several batches.</summary>
     private static ControllerResult<T> Conclude<T>(MetadataImage image, List<VersionedRecord> records, T response)
     {
         HashSet<ConfigResource> changed =
@@ -158,8 +158,8 @@ internal sealed class ConfigControl(IConfigValidator validator)
     }
 
     /// <summary>
-    /// With another min.insync.replicas, a leader may commit records that the eligible replicas lack. Partitions without an ISR commit nothing, and keep
-    /// theirs: a ClearElrRecord would leave them with nobody to elect.
+    /// After a change of min.insync.replicas, a leader may commit records that the eligible replicas lack. Partitions without an ISR commit nothing, and keep
+    /// their ELR: a ClearElrRecord would leave them with no electable replica.
     /// </summary>
     private static IEnumerable<VersionedRecord> EndEligibility(MetadataImage image, HashSet<ConfigResource> changed) =>
         from topic in image.Topics.ById.Values
@@ -204,7 +204,7 @@ internal sealed class ConfigControl(IConfigValidator validator)
         return list.Length == 0 ? ApiError.None : new ApiError(ErrorCode.InvalidRequest, $"Null value not supported for : {list}");
     }
 
-    /// <summary>Looks only at what is being set, so that a long string of an earlier release can be deleted and does not block other changes.</summary>
+    /// <summary>Checks only the values being set, so that a long string from an earlier release can be deleted and does not block other changes.</summary>
     private static ApiError RefuseLongStrings(List<VersionedRecord> changed)
     {
         foreach (ConfigRecord record in changed.Select(static record => (ConfigRecord)record.Message).Where(static record => record.Value is not null))

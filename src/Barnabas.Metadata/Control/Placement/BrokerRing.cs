@@ -1,7 +1,7 @@
 namespace Barnabas.Metadata.Control.Placement;
 
 /// <summary>
-/// Hands out brokers in turn. Each round covers every broker once and starts one broker further on than the last. Used by a single placement.
+/// Hands out brokers round-robin. Each round covers every broker once and starts one broker further on than the last. Used by a single placement.
 /// </summary>
 internal sealed class BrokerRing
 {

@@ -1,6 +1,6 @@
 namespace Barnabas.Metadata.Control.Placement;
 
-/// <summary>Hands out racks in turn, and brokers in turn within each rack. Used by a single placement.</summary>
+/// <summary>Hands out racks round-robin, and brokers round-robin within each rack. Used by a single placement.</summary>
 internal sealed class RackStripe
 {
     private readonly Random _random;
@@ -43,7 +43,7 @@ internal sealed class RackStripe
     /// <summary>The replicas of the next partition. There must be at least one unfenced broker, and as many brokers as replicas.</summary>
     public IReadOnlyList<int> Next(int replicationFactor)
     {
-        // After one partition for each broker the stripes would repeat. Shuffling gives the brokers new neighbours.
+        // After one partition for each broker the stripes would repeat. Shuffling gives the brokers new neighbors.
         if (_round == UnfencedCount && UnfencedCount > 1)
         {
             Shuffle();

@@ -53,7 +53,7 @@ internal sealed class AclControl(Random random)
             response.FilterResults.Add(new() { ErrorCode = error.Code, ErrorMessage = error.Message, MatchingAcls = matches.ConvertAll(Describe) });
         }
 
-        // If it takes several batches, every DENY outlasts the ALLOW that it restricts.
+        // If the deletion takes several batches, every DENY outlasts the ALLOW that it restricts.
         var ordered = deleted.Distinct().OrderBy(static acl => acl.PermissionType == Acl.Deny);
         return ControllerResults.InBatches([.. ordered.Select(static acl => new VersionedRecord(new RemoveAccessControlEntryRecord { Id = acl.Id }, 0))], response);
     }

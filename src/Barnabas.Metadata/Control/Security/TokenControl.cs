@@ -7,14 +7,10 @@ using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Control.Security;
 
-/// <summary>Decides on one request about a delegation token (KIP-48). Immutable.</summary>
-/// <param name="image">Has the tokens.</param>
-/// <param name="settings">Those of the active controller.</param>
-/// <param name="requester">The principal who asks.</param>
-/// <param name="nowMs">The time of the request.</param>
+/// <summary>Decides on one request about a delegation token (KIP-48). Immutable. <paramref name="settings"/> are the active controller's.</summary>
 internal sealed class TokenControl(MetadataImage image, TokenSettings settings, string requester, long nowMs)
 {
-    // Tokens need no right, and every node keeps them in memory, so one user must not be able to fill it.
+    // Creating a token needs no permission, and every node keeps tokens in memory, so one user must not be able to exhaust it.
     private const int MaxTokensPerRequester = 10_000;
     private const int MaxRenewers = 100;
     private const int MaxLengthOfPrincipals = 4096;
@@ -28,7 +24,7 @@ internal sealed class TokenControl(MetadataImage image, TokenSettings settings, 
     public static List<VersionedRecord> RemoveExpired(MetadataImage image, long nowMs) =>
         [.. image.DelegationTokens.Tokens.Values.Where(token => IsExpired(token, nowMs)).OrderBy(static token => token.TokenId, StringComparer.Ordinal).Select(Removal)];
 
-    /// <summary>The reply leaves the principals to the caller.</summary>
+    /// <summary>The caller fills in the reply's principals.</summary>
     public ControllerResult<CreateDelegationTokenResponse> Create(CreateDelegationTokenRequest request, string owner, string tokenId)
     {
         if (Availability != ErrorCode.None)
@@ -78,7 +74,7 @@ internal sealed class TokenControl(MetadataImage image, TokenSettings settings, 
 
     private static VersionedRecord Removal(DelegationTokenRecord token) => new(new RemoveDelegationTokenRecord { TokenId = token.TokenId }, 0);
 
-    /// <summary>A client that asks for no particular period gets the longest.</summary>
+    /// <summary>A client that asks for no particular period gets the maximum.</summary>
     private static long AtMost(long longestMs, long askedMs) => askedMs > 0 ? Math.Min(longestMs, askedMs) : longestMs;
 
     private bool IsExcessive(DelegationTokenRecord token) =>

@@ -7,7 +7,7 @@ namespace Barnabas.Metadata.Control.Topics;
 /// <param name="isReserved">Whether Windows reserves the directory names of a topic.</param>
 internal sealed class CaseInsensitiveNames(TopicsImage topics, Func<string, bool> isReserved)
 {
-    /// <summary>Includes the internal topics, because they are created on first use and nothing must be in their way then.</summary>
+    /// <summary>Includes the internal topics, because they are created on first use and no topic may collide with them then.</summary>
     private readonly HashSet<string> _taken = new(
         [TopicName.ClusterMetadata, TopicName.ConsumerOffsets, TopicName.TransactionState, TopicName.ShareGroupState, .. topics.ByName.Keys],
         StringComparer.OrdinalIgnoreCase);

@@ -76,7 +76,7 @@ internal sealed class DirectoryControl(PartitionRules rules, PartitionLeadership
             PartitionChange change = rules.Change(image, topic, index);
             change.Relocation = (brokerId, directory);
 
-            // A replica that counted as lost may lead again now that it is found.
+            // A replica that was considered lost may lead again now that it is found.
             bool isFound = image.Cluster.IsActive(brokerId) && image.Cluster.Broker(brokerId)!.IsOnline(directory);
             Func<int, bool> wasAcceptable = change.IsAcceptableLeader;
             change.IsAcceptableLeader = broker => (broker == brokerId && isFound) || wasAcceptable(broker);

@@ -6,7 +6,7 @@ internal enum Election
     /// <summary>Keep the leader if it is alive. Otherwise choose any live member of the ISR, or of the ELR if the ISR is empty.</summary>
     Online,
 
-    /// <summary>Like <see cref="Online"/>, but the first of the replicas takes over from any other if it may.</summary>
+    /// <summary>Like <see cref="Online"/>, but the preferred replica takes over from any other if it is eligible.</summary>
     Preferred,
 
     /// <summary>Like <see cref="Online"/>, but if that finds no leader, choose any live replica, even though records may be lost.</summary>

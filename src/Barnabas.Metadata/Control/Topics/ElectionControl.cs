@@ -6,12 +6,12 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Metadata.Control.Topics;
 
 /// <summary>
-/// Decides on elections that somebody asks for (KIP-460), and on those that come with time: leadership returns to the preferred replicas, and partitions without a
-/// leader get one if theirs may be unclean. The image is the state; the controller's loop owns the due times.
+/// Decides on requested elections (KIP-460) and on periodic ones, which return leadership to the preferred replicas and elect unclean leaders for leaderless
+/// partitions that allow it. The image is the state; the controller's loop owns the due times.
 /// </summary>
 internal sealed class ElectionControl(ControllerOptions options, PartitionRules rules)
 {
-    /// <summary>The most elections in one decision that nobody has asked for.</summary>
+    /// <summary>The maximum number of periodic elections in one decision.</summary>
     private const int MaxElections = 1000;
 
     private const sbyte Preferred = 0;
@@ -55,14 +55,14 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
         }),
     };
 
-    /// <summary>Starts the intervals anew, when this node becomes the active controller.</summary>
+    /// <summary>Restarts the intervals when this node becomes the active controller.</summary>
     public void Restart(long nowMs)
     {
         _nextBalanceMs = nowMs + options.LeaderImbalanceCheckIntervalMs;
         _nextUncleanMs = nowMs + options.UncleanElectionIntervalMs;
     }
 
-    /// <summary>Holds the elections that are due. The reply says whether there may be more.</summary>
+    /// <summary>Runs the elections that are due. The reply says whether there may be more.</summary>
     public ControllerResult<bool> ElectWhenDue(MetadataImage image, ControllerContext context)
     {
         if (options.AutoLeaderRebalance && context.MonotonicMs >= _nextBalanceMs)

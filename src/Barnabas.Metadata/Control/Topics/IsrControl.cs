@@ -87,7 +87,7 @@ internal sealed class IsrControl(PartitionRules rules)
             && asked.LeaderRecoveryState switch
             {
                 PartitionRegistration.Recovered => true,
-                // Until the leader has recovered, nobody can tell what the others should have.
+                // Until the leader has recovered, it is unknown what the followers should contain.
                 PartitionRegistration.Recovering => isr.Length == 1 && partition.LeaderRecoveryState == PartitionRegistration.Recovering,
                 _ => false,
             };
@@ -131,7 +131,7 @@ internal sealed class IsrControl(PartitionRules rules)
             partition = partition.Merge((PartitionChangeRecord)record.Message);
         }
 
-        // The new ISR can complete a reassignment that takes the leader's replica away. Then the change counts all the same.
+        // The new ISR can complete a reassignment that removes the leader's replica. The change still takes effect.
         return partition.Leader != brokerId ? Failure(asked.PartitionIndex, ErrorCode.NewLeaderElected) : Success(asked.PartitionIndex, partition);
     }
 }

@@ -5,15 +5,17 @@ using Barnabas.Metadata.Znodes.Formats;
 namespace Barnabas.Metadata.Control.Topics;
 
 /// <summary>
-/// Brings partitions in line with the brokers that are alive. In ZooKeeper, brokers come and go, and tools add partitions, without asking the controller and also
-/// while there is none. So this looks at the state, not at events. Stateless: the image is the state.
+/// Reconciles partitions with the live brokers. In ZooKeeper mode, brokers come and go and tools add partitions without asking the controller, even while there
+/// is none. So this works from the state, not from events. Stateless: the image is the state.
 /// </summary>
 internal sealed class LeaderRepair(PartitionRules rules)
 {
-    /// <param name="image">The present state.</param>
-    /// <param name="topics">The topics to look at.</param>
-    /// <param name="hasRestarted">Whether a living broker has registered since it was last known to be in sync with a partition, so that it may have lost records.</param>
-    /// <param name="isTakeover">Whether the last controller may have ended between beginning a reassignment and raising its leader epoch.</param>
+    /// <param name="image">The current metadata.</param>
+    /// <param name="topics">The topics to check.</param>
+    /// <param name="hasRestarted">
+    /// Whether a live broker has registered since it was last known to be in sync with a partition, so that it may have lost records.
+    /// </param>
+    /// <param name="isTakeover">Whether the previous controller may have stopped between starting a reassignment and bumping its leader epoch.</param>
     public List<VersionedRecord> Repair(MetadataImage image, IEnumerable<TopicImage> topics, Func<TopicImage, int, BrokerRegistration, bool> hasRestarted, bool isTakeover)
     {
         List<VersionedRecord> records = [];
@@ -28,7 +30,7 @@ internal sealed class LeaderRepair(PartitionRules rules)
                 change.NeedsLeaderEpoch = isTakeover && !isNew && change.Assignment.IsUnderWay;
                 if (change.Isr.IsEmpty && alive.Length > 0)
                 {
-                    // Nobody is known to have everything. The last leader has had the most, and the others have to compare their logs with its.
+                    // No replica is known to have every record. The last leader had the most, and the others have to reconcile their logs with it.
                     change.Isr = [alive.Contains(partition.Leader) ? partition.Leader : alive[0]];
                     change.NeedsLeaderEpoch = true;
                 }

@@ -1,4 +1,6 @@
 namespace Barnabas.Metadata.Control.Topics;
 
-/// <summary>Asked for each topic of a request that is otherwise in order, with the number of partitions that it gains or loses. An error leaves the topic as it is.</summary>
+/// <summary>
+/// Called for each otherwise valid topic of a request, with the number of partitions that it gains or loses. An error leaves the topic unchanged.
+/// </summary>
 internal delegate ApiError PartitionAdmission(int partitions);

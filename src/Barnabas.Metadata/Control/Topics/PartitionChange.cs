@@ -8,7 +8,7 @@ namespace Barnabas.Metadata.Control.Topics;
 
 /// <summary>
 /// Builds the record that moves one partition to other in-sync replicas or other brokers, including the leader, the eligible leader replicas (KIP-966) and the
-/// recovery state that follow from it. <see cref="PartitionRules.Change"/> prepares it. Used once, by whoever makes the decision.
+/// recovery state that follow from it. <see cref="PartitionRules.Change"/> prepares it. Used once, for one decision.
 /// </summary>
 internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRegistration partition)
 {
@@ -38,13 +38,13 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
     /// <summary>The new recovery state, unless an unclean election changes it.</summary>
     public sbyte LeaderRecoveryState { get; set; } = partition.LeaderRecoveryState;
 
-    /// <summary>The new replicas. If it is complete with the new ISR, the record ends it.</summary>
+    /// <summary>The new replica assignment. If the new ISR completes the reassignment, the record ends it.</summary>
     public Reassignment Assignment { get; set; } = Reassignment.Of(partition);
 
-    /// <summary>A replica that is in another directory than the metadata says, and the directory.</summary>
+    /// <summary>A replica that is in a different directory than the metadata says, and that directory.</summary>
     public (int Broker, Guid Directory)? Relocation { get; set; }
 
-    /// <summary>Whether the leader epoch has to rise even if nothing else changes.</summary>
+    /// <summary>Whether the leader epoch must be bumped even if nothing else changes.</summary>
     public bool NeedsLeaderEpoch { get; set; }
 
     /// <summary>Whether brokers may be in ZooKeeper mode, in which they ignore what a controller tells them unless the leader epoch is new.</summary>
@@ -105,8 +105,8 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
     }
 
     /// <summary>
-    /// Whether the partition can do without all other replicas: those that stay have min.insync.replicas copies of what is committed, or as many as there are now.
-    /// Otherwise one broker's loss of power could cost acknowledged records (decision 33).
+    /// Whether the partition can do without all other replicas: those that stay have min.insync.replicas copies of what is committed, or as many as there are
+    /// now. Otherwise a power failure on one broker could cost acknowledged records (decision 33).
     /// </summary>
     public bool KeepsEnoughCopies(ImmutableArray<int> staying)
     {
@@ -157,7 +157,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         record.Leader = leader;
         if (_elr.Contains(leader))
         {
-            // A leader that may commit alone leaves the others behind at once.
+            // A leader that may commit alone immediately gets ahead of the other eligible replicas.
             _elr = MinInSyncReplicas > 1 ? _elr.Remove(leader) : [];
             Isr = [leader];
         }
@@ -195,7 +195,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             }
         }
 
-        // If nobody else is eligible, the last known leader has at least everything that was committed while it led (balanced recovery, KIP-966).
+        // If no other replica is eligible, the last known leader has at least everything that was committed while it led (balanced recovery, KIP-966).
         if (ElrEnabled && Isr.IsEmpty && _elr.IsEmpty && partition.LastKnownElr is [var lastLeader]
             && Assignment.Replicas.Contains(lastLeader) && IsAcceptableLeader(lastLeader))
         {
@@ -218,7 +218,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
     private bool MayLead(int replica) => (Isr.Contains(replica) || (Isr.IsEmpty && _elr.Contains(replica))) && IsAcceptableLeader(replica);
 
-    /// <summary>Raises the leader epoch, even if the leader stays, because that is how brokers notice some changes.</summary>
+    /// <summary>Bumps the leader epoch, even if the leader stays, because that is how brokers notice some changes.</summary>
     private void BumpLeaderEpoch(PartitionChangeRecord record)
     {
         if (record.Leader == PartitionRegistration.NoLeaderChange)

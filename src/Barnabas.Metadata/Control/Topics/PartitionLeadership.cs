@@ -8,11 +8,11 @@ namespace Barnabas.Metadata.Control.Topics;
 /// <summary>Updates leaders and ISRs when brokers and their directories come and go. Stateless: the image is the state.</summary>
 internal sealed class PartitionLeadership(PartitionRules rules)
 {
-    /// <summary>Removes a departing broker from its ISRs and moves its leaderships to others.</summary>
+    /// <summary>Removes a departing broker from its ISRs and moves leadership of its partitions to other brokers.</summary>
     public void RemoveBroker(MetadataImage image, int brokerId, List<VersionedRecord> records) =>
         Remove(image, brokerId, static (partition, broker) => partition.Isr.Contains(broker), isUnclean: false, records);
 
-    /// <summary>Elects leaders where there are none, now that a broker may lead.</summary>
+    /// <summary>Elects leaders for leaderless partitions, now that the broker may lead.</summary>
     public void AddBroker(MetadataImage image, int brokerId, List<VersionedRecord> records) => ChangeAll(
         image,
         static partition => partition.Leader == PartitionRegistration.NoLeader,
@@ -21,9 +21,9 @@ internal sealed class PartitionLeadership(PartitionRules rules)
         records);
 
     /// <summary>
-    /// Handles a broker that has started again. After an unclean shutdown its log may lack records that it acknowledged, so it counts neither as in sync nor as
-    /// eligible (KIP-966). Nor does a replica whose directory is gone, because it starts over empty. Without eligible replicas, nobody else could take the place of
-    /// the last in-sync replica.
+    /// Handles a broker that has restarted. After an unclean shutdown its log may lack records that it acknowledged, so it counts neither as in sync nor as
+    /// eligible (KIP-966). Nor does a replica whose directory is gone, because it starts over empty. Without eligible replicas, no other replica could take the
+    /// place of the last in-sync replica.
     /// </summary>
     public void RemoveRestartedBroker(MetadataImage image, int brokerId, bool wasCleanShutdown, List<Guid> directories, List<VersionedRecord> records)
     {
@@ -40,7 +40,7 @@ internal sealed class PartitionLeadership(PartitionRules rules)
         bool IsGone(Guid directory) => directory != KafkaUuid.UnassignedDirectory && directory != KafkaUuid.MigratingDirectory && !directories.Contains(directory);
     }
 
-    /// <summary>Takes a broker's replicas in failed directories out of their ISRs, and moves their leaderships to others.</summary>
+    /// <summary>Removes a broker's replicas in failed directories from their ISRs, and moves their leadership to other brokers.</summary>
     public void RemoveDirectories(MetadataImage image, int brokerId, IReadOnlyCollection<Guid> directories, List<VersionedRecord> records) => Remove(
         image,
         brokerId,

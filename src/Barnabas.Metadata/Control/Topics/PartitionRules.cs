@@ -9,11 +9,10 @@ internal sealed class PartitionRules(ControllerOptions options)
     private const string MinInSyncReplicas = "min.insync.replicas";
     private const string UncleanLeaderElection = "unclean.leader.election.enable";
 
-    /// <summary>A change that keeps everything, except a leader that may no longer lead.</summary>
-    /// <param name="image">The present state.</param>
-    /// <param name="topic">One of its topics.</param>
-    /// <param name="partitionId">One of the topic's partitions.</param>
-    /// <param name="isActive">Whether a broker is to be seen as active; null if the image tells.</param>
+    /// <summary>
+    /// A change that keeps everything, except a leader that may no longer lead. <paramref name="isActive"/> decides which brokers count as active; if it is
+    /// null, the image does.
+    /// </summary>
     public PartitionChange Change(MetadataImage image, TopicImage topic, int partitionId, Func<int, bool>? isActive = null)
     {
         isActive ??= image.Cluster.IsActive;

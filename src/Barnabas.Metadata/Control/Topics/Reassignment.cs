@@ -4,27 +4,27 @@ using Barnabas.Metadata.Images;
 namespace Barnabas.Metadata.Control.Topics;
 
 /// <summary>
-/// The replicas of a partition on the way from some brokers to others (KIP-455). Until the new ones are in sync, the partition has both; then those that are to
-/// go leave. Immutable.
+/// The replicas of a partition during a reassignment (KIP-455). The partition has both the old and the new replicas until the new ones are in sync; then the
+/// old ones are removed. Immutable.
 /// </summary>
-/// <param name="Replicas">All replicas of the moment, the lasting ones first.</param>
-/// <param name="Adding">Those that are new. Empty if no reassignment is under way and in one that only removes.</param>
-/// <param name="Removing">Those that leave at the end.</param>
+/// <param name="Replicas">All current replicas, starting with those that stay.</param>
+/// <param name="Adding">The replicas being added. Empty if no reassignment is in progress, or if it only removes replicas.</param>
+/// <param name="Removing">The replicas that are removed at the end.</param>
 internal sealed record Reassignment(ImmutableArray<int> Replicas, ImmutableArray<int> Adding, ImmutableArray<int> Removing)
 {
     public static Reassignment Of(PartitionRegistration partition) => new(partition.Replicas, partition.AddingReplicas, partition.RemovingReplicas);
 
     public bool IsUnderWay => !Adding.IsEmpty || !Removing.IsEmpty;
 
-    /// <summary>The replicas that remain when everything is done.</summary>
+    /// <summary>The replicas that remain when the reassignment is complete.</summary>
     public ImmutableArray<int> Target => Removing.IsEmpty ? Replicas : Replicas.RemoveRange(Removing);
 
     /// <summary>The replicas before the reassignment.</summary>
     public ImmutableArray<int> Original => Adding.IsEmpty ? Replicas : Replicas.RemoveRange(Adding);
 
     /// <summary>
-    /// Moves a partition to these brokers, instead of wherever it is moving. New replicas that are no longer wanted leave at once, unless they may be needed
-    /// as leaders.
+    /// Moves a partition to these brokers, replacing any reassignment in progress. New replicas that are no longer wanted are removed immediately, unless they
+    /// may be needed as leaders.
     /// </summary>
     public static Reassignment To(PartitionRegistration partition, IReadOnlyList<int> target)
     {
@@ -35,8 +35,8 @@ internal sealed record Reassignment(ImmutableArray<int> Replicas, ImmutableArray
     }
 
     /// <summary>
-    /// Whether the replicas that leave can go: the new ones are in sync, and at least one stays that is. If more leave than come, all that stay must be in sync,
-    /// because the partition then has fewer copies to lose.
+    /// Whether the old replicas can be removed: the new ones are in sync, and at least one in-sync replica stays. If more are removed than added, all that stay
+    /// must be in sync, because the partition then has fewer copies to lose.
     /// </summary>
     public bool IsComplete(ImmutableArray<int> isr)
     {

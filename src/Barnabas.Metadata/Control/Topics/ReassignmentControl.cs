@@ -6,12 +6,12 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Metadata.Control.Topics;
 
 /// <summary>
-/// Begins, cancels and lists moves of partitions to other brokers (KIP-455). A move ends by itself when the new replicas are in sync, see
+/// Starts, cancels and lists partition reassignments (KIP-455). A reassignment completes automatically when the new replicas are in sync, see
 /// <see cref="PartitionChange"/>. Stateless: the image is the state.
 /// </summary>
 internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignment assignment)
 {
-    /// <summary>The most partitions that one request may move, because it is appended as one batch.</summary>
+    /// <summary>The maximum number of partitions that one request may reassign, because it is appended as one batch.</summary>
     private const int MaxPartitionsPerRequest = 10_000;
 
     public ControllerResult<AlterPartitionReassignmentsResponse> Alter(MetadataImage image, AlterPartitionReassignmentsRequest request)

@@ -11,7 +11,7 @@ namespace Barnabas.Metadata.Control.Topics;
 /// Chooses the brokers of new partitions, by the placer or as the request specifies. Owned by the controller's loop because of the placer's random
 /// source.
 /// </summary>
-/// <param name="maxReplicationFactor">The most brokers that a partition may be placed on.</param>
+/// <param name="maxReplicationFactor">The maximum number of replicas per partition.</param>
 /// <param name="random">For the placer.</param>
 internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
 {
@@ -125,8 +125,8 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
         $"A partition can have {maxReplicationFactor} replica(s) at most, not {count}, because this cluster does not replicate partitions yet.";
 
     /// <summary>
-    /// The brokers that get replicas only if there are too few others, so that a rolling restart never prevents a creation: those that are shutting down and, because
-    /// ZooKeeper forgets a broker that stops, those that only the assignments of other partitions still name.
+    /// The brokers that get replicas only if there are too few others, so that a rolling restart never prevents creating a topic: those that are shutting down
+    /// and, because ZooKeeper forgets a broker that stops, those that only the assignments of other partitions still name.
     /// </summary>
     private static IEnumerable<UsableBroker> Reserve(MetadataImage image)
     {

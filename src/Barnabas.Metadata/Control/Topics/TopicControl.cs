@@ -11,7 +11,7 @@ namespace Barnabas.Metadata.Control.Topics;
 /// <summary>Decides on creating topics. The image is the state; owned by the controller's loop because of its random source.</summary>
 internal sealed class TopicControl(ControllerOptions options, ConfigControl configs, IConfigValidator validator, ReplicaAssignment assignment, Random random)
 {
-    /// <summary>The most new partitions that one request may ask for, because they are appended as one batch.</summary>
+    /// <summary>The maximum number of new partitions that one request may ask for, because they are appended as one batch.</summary>
     internal const int MaxPartitionsPerRequest = 10_000;
 
     public ControllerResult<CreateTopicsResponse> Create(MetadataImage image, CreateTopicsRequest request, PartitionAdmission? admit)
@@ -155,7 +155,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
             : configs.Alter(image, ConfigResource.Topic(topic.Name), changes, isNew: true, records);
     }
 
-    /// <summary>If a key is given more than once, the last value counts.</summary>
+    /// <summary>If a key is given more than once, the last value wins.</summary>
     private static IEnumerable<CreateTopicsRequest.CreatableTopicConfig> LastOfEach(List<CreateTopicsRequest.CreatableTopicConfig> configs) =>
         configs.GroupBy(static c => c.Name, StringComparer.Ordinal).Select(static g => g.Last());
 

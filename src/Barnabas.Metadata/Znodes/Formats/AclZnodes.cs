@@ -10,7 +10,7 @@ namespace Barnabas.Metadata.Znodes.Formats;
 /// <summary>The znodes under <c>/kafka-acl</c> and <c>/kafka-acl-extended</c>, each with all ACLs of one resource pattern. Stateless.</summary>
 internal static class AclZnodes
 {
-    /// <summary>By their numbers in the protocol, from <see cref="Acl.AllOperations"/> on.</summary>
+    /// <summary>Indexed by protocol number, starting at <see cref="Acl.AllOperations"/>.</summary>
     private static readonly string[] Operations =
     [
         "All", "Read", "Write", "Create", "Delete", "Alter", "Describe", "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite", "CreateTokens",
@@ -20,7 +20,7 @@ internal static class AclZnodes
     public static string PathOf(AclBinding acl) => $"{(acl.PatternType == Acl.Literal ? "/kafka-acl" : "/kafka-acl-extended/prefixed")}/{acl.Type}/{acl.Name}";
 
     /// <param name="pattern">Any ACL that the pattern has or had.</param>
-    /// <param name="acls">All that it has now.</param>
+    /// <param name="acls">All ACLs that the pattern has now.</param>
     public static ZnodeChange Write(AclBinding pattern, IReadOnlyCollection<AclBinding> acls)
     {
         var json = new JsonObject
@@ -61,7 +61,7 @@ internal static class AclZnodes
             NumberOf(acl.Text("operation"), Operations, Acl.AllOperations),
             NumberOf(acl.Text("permissionType"), ["Deny", "Allow"], Acl.Deny)));
 
-        // ZooKeeper has no ids of ACLs, so every reader derives the same one.
+        // ZooKeeper stores no ACL ids, so each is derived in a way that gives every reader the same one.
         return [.. acls.Distinct().Select(acl => acl.ToRecord(IdOf($"{path}\0{acl.Principal.Length}\0{acl.Principal}{acl.Host}\0{acl.Operation}\0{acl.Permission}")))];
     }
 

@@ -3,7 +3,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Metadata.Znodes.Formats;
 
-/// <summary>The znodes under <c>/admin</c> by which tools ask the controller for something, read as the requests that replaced them. Stateless.</summary>
+/// <summary>The znodes under <c>/admin</c> through which tools send commands to the controller, read as the requests that replaced them. Stateless.</summary>
 internal static class AdminZnodes
 {
     public static ElectLeadersRequest ReadElections(byte[] data) => new()

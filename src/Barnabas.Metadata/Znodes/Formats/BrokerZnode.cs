@@ -5,10 +5,10 @@ using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Znodes.Formats;
 
-/// <summary><c>/brokers/ids/N</c>: where a living broker listens. The zxid of its creation is the broker's epoch. Stateless.</summary>
+/// <summary><c>/brokers/ids/N</c>: the endpoints of a live broker. The zxid of its creation is the broker's epoch. Stateless.</summary>
 internal static class BrokerZnode
 {
-    /// <summary>By their numbers in the protocol.</summary>
+    /// <summary>Indexed by protocol number.</summary>
     private static readonly string[] Protocols = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
     public static byte[] Write(IReadOnlyList<Endpoint> endpoints, string? rack, long nowMs)

@@ -65,7 +65,7 @@ internal static class ClientZnodes
 
     private static string? UserOf(ClientQuotaEntity entity) => entity.Parts is [{ Key: ClientQuotaControl.User } user] ? user.Value : null;
 
-    /// <summary>Apache Kafka parses rates of bytes and connections as whole numbers.</summary>
+    /// <summary>Apache Kafka parses byte and connection rates as whole numbers.</summary>
     private static string Format(string key, double value) => key is "request_percentage" or "controller_mutation_rate"
         ? value.ToString(CultureInfo.InvariantCulture)
         : long.CreateSaturating(Math.Round(value)).ToString(CultureInfo.InvariantCulture);

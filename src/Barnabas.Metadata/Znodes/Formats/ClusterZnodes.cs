@@ -16,7 +16,7 @@ internal static class ClusterZnodes
 
     public static int ReadEpoch(byte[] data) => int.Parse(data, CultureInfo.InvariantCulture);
 
-    /// <summary>Kafka never had a feature that a cluster on ZooKeeper could finalize.</summary>
+    /// <summary>Kafka never had a feature that a ZooKeeper-mode cluster could finalize.</summary>
     public static byte[] WriteFeatures() => ZnodeJson.ToBytes(new() { ["features"] = new JsonObject(), ["version"] = 2, ["status"] = 1 });
 
     public static byte[] WriteProducerIds(int nodeId, long first, long next) =>

@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace Barnabas.Metadata.Znodes.Formats;
 
-/// <summary><c>/controller</c>: which node controls the cluster.</summary>
-/// <param name="NodeId">The node.</param>
+/// <summary><c>/controller</c>: the node that is the cluster's controller.</summary>
+/// <param name="NodeId">The controller's node id.</param>
 /// <param name="QuorumEpoch">During a migration, the epoch in which it leads the KRaft quorum; otherwise -1.</param>
 internal readonly record struct ControllerClaim(int NodeId, int QuorumEpoch = -1)
 {

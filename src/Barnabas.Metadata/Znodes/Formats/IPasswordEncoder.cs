@@ -5,6 +5,6 @@ internal interface IPasswordEncoder
 {
     string Encode(string key, string value);
 
-    /// <summary>A password that was encrypted with another secret stays encrypted, and <see cref="Encode"/> leaves it so.</summary>
+    /// <summary>A password that was encrypted with another secret stays encrypted, and <see cref="Encode"/> leaves it unchanged.</summary>
     string Decode(string key, string stored);
 }

@@ -8,7 +8,7 @@ namespace Barnabas.Metadata.Znodes.Formats;
 /// <summary><c>/brokers/topics/T</c>, which has the replicas of all partitions, and the <c>state</c> of each partition below it. Stateless.</summary>
 internal static class TopicZnodes
 {
-    /// <summary>Both epochs of a partition that the controller has not given a state yet.</summary>
+    /// <summary>The leader epoch and partition epoch of a partition that the controller has not given a state yet.</summary>
     public const int NoEpoch = -1;
 
     public static byte[] WriteAssignment(TopicImage topic)

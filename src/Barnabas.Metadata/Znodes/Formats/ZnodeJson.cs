@@ -35,7 +35,7 @@ internal static class ZnodeJson
 
     public static JsonObject MapOf<T>(IEnumerable<T> items, Func<T, string> key, Func<T, JsonNode?> value) => new(items.Select(item => KeyValuePair.Create(key(item), value(item))));
 
-    /// <summary>Makes the name of a user, client or address fit for a path, by percent-encoding as Kafka does.</summary>
+    /// <summary>Escapes the name of a user, client or address for use in a path, by percent-encoding as Kafka does.</summary>
     public static string Escape(string name) => name is "." or ".." ? name.Replace(".", "%2E") : Uri.EscapeDataString(name).Replace("~", "%7E");
 
     public static string Unescape(string name) => WebUtility.UrlDecode(name);
