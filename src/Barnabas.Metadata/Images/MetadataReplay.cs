@@ -67,7 +67,7 @@ public sealed class MetadataReplay
                         delta = new MetadataDelta(Image);
                         break;
                     case EndTransactionRecord or AbortTransactionRecord:
-                        throw new MetadataRecordException("A metadata transaction ends that never began.");
+                        throw new MetadataRecordException("A metadata transaction ends without having begun.");
                     default:
                         delta.Replay(records[i].Message);
                         empty = false;

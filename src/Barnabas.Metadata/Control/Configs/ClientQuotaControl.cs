@@ -66,10 +66,10 @@ internal static class ClientQuotaControl
     private static string? FaultOf(bool isIp, string key, double value) => (isIp, key) switch
     {
         (true, "connection_creation_rate") => FaultOfWhole(key, value, int.MaxValue),
-        (true, _) => $"{key} is not a quota of addresses, which have only connection_creation_rate.",
+        (true, _) => $"{key} is not a quota for addresses, which have only connection_creation_rate.",
         (_, "producer_byte_rate" or "consumer_byte_rate") => FaultOfWhole(key, value, long.MaxValue),
         (_, "request_percentage" or "controller_mutation_rate") => value > 0 ? null : $"{key} must be greater than 0.",
-        _ => $"{key} is not a quota of users and clients, which have producer_byte_rate, consumer_byte_rate, request_percentage and controller_mutation_rate.",
+        _ => $"{key} is not a quota for users and clients, which have producer_byte_rate, consumer_byte_rate, request_percentage and controller_mutation_rate.",
     };
 
     private static string? FaultOfWhole(string key, double value, long highest) =>

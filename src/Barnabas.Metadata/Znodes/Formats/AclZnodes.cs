@@ -70,5 +70,5 @@ internal static class AclZnodes
     private static sbyte NumberOf(string name, string[] names, sbyte first) =>
         Array.FindIndex(names, known => known.Equals(name.Replace("_", ""), StringComparison.OrdinalIgnoreCase)) is >= 0 and var index
             ? (sbyte)(first + index)
-            : throw new FormatException($"\"{name}\" is none of {string.Join(", ", names)}.");
+            : throw new FormatException($"\"{name}\" is not one of {string.Join(", ", names)}.");
 }
