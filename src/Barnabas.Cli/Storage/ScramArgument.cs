@@ -13,8 +13,8 @@ namespace Barnabas.Cli.Storage;
 /// </summary>
 internal static class ScramArgument
 {
-    private const int FewestIterations = 4096;
-    private const int MostIterations = 16_384;
+    private const int MinIterations = 4096;
+    private const int MaxIterations = 16_384;
     private const int SaltBytes = 26;
 
     private static readonly string[] Known = ["name", "salt", "iterations", "password", "saltedpassword"];
@@ -87,7 +87,7 @@ internal static class ScramArgument
     {
         if (!parts.TryGetValue("iterations", out string? text))
         {
-            return FewestIterations;
+            return MinIterations;
         }
 
         if (!int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int iterations))
@@ -97,8 +97,8 @@ internal static class ScramArgument
 
         return iterations switch
         {
-            < FewestIterations => throw new ToolException($"The 'iterations' value must be >= {FewestIterations} for add-scram using {mechanism}"),
-            > MostIterations => throw new ToolException($"The 'iterations' value must be <= {MostIterations} for add-scram using {mechanism}"),
+            < MinIterations => throw new ToolException($"The 'iterations' value must be >= {MinIterations} for add-scram using {mechanism}"),
+            > MaxIterations => throw new ToolException($"The 'iterations' value must be <= {MaxIterations} for add-scram using {mechanism}"),
             _ => iterations,
         };
     }

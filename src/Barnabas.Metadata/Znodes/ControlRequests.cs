@@ -9,20 +9,20 @@ namespace Barnabas.Metadata.Znodes;
 /// The UpdateMetadata, StopReplica and LeaderAndIsr requests that take a broker from one <see cref="MetadataUpdate"/> to the next. Immutable.
 /// </summary>
 /// <param name="broker">The broker that receives the requests.</param>
-/// <param name="told">The last update that it acknowledged; null if it has none from this controller.</param>
+/// <param name="acknowledged">The last update that it acknowledged; null if it has none from this controller.</param>
 /// <param name="next">The update to send.</param>
 /// <param name="listenerName">The inter-broker listener.</param>
-internal sealed class ControlRequests(BrokerRegistration broker, Briefing? told, Briefing next, string listenerName)
+internal sealed class ControlRequests(BrokerRegistration broker, MetadataUpdate? acknowledged, MetadataUpdate next, string listenerName)
 {
     /// <summary>The leader and leader epoch of a partition that is being deleted.</summary>
     private const int DuringDeletion = -2;
     private const sbyte Unspecified = 0, Incremental = 1, Full = 2;
 
-    private readonly TopicsImage _before = told?.Image.Topics ?? TopicsImage.Empty;
-    private readonly bool _haveBrokersChanged = !ImageDifference.HaveSameBrokers(told?.Image.Cluster, next.Image.Cluster);
+    private readonly TopicsImage _before = acknowledged?.Image.Topics ?? TopicsImage.Empty;
+    private readonly bool _haveBrokersChanged = !ImageDifference.HaveSameBrokers(acknowledged?.Image.Cluster, next.Image.Cluster);
 
     /// <summary>A KRaft controller does not remember deleted topics. Instead, its first requests are marked as full.</summary>
-    private sbyte Extent => !next.Controller.IsOfQuorum ? Unspecified : told is null ? Full : Incremental;
+    private sbyte Extent => !next.Controller.IsOfQuorum ? Unspecified : acknowledged is null ? Full : Incremental;
 
     /// <summary>
     /// Returns the requests in the order in which to send them. Deletions come first, because a name may be in use again. Apache Kafka's followers look up
@@ -31,7 +31,7 @@ internal sealed class ControlRequests(BrokerRegistration broker, Briefing? told,
     public List<IRequest> Create()
     {
         TopicImage[] removed = [.. ImageDifference.RemovedTopics(_before, next.Image.Topics)];
-        TopicImage[] deleted = next.Controller.IsOfQuorum ? removed : [.. next.Deleting.Values.Where(topic => told?.IsDeleting(topic) != true)];
+        TopicImage[] deleted = next.Controller.IsOfQuorum ? removed : [.. next.Deleting.Values.Where(topic => acknowledged?.IsDeleting(topic) != true)];
         Entry[] forgotten = [.. removed.UnionBy(deleted, static topic => topic.Name).SelectMany(AsDeleted)];
         Entry[] changed = [.. ChangesSince(_before)];
         Entry[] stopped = [.. deleted.SelectMany(AsDeleted).Where(IsHosted), .. changed.Where(HasMovedAway)];
@@ -185,7 +185,7 @@ internal sealed class ControlRequests(BrokerRegistration broker, Briefing? told,
         LeaderRecoveryState = entry.New.LeaderRecoveryState,
 
         // A broker with a failed disk creates only the logs that cannot be on that disk.
-        IsNew = told is not null && !WasHosted(entry),
+        IsNew = acknowledged is not null && !WasHosted(entry),
     };
 
     private readonly record struct Entry(TopicImage Topic, int Index, PartitionRegistration? Old, PartitionRegistration New);

@@ -11,7 +11,7 @@ namespace Barnabas.Tools.Configs;
 internal static partial class ScramConfigs
 {
     private const int StandardIterations = 4096;
-    private const int FewestIterations = 4096;
+    private const int MinIterations = 4096;
 
     private static readonly Dictionary<string, ScramMechanism> ByName = new(StringComparer.Ordinal)
     {
@@ -42,9 +42,9 @@ internal static partial class ScramConfigs
 
         string given = match.Groups["iterations"].Value;
         int iterations = given is "" or "-1" ? StandardIterations : int.Parse(given, CultureInfo.InvariantCulture);
-        return iterations >= FewestIterations
+        return iterations >= MinIterations
             ? ScramAlteration.Upsert(user, ByName[mechanism], match.Groups["password"].Value, iterations)
-            : throw new UsageException($"Iterations {iterations} is less than the minimum {FewestIterations} required for {mechanism}.");
+            : throw new UsageException($"Iterations {iterations} is less than the minimum {MinIterations} required for {mechanism}.");
     }
 
     [GeneratedRegex(@"^(?:iterations=(?<iterations>-?[0-9]{0,9}),)?password=(?<password>.*)$", RegexOptions.Singleline)]

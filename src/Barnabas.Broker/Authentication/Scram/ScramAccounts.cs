@@ -70,7 +70,7 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     private ScramAccount Decoy(string name, string kind = "user")
     {
         byte[] salt = [.. hash.Sign(_saltKey.Value, $"{kind} {name}").Take(SaltLength).Select(static value => (byte)SaltAlphabet[value % SaltAlphabet.Length])];
-        return new(null, salt, ScramHash.FewestIterations, []);
+        return new(null, salt, ScramHash.MinIterations, []);
     }
 
     private ScramAccount Accepting(ScramAccount account, string password, KafkaPrincipal principal)

@@ -24,21 +24,21 @@ internal sealed class Courier(
 
     private readonly CancellationTokenSource _ended = new();
     private readonly Lock _gate = new();
-    private Briefing? _next;
+    private MetadataUpdate? _next;
     private bool _isSending;
     private bool _mustRepeat;
-    private volatile Briefing? _told;
+    private volatile MetadataUpdate? _told;
     private volatile ImmutableSortedSet<(Guid TopicId, int Partition)> _lost = [];
 
     public BrokerRegistration Broker => broker;
 
     /// <summary>What the broker has acknowledged.</summary>
-    public Briefing? Told => _told;
+    public MetadataUpdate? Told => _told;
 
     /// <summary>The replicas that the broker cannot serve, because their disk has failed.</summary>
     public IEnumerable<(Guid TopicId, int Partition)> Lost => _lost;
 
-    public void Brief(Briefing briefing)
+    public void Brief(MetadataUpdate briefing)
     {
         lock (_gate)
         {
@@ -78,7 +78,7 @@ internal sealed class Courier(
         }
     }
 
-    private async Task SendAsync(Briefing next, bool repeats)
+    private async Task SendAsync(MetadataUpdate next, bool repeats)
     {
         string listener = options.Configuration.InterBrokerListenerName;
         List<IRequest> requests = [.. new ControlRequests(broker, _told, next, listener).Create(), .. repeats ? new ControlRequests(broker, null, next, listener).Create() : []];
@@ -94,7 +94,7 @@ internal sealed class Courier(
         }
     }
 
-    private (Briefing Next, bool Repeats)? TakeNext()
+    private (MetadataUpdate Next, bool Repeats)? TakeNext()
     {
         lock (_gate)
         {

@@ -32,7 +32,7 @@ internal sealed class Couriers : IAsyncDisposable
     public ControlReceiver? Local { get; init; }
 
     /// <summary>Has these brokers brought up to date, and no others any more. Never waits.</summary>
-    public void Brief(Briefing briefing, IEnumerable<BrokerRegistration> brokers)
+    public void Brief(MetadataUpdate briefing, IEnumerable<BrokerRegistration> brokers)
     {
         var wanted = brokers.ToDictionary(static broker => broker.Id);
         foreach (Courier old in _couriers.Values.Where(courier => wanted.GetValueOrDefault(courier.Broker.Id)?.Epoch != courier.Broker.Epoch).ToArray())

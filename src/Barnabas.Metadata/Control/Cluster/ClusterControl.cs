@@ -124,7 +124,7 @@ internal sealed class ClusterControl(ControllerOptions options, BrokerSessions s
         }
 
         if (existing is not null && existing.IncarnationId != request.IncarnationId
-            && (existing.IncarnationId == options.LocalIncarnation || (sessions.IsValid(request.BrokerId, context.MonotonicMs) && !HasEnded(existing, request))))
+            && (existing.IncarnationId == options.LocalIncarnation || (sessions.IsValid(request.BrokerId, context.MonotonicMs) && !HasExited(existing, request))))
         {
             return ErrorCode.DuplicateBrokerRegistration;
         }
@@ -152,7 +152,7 @@ internal sealed class ClusterControl(ControllerOptions options, BrokerSessions s
     /// Whether a broker's previous incarnation has certainly exited, so that the new one need not wait for its session to expire. That is so if it ran in this
     /// process, announced its shutdown, or left its epoch on disk in a clean shutdown, as the last broker of a stopped cluster does.
     /// </summary>
-    private bool HasEnded(BrokerRegistration earlier, BrokerRegistrationRequest request) =>
+    private bool HasExited(BrokerRegistration earlier, BrokerRegistrationRequest request) =>
         (options.IsCombined && request.BrokerId == options.NodeId) || earlier.InControlledShutdown || request.PreviousBrokerEpoch == earlier.Epoch;
 
     private static bool AreDirectoriesValid(MetadataImage image, BrokerRegistrationRequest request) =>

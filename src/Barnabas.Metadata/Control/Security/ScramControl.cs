@@ -12,8 +12,8 @@ internal static class ScramControl
 {
     private const sbyte Sha256 = 1;
     private const sbyte Sha512 = 2;
-    private const int FewestIterations = 4096;
-    private const int MostIterations = 16_384;
+    private const int MinIterations = 4096;
+    private const int MaxIterations = 16_384;
 
     public static ControllerResult<AlterUserScramCredentialsResponse> Alter(MetadataImage image, AlterUserScramCredentialsRequest request)
     {
@@ -59,9 +59,9 @@ internal static class ScramControl
             return (error, null);
         }
 
-        if (upsertion.Iterations is < FewestIterations or > MostIterations)
+        if (upsertion.Iterations is < MinIterations or > MaxIterations)
         {
-            return (new(ErrorCode.UnacceptableCredential, $"The number of iterations must be from {FewestIterations} to {MostIterations}."), null);
+            return (new(ErrorCode.UnacceptableCredential, $"The number of iterations must be from {MinIterations} to {MaxIterations}."), null);
         }
 
         if (upsertion.SaltedPassword.IsEmpty)

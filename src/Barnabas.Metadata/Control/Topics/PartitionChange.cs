@@ -91,7 +91,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
         UpdateLastKnownLeader(record);
         UpdateAssignment(record);
-        if (NeedsLeaderEpoch || (UsesZooKeeper && IsNewsToLeader(record)))
+        if (NeedsLeaderEpoch || (UsesZooKeeper && MustNotifyLeader(record)))
         {
             BumpLeaderEpoch(record);
         }
@@ -119,7 +119,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         && record.LastKnownElr is null && record.LeaderRecoveryState < 0 && record.Replicas is null && record.AddingReplicas is null
         && record.RemovingReplicas is null && record.Directories is null;
 
-    private bool IsNewsToLeader(PartitionChangeRecord record) =>
+    private bool MustNotifyLeader(PartitionChangeRecord record) =>
         (record.Isr is not null && !IsProposal) || (record.Replicas ?? record.AddingReplicas ?? record.RemovingReplicas) is not null;
 
     private void CompleteReassignment()

@@ -6,7 +6,7 @@ namespace Barnabas.Network.Sasl.Scram;
 /// <summary>The cryptography of SCRAM (RFC 5802) for one hash function. Like Kafka, it takes passwords as UTF-8, without SASLprep. Immutable.</summary>
 internal sealed class ScramHash
 {
-    public const int FewestIterations = 4096;
+    public const int MinIterations = 4096;
 
     private static readonly ScramHash Sha256 = new(SaslMechanisms.ScramSha256, 1, HashAlgorithmName.SHA256, SHA256.HashSizeInBytes);
     private static readonly ScramHash Sha512 = new(SaslMechanisms.ScramSha512, 2, HashAlgorithmName.SHA512, SHA512.HashSizeInBytes);

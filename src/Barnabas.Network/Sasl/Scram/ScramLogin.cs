@@ -33,7 +33,7 @@ internal sealed class ScramLogin(SaslSettings settings) : SaslLogin(settings)
             || !nonce.StartsWith(ownNonce, StringComparison.Ordinal)
             || !Base64.IsValid(salt)
             || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out int iterations)
-            || iterations is < ScramHash.FewestIterations or > MaxIterations)
+            || iterations is < ScramHash.MinIterations or > MaxIterations)
         {
             throw new SaslException($"{channel.Host} sent a {_hash.Mechanism} challenge with an invalid nonce, salt or iteration count: check that the address is a broker of your cluster.");
         }

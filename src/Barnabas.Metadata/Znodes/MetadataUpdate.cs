@@ -7,7 +7,7 @@ namespace Barnabas.Metadata.Znodes;
 /// <summary>
 /// The state that a controller sends to brokers in ZooKeeper mode: its identity, its ZooKeeper epoch, and the brokers and partitions. Immutable.
 /// </summary>
-internal sealed record Briefing(ControllerClaim Controller, int ControllerEpoch, MetadataImage Image)
+internal sealed record MetadataUpdate(ControllerClaim Controller, int ControllerEpoch, MetadataImage Image)
 {
     /// <summary>The topics that are marked for deletion, by name.</summary>
     public ImmutableSortedDictionary<string, TopicImage> Deleting { get; init; } = ImmutableSortedDictionary<string, TopicImage>.Empty;
