@@ -106,7 +106,7 @@ internal static class FollowerLog
     /// </summary>
     private static ErrorCode Confirm(Partition partition, FollowedPartition followed, long from, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data)
     {
-        var (error, shared, end) = FetchedBatches.SharedWith(partition.Log, from, records.Span);
+        var (error, shared, end) = LogComparison.SharedWith(partition.Log, from, records.Span);
         if (error != ErrorCode.None)
         {
             return error;

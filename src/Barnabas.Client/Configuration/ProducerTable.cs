@@ -1,3 +1,4 @@
+using Barnabas.Client.Configuration.Librdkafka;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Producing.Partitioning;
@@ -71,7 +72,7 @@ internal static class ProducerTable
     private static IPartitioner PartitionerOf(string name) => name switch
     {
         RoundRobin or nameof(RoundRobinPartitioner) => new RoundRobinPartitioner(),
-        nameof(Crc32Partitioner) => new Crc32Partitioner(),
+        LibrdkafkaSettings.Crc32Partitioner => new Crc32Partitioner(),
         _ => throw new ClientConfigurationException($"partitioner.class is '{name}'; allowed here are {RoundRobin} and {nameof(Crc32Partitioner)}. Set any other in code."),
     };
 }

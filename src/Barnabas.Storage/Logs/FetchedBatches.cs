@@ -1,5 +1,3 @@
-using System.Buffers;
-using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
 using Barnabas.Storage.Segments;
@@ -54,35 +52,6 @@ internal static class FetchedBatches
 
     /// <summary>Whether the bytes begin with a complete batch.</summary>
     public static bool HasBatch(ReadOnlySpan<byte> bytes) => BatchFrame.TryParse(bytes, out BatchFrame frame) && frame.Size <= bytes.Length;
-
-    /// <summary>
-    /// Compares batches with those that a log has from an offset on. Returns the size of the leading ones that are the same, and the offset after them.
-    /// </summary>
-    public static (ErrorCode Error, int Bytes, long End) SharedWith(PartitionLog log, long offset, ReadOnlySpan<byte> batches)
-    {
-        int shared = 0;
-        while (HasBatch(batches[shared..]))
-        {
-            // A read ends with its segment.
-            (ErrorCode error, IMemoryOwner<byte>? memory, int length) = log.ReadToMemory(offset, batches.Length - shared, minOneMessage: true, long.MaxValue);
-            using (memory)
-            {
-                int same = length == 0 ? 0 : memory!.Memory.Span[..length].CommonPrefixLength(batches[shared..]);
-                int end = shared + same;
-                for (; BatchFrame.TryParse(batches[shared..end], out BatchFrame frame) && frame.Size <= end - shared; shared += (int)frame.Size)
-                {
-                    offset = frame.LastOffset + 1;
-                }
-
-                if (length == 0 || same < length || shared < end)
-                {
-                    return (error, shared, offset);
-                }
-            }
-        }
-
-        return (ErrorCode.None, shared, offset);
-    }
 
     private static RecordBatchFault CheckLegacy(ReadOnlySpan<byte> bytes, out int size)
     {

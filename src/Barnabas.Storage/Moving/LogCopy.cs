@@ -104,7 +104,7 @@ internal static class LogCopy
                 return error;
             }
 
-            (error, int shared, _) = FetchedBatches.SharedWith(from, last, length == 0 ? [] : memory!.Memory.Span[..length]);
+            (error, int shared, _) = LogComparison.SharedWith(from, last, length == 0 ? [] : memory!.Memory.Span[..length]);
             return error == ErrorCode.OffsetOutOfRange || (error == ErrorCode.None && shared == 0) ? to.TruncateFullyAndStartAt(from.LogStartOffset) : error;
         }
     }

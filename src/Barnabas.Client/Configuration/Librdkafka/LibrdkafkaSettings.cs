@@ -1,12 +1,14 @@
 using System.Globalization;
 using Barnabas.Client.Errors;
-using Barnabas.Client.Producing.Partitioning;
 
 namespace Barnabas.Client.Configuration.Librdkafka;
 
 /// <summary>Translates librdkafka's settings into the equivalent ones of Kafka's clients. Used once, for the properties of one client.</summary>
 internal sealed class LibrdkafkaSettings(ClientKind client, List<Setting> given)
 {
+    /// <summary>The <c>partitioner.class</c> that places keys as librdkafka does.</summary>
+    public const string Crc32Partitioner = "Crc32Partitioner";
+
     private const string Linger = "linger.ms";
     private const string RequestTimeout = "request.timeout.ms";
 
@@ -63,7 +65,7 @@ internal sealed class LibrdkafkaSettings(ClientKind client, List<Setting> given)
                 Add(setting, "partitioner.ignore.keys", "true");
                 return true;
             case LibrdkafkaKeys.Partitioner when Spelling.AreSame(setting.Value, "consistent_random"):
-                Add(setting, "partitioner.class", nameof(Crc32Partitioner));
+                Add(setting, "partitioner.class", Crc32Partitioner);
                 return true;
             case LibrdkafkaKeys.AutoOffsetStore:
                 // Without automatic commits, this client does not store offsets automatically either.
