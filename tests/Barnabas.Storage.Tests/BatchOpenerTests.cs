@@ -1,5 +1,5 @@
 using Barnabas.Protocol.Records;
-using Barnabas.Storage.Logs;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Logs;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;

@@ -1,7 +1,7 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
-using Barnabas.Storage.Moving;
+using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;

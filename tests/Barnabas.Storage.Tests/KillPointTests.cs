@@ -1,5 +1,5 @@
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage.Moving;
+using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 

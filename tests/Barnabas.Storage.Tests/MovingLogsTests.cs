@@ -1,7 +1,7 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Directories;
-using Barnabas.Storage.Moving;
+using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 

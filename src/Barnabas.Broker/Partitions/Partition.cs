@@ -4,7 +4,7 @@ using Barnabas.Broker.Fetching;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
-using Barnabas.Storage.Moving;
+using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Producers;
 
 namespace Barnabas.Broker.Partitions;

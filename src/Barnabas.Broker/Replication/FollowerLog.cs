@@ -1,6 +1,7 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Storage;
 using Barnabas.Storage.Logs;
 
 namespace Barnabas.Broker.Replication;

@@ -7,7 +7,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Moving;
+using Barnabas.Storage.Management.Moving;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 

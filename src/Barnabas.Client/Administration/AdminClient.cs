@@ -8,7 +8,6 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Administration.Transactions;
 using Barnabas.Client.Clusters;
-using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Barnabas.Client.Configuration.Security;
 using Barnabas.Client.Errors;
-using Barnabas.Client.Security;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;

@@ -1,5 +1,3 @@
-using Barnabas.Client.Telemetry;
-
 namespace Barnabas.Client.Consuming;
 
 /// <summary>Counts and traces records that a <c>ReadAllAsync</c> loop was given one by one, as if one poll had returned them. For the loop's thread.</summary>

@@ -1,14 +1,12 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Clusters;
-using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Client.Consuming.Groups;
 using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
-using Barnabas.Client.Serialization;
-using Barnabas.Client.Telemetry;
+using Barnabas.Client.Records.Serialization;
 using Barnabas.Network.Brokers;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Barnabas.Client.Clusters;
-using Barnabas.Client.Telemetry;
 
 namespace Barnabas.Client.Consuming;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Barnabas.Client.Clusters;
-using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Accumulating;
@@ -8,7 +7,6 @@ using Barnabas.Client.Producing.Partitioning;
 using Barnabas.Client.Producing.Sending;
 using Barnabas.Client.Producing.Transactions;
 using Barnabas.Client.Records;
-using Barnabas.Client.Telemetry;
 using Barnabas.Network.Brokers;
 using Microsoft.Extensions.Logging;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Accumulating;
 using Barnabas.Client.Records;
+using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Serialization;
 
 namespace Barnabas.Client.Producing;

@@ -1,6 +1,6 @@
 using System.IO.Hashing;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage.Logs;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Compaction;

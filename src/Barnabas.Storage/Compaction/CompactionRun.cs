@@ -1,9 +1,10 @@
 using System.Buffers;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Loading;
 using Barnabas.Storage.Logs;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Compaction;

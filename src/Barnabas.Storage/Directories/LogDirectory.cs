@@ -1,4 +1,5 @@
 using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Storage.Directories;

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;

@@ -3,6 +3,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;

@@ -1,5 +1,4 @@
 using Barnabas.Protocol.Records;
-using Barnabas.Storage.Loading;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Producers;

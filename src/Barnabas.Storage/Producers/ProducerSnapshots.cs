@@ -1,3 +1,4 @@
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Segments;
 using Microsoft.Extensions.Logging;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Serialization;
 using Barnabas.Testing.Fakes;
 using Barnabas.Testing.Time;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json.Serialization;
+using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Serialization;
 
 namespace Barnabas.Client.Tests.Serialization;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests.Compaction;
@@ -82,7 +83,7 @@ public sealed class FaultyBatchTests
         leader.Log.UpdateHighWatermark(3);
 
         Assert.True(leader.Log.RollAndCompact(leader.Now));
-        Storage.Moving.LogCopy.Next(leader.Log, follower.Log, 1000);
+        LogCopy.Next(leader.Log, follower.Log, 1000);
 
         Assert.Equal(3, follower.Log.LogEndOffset);
         Assert.Equal([(0, "a", "1")], leader.Log.Committed());

@@ -1,6 +1,6 @@
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
 using Barnabas.Storage.Tests.Support;
 using static Barnabas.Storage.Tests.Support.WindowsFixture;
 

@@ -1,7 +1,6 @@
 using System.Runtime.ExceptionServices;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Clusters;
-using Barnabas.Client.Configuration;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;

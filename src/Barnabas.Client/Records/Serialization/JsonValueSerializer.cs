@@ -1,0 +1,29 @@
+using System.Buffers;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Barnabas.Client.Serialization;
+
+namespace Barnabas.Client.Records.Serialization;
+
+/// <summary>Serializes values as JSON. Reuses one writer per thread instead of allocating one per value. Thread-safe.</summary>
+internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> type) : ISerializer<T?>
+{
+    private readonly ThreadLocal<Utf8JsonWriter> _writers = new(() => new Utf8JsonWriter(Stream.Null, new JsonWriterOptions { SkipValidation = true, Encoder = type.Options.Encoder, Indented = type.Options.WriteIndented }));
+
+    public bool IsNull(T? value) => value is null;
+
+    public void Serialize(T? value, IBufferWriter<byte> target, string topic, Headers? headers)
+    {
+        Utf8JsonWriter writer = _writers.Value!;
+        writer.Reset(target);
+        try
+        {
+            JsonSerializer.Serialize(writer, value!, type);
+        }
+        finally
+        {
+            // Releases the target, and clears what a failed call left in the writer.
+            writer.Reset(Stream.Null);
+        }
+    }
+}

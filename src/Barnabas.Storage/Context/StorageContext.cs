@@ -1,0 +1,150 @@
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
+using Barnabas.Storage.Segments;
+using Barnabas.Storage.WriteBehind;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Barnabas.Storage;
+
+/// <summary>What all logs of a broker share: disk, clock, randomness, logger, background work. Immutable; its members are thread-safe.</summary>
+public sealed record StorageContext
+{
+    /// <summary>How many bytes are handed to the disk at a time: large enough for few calls, small enough for short waits.</summary>
+    private const int WriteBehindChunk = 8 << 20;
+
+    /// <summary>Kafka's default of <c>num.io.threads</c>.</summary>
+    private const int DefaultThreads = 8;
+
+    /// <summary>Kafka's default of <c>background.threads</c>.</summary>
+    private const int DefaultBackgroundThreads = 10;
+
+    private readonly Lock _randomLock = new();
+    private readonly Random _random;
+    private readonly long _started;
+    private readonly Lazy<WriteBehindQueue?> _writeBehind;
+    private readonly Lazy<WriteBehindQueue?> _followerWriteBehind;
+    private readonly Lazy<OpenFiles> _openFiles;
+
+    public StorageContext(TimeProvider time, Random random)
+    {
+        Time = time;
+        _started = time.GetTimestamp();
+        Pace = new WritePace(time);
+        _random = random;
+        // Created on first use, when the properties have been set. Copies of this record share them, as they share the disk.
+        _writeBehind = new(() => WriteBehindWith(CachedBytes));
+        _followerWriteBehind = new(() => FollowerCachedBytes >= 0 && CachedBytes == WriteBehindQueue.Unlimited ? WriteBehindWith(FollowerCachedBytes) : _writeBehind.Value);
+        _openFiles = new(() => new OpenFiles(Disk, MaxOpenFiles, failure => StorageLog.FewerOpenFiles(Logger, failure.Message)));
+    }
+
+    public TimeProvider Time { get; }
+
+    public IDisk Disk { get; init; } = FileDisk.Instance;
+
+    public ILogger Logger { get; init; } = NullLogger.Instance;
+
+    /// <summary>Runs work that no append waits for, such as the flush of a closed segment. By default on threads of its own.</summary>
+    public Action<Action> Background { get; init; } = Threading.Threads.System.Pool("disk background", static () => DefaultBackgroundThreads);
+
+    /// <summary>Runs the parts of requests that wait for the disk, so that the network threads do not have to.</summary>
+    internal DiskThreads Threads { get; init; } = new(Threading.Threads.System, "disk", static () => DefaultThreads);
+
+    /// <summary>Called once for each disk failure, except temporary ones such as a full disk, with the log directory and the exception.</summary>
+    public Action<string, IOException> OnDirectoryFailure { get; init; } = static (_, _) => { };
+
+    /// <summary>
+    /// How many of the newest appended bytes stay in the page cache, for all logs together (<c>barnabas.log.cache.bytes</c>). With -1, the operating
+    /// system decides that, and when to start writing.
+    /// </summary>
+    public long CachedBytes { get; init; } = -1;
+
+    /// <summary>
+    /// How many of the newest bytes that were copied from leaders stay in the page cache, unless <see cref="CachedBytes"/> limits all logs. With -1, they are
+    /// cached like all others.
+    /// </summary>
+    internal long FollowerCachedBytes { get; init; } = -1;
+
+    /// <summary>How many partition files are kept open at a time, for all logs together. A broker can have more partitions than that.</summary>
+    public int MaxOpenFiles { get; init; } = OpenFileLimit.Share;
+
+    /// <summary>Returns the current value of <c>producer.id.expiration.ms</c>.</summary>
+    public Func<long> ProducerIdExpirationMs { get; init; } = static () => 24 * 3600_000L;
+
+    internal BatchOpener Batches { get; } = new();
+
+    internal WritePace Pace { get; }
+
+    internal OpenFiles OpenFiles => _openFiles.Value;
+
+    /// <summary>Milliseconds since the epoch.</summary>
+    public long Now => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Milliseconds on the monotonic clock, for intervals and delays: a step of the wall clock must neither skip nor stretch them.</summary>
+    internal long Uptime => (long)Time.GetElapsedTime(_started).TotalMilliseconds;
+
+    /// <summary>Adds a configured delay, which may be the largest number for "never".</summary>
+    internal static long Later(long uptime, long delayMs) => uptime > 0 && delayMs > long.MaxValue - uptime ? long.MaxValue : uptime + delayMs;
+
+    internal long UptimeAfter(long delayMs) => Later(Uptime, delayMs);
+
+    /// <summary>Converts a time since the epoch by its distance from the present.</summary>
+    internal long UptimeAt(long now)
+    {
+        long ahead = now - Now;
+        return Later(Uptime, ahead);
+    }
+
+    /// <summary>Runs work whose failure nobody else would see, and logs that failure. On a background thread it would end the process.</summary>
+    internal void Try(string task, Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception failure)
+        {
+            StorageLog.TaskFailed(Logger, failure, task);
+        }
+    }
+
+    /// <summary>Like <see cref="Try"/>, in the <see cref="Background"/>.</summary>
+    internal void Post(string task, Action work) => Background(() => Try(task, work));
+
+    /// <summary>Hands appended bytes to the write-behind queue, one chunk at a time. Called under the append lock of the segment's log.</summary>
+    internal void OnAppended(LogSegment segment, bool isFollower)
+    {
+        if (segment.TryTakeAppended(WriteBehindChunk, out int position, out int length))
+        {
+            (isFollower ? _followerWriteBehind : _writeBehind).Value?.Add(segment.Log, position, length);
+        }
+    }
+
+    private WriteBehindQueue? WriteBehindWith(long cachedBytes) =>
+        cachedBytes < 0 ? null : new(cachedBytes, Background, failure => StorageLog.WriteBehindFailed(Logger, failure));
+
+    internal long Jitter(long maxMs)
+    {
+        if (maxMs <= 0)
+        {
+            return 0;
+        }
+
+        lock (_randomLock)
+        {
+            return _random.NextInt64(maxMs);
+        }
+    }
+
+    internal Guid NewId()
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        lock (_randomLock)
+        {
+            _random.NextBytes(bytes);
+        }
+
+        return new Guid(bytes, bigEndian: true);
+    }
+}

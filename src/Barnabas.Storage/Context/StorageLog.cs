@@ -1,0 +1,110 @@
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Storage.Context;
+
+/// <summary>All messages that the storage logs.</summary>
+internal static partial class StorageLog
+{
+    [LoggerMessage(1, LogLevel.Warning, "Deleting the damaged producer snapshot {Path} ({Fault}); an older one is used if there is one")]
+    public static partial void CorruptSnapshot(ILogger logger, string path, string fault);
+
+    [LoggerMessage(2, LogLevel.Error, "{File}: bytes at position {Position} (after offset {LastOffset}) are no whole batch: {Reason}. {Truncated} bytes cut off, {Segments} later segments deleted")]
+    public static partial void Truncated(ILogger logger, string file, long position, long lastOffset, string reason, long truncated, int segments);
+
+    [LoggerMessage(3, LogLevel.Information, "Recovered {Partition}: {Segments} segments, {Bytes} bytes checked, {Truncated} bytes cut off, in {Milliseconds:F0} ms")]
+    public static partial void Recovered(ILogger logger, string partition, int segments, long bytes, long truncated, double milliseconds);
+
+    [LoggerMessage(4, LogLevel.Warning, "{File} has no usable indexes ({Reason}): the segment is checked and its indexes are rebuilt")]
+    public static partial void MissingIndex(ILogger logger, string file, string reason);
+
+    [LoggerMessage(5, LogLevel.Warning, "Deleting index file {File}, which has no log file")]
+    public static partial void OrphanedIndex(ILogger logger, string file);
+
+    [LoggerMessage(6, LogLevel.Warning, "{Partition} ends at offset {LogEndOffset}, before its log start offset {LogStartOffset}: all its segments are deleted")]
+    public static partial void EndBeforeStart(ILogger logger, string partition, long logEndOffset, long logStartOffset);
+
+    [LoggerMessage(7, LogLevel.Error, "{Partition}: the disk is full: {Message}. Appends fail until there is space; reads go on")]
+    public static partial void DiskFull(ILogger logger, string partition, string message);
+
+    [LoggerMessage(16, LogLevel.Warning, "The disk refused to write appended records early; the next flush or the operating system writes them")]
+    public static partial void WriteBehindFailed(ILogger logger, Exception exception);
+
+    [LoggerMessage(24, LogLevel.Error, "{Partition}: {Message}")]
+    public static partial void OutOfFiles(ILogger logger, string partition, string message);
+
+    [LoggerMessage(23, LogLevel.Warning, "The topic id of {Partition} could not be written; the next start tries again: {Message}")]
+    public static partial void NoTopicId(ILogger logger, string partition, string message);
+
+    [LoggerMessage(22, LogLevel.Warning, "{Message} From now on fewer files of partitions are kept open")]
+    public static partial void FewerOpenFiles(ILogger logger, string message);
+
+    [LoggerMessage(8, LogLevel.Critical, "Log directory {Directory} failed and is offline. This affects {Partition}")]
+    public static partial void DirectoryFailed(ILogger logger, Exception exception, string directory, string partition);
+
+    [LoggerMessage(9, LogLevel.Information, "{Partition}: rolled a new segment at offset {BaseOffset}")]
+    public static partial void Rolled(ILogger logger, string partition, long baseOffset);
+
+    [LoggerMessage(10, LogLevel.Information, "{Partition}: deleted {Segments} segments ({Reason}); the log starts at {LogStartOffset}")]
+    public static partial void DeletedSegments(ILogger logger, string partition, int segments, string reason, long logStartOffset);
+
+    [LoggerMessage(11, LogLevel.Information, "{Partition}: truncated to offset {Offset}")]
+    public static partial void TruncatedTo(ILogger logger, string partition, long offset);
+
+    [LoggerMessage(12, LogLevel.Information, "Loaded {Logs} logs of {Directory} in {Milliseconds:F0} ms ({Shutdown})")]
+    public static partial void Loaded(ILogger logger, int logs, string directory, double milliseconds, string shutdown);
+
+    [LoggerMessage(13, LogLevel.Warning, "{Directory} is not a partition directory and is ignored")]
+    public static partial void UnknownDirectory(ILogger logger, string directory);
+
+    [LoggerMessage(14, LogLevel.Warning, "{File} cannot be read and is treated as empty: {Message}")]
+    public static partial void CorruptCheckpoint(ILogger logger, string file, string message);
+
+    [LoggerMessage(25, LogLevel.Warning, "The leader epochs of {Partition} did not match its records and were repaired (removed: {Removed}; added: {Added}). Check with kafka-replica-verification that its replicas agree")]
+    public static partial void RepairedEpochs(ILogger logger, string partition, string removed, string added);
+
+    [LoggerMessage(26, LogLevel.Warning, "{Partition}: compaction keeps the faulty batch that ends at offset {Offset} as it is, and goes on. Check its producer: {Fault}")]
+    public static partial void FaultyBatchKept(ILogger logger, string partition, long offset, string fault);
+
+    [LoggerMessage(27, LogLevel.Error, "{Partition} lost the records from offset {From} to {To} when the power failed. Those after them are cut off, so that the log has no hole; other replicas restore all of them if they have them")]
+    public static partial void CutAtGap(ILogger logger, string partition, long from, long to);
+
+    [LoggerMessage(28, LogLevel.Error, "{Task} failed for {Partition} and will be retried")]
+    public static partial void PartitionTaskFailed(ILogger logger, Exception exception, string task, string partition);
+
+    [LoggerMessage(29, LogLevel.Error, "{Task} failed. The storage goes on with its other work")]
+    public static partial void TaskFailed(ILogger logger, Exception exception, string task);
+
+    [LoggerMessage(
+        31,
+        LogLevel.Information,
+        "{Directory} cannot be renamed yet, probably because a file in it is open. It is no longer used, and the rename is retried")]
+    public static partial void RenameDeferred(ILogger logger, string directory);
+
+    [LoggerMessage(32, LogLevel.Warning, "Work in {Directory} is put off: {Message}")]
+    public static partial void InUse(ILogger logger, string directory, string message);
+
+    [LoggerMessage(15, LogLevel.Information, "Deleted directory {Directory}")]
+    public static partial void DeletedDirectory(ILogger logger, string directory);
+
+    [LoggerMessage(17, LogLevel.Warning, "{Directory} was set aside because this broker has no such partition. It is not read and can be deleted by hand")]
+    public static partial void StrayDirectory(ILogger logger, string directory);
+
+    [LoggerMessage(18, LogLevel.Information, "{Partition}: compacted up to offset {Offset}, {Before} bytes to {After}, in {Milliseconds:F0} ms")]
+    public static partial void Compacted(ILogger logger, string partition, long offset, long before, long after, double milliseconds);
+
+    [LoggerMessage(21, LogLevel.Error, "{Partition} has records that cannot be read: {Fault} Consumers stop there until they seek past them")]
+    public static partial void Unreadable(ILogger logger, string partition, string fault);
+
+    [LoggerMessage(20, LogLevel.Warning, "{Partition} is not compacted until there is space: it needs {Needed} bytes temporarily, and {Usable} are available")]
+    public static partial void NoSpaceToCompact(ILogger logger, string partition, long needed, long usable);
+
+    [LoggerMessage(19, LogLevel.Error, "{Partition} is not compacted until the next start: {Reason}")]
+    public static partial void NotCompacted(ILogger logger, string partition, string reason);
+
+    [LoggerMessage(
+        30,
+        LogLevel.Warning,
+        "{Partition} has no records from offset {From} to {To}. Unless the topic was once compacted, they were lost when the power failed. Those after them stay, because "
+            + "there is no other replica. A transaction whose marker was in the gap ends like its producer's next one")]
+    public static partial void GapKept(ILogger logger, string partition, long from, long to);
+}

@@ -1,0 +1,113 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Logs;
+using Barnabas.Storage.Segments;
+
+namespace Barnabas.Storage;
+
+/// <summary>
+/// Lets a log move: renames its directory, and hands its work over to a copy in another log directory. Takes the locks of flushes and appends, in this order, so it must
+/// not be called under the append lock of the same log.
+/// </summary>
+internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher flusher, LogCompaction compaction)
+{
+    /// <summary>Runs an action while nobody appends, flushes or compacts. Reads go on.</summary>
+    public T WhileStill<T>(Func<T> action) => flusher.WhileStill(() =>
+    {
+        lock (state.AppendLock)
+        {
+            return action();
+        }
+    });
+
+    /// <summary>Renames the directory within its parent. The caller syncs the parent.</summary>
+    /// <exception cref="FileInUseException">A file was still open after <paramref name="limit"/>.</exception>
+    public void MoveTo(string directory, TimeSpan limit)
+    {
+        lock (state.AppendLock)
+        {
+            // Keep readers from opening files meanwhile. They would use the old path, and on Windows they would block the rename.
+            List<SegmentFile> files = [];
+            foreach (LogSegment segment in state.Segments.All)
+            {
+                files.AddRange(segment.Files);
+            }
+
+            files.ForEach(static file => file.BlockOpening());
+            try
+            {
+                CloseUnused();
+                using InUseRetry.Scope scope = InUseRetry.Within(limit, CloseUnused);
+                state.Context.Disk.MoveDirectory(state.Directory, directory);
+                RelocateTo(directory);
+            }
+            finally
+            {
+                files.ForEach(static file => file.AllowOpening());
+            }
+
+            void CloseUnused()
+            {
+                files.ForEach(static file => file.CloseIfIdle());
+                state.Deletions.CloseUnused();
+            }
+        }
+    }
+
+    /// <summary>Makes the log look for its files in another directory.</summary>
+    public void RelocateTo(string directory)
+    {
+        lock (state.AppendLock)
+        {
+            state.Directory = directory;
+            state.Identity.RelocateTo(directory);
+            state.Epochs.RelocateTo(directory);
+            state.Snapshots.RelocateTo(directory);
+            state.Deletions.RelocateTo(directory);
+            foreach (LogSegment segment in state.Segments.All)
+            {
+                segment.RelocateTo(directory);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Takes over what the copied records do not say: who may append, where the log begins and ends, and what is committed and compacted. Called while the original is
+    /// still.
+    /// </summary>
+    public ErrorCode Succeed(LogState original)
+    {
+        lock (state.AppendLock)
+        {
+            return state.Change(() =>
+            {
+                if (state.LogEndOffset < original.LogEndOffset)
+                {
+                    // Compaction has removed the last records, but their offsets are not given again.
+                    writer.RollAt(original.LogEndOffset);
+                    state.LogEndOffset = original.LogEndOffset;
+                }
+
+                state.Epochs.Replace(original.Epochs.Entries);
+                state.Config = original.Config;
+                state.Role = original.Role;
+                state.CleanedUpTo = original.CleanedUpTo;
+                state.HighWatermark = original.HighWatermark;
+                state.Producers.OnHighWatermark(original.HighWatermark);
+                state.PublishFirstUnstableOffset();
+            });
+        }
+    }
+
+    /// <summary>Nothing is changed any more, because another log has taken over. It can still be read. Called while the log is still.</summary>
+    public void Retire() => state.IsClosed = true;
+
+    /// <summary>Undoes <see cref="Retire"/>, because the other log could not take over.</summary>
+    public void Return() => state.IsClosed = false;
+
+    /// <summary>Cancels a compaction, waits for its end, and lets no other begin.</summary>
+    public void PauseCompaction() => compaction.Pause();
+
+    public void ResumeCompaction() => compaction.Resume();
+}

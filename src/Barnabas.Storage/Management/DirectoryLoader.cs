@@ -1,0 +1,123 @@
+using System.Collections.Concurrent;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Segments;
+
+namespace Barnabas.Storage.Management;
+
+/// <summary>Loads all logs of one log directory, several in parallel. For one load.</summary>
+internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals removals, LogManagerOptions options, StorageContext context)
+{
+    private const string RemoteIndexCache = "remote-log-index-cache";
+
+    /// <summary>Partition directories that were being deleted when the broker stopped.</summary>
+    public List<string> Deleted { get; } = [];
+
+    /// <summary>The partitions that have a log here, or what a move has left of one.</summary>
+    public HashSet<TopicPartition> Partitions { get; } = [];
+
+    /// <exception cref="IOException">The disk failed.</exception>
+    public IReadOnlyCollection<PartitionLog> Load()
+    {
+        long started = context.Time.GetTimestamp();
+        var partitions = new List<(TopicPartition Partition, string Name)>();
+        foreach (string name in context.Disk.Directories(directory.DirectoryPath))
+        {
+            if (name.EndsWith(PartitionDirectoryName.Deleted, StringComparison.Ordinal))
+            {
+                Deleted.Add(Path.Combine(directory.DirectoryPath, name));
+                if (PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Deleted, out TopicPartition former))
+                {
+                    Partitions.Add(former);
+                }
+            }
+            else if (name.EndsWith(PartitionDirectoryName.Stray, StringComparison.Ordinal))
+            {
+                StorageLog.StrayDirectory(context.Logger, name);
+            }
+            else if (!PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Future, out TopicPartition partition) && !TopicPartition.TryParse(name, out partition))
+            {
+                if (name != RemoteIndexCache)
+                {
+                    StorageLog.UnknownDirectory(context.Logger, name);
+                }
+            }
+            else if (context.Disk.FileExists(Path.Combine(directory.DirectoryPath, name, DirectoryRemovals.MarkerFile)))
+            {
+                removals.Resume(directory, partition, Path.Combine(directory.DirectoryPath, name));
+            }
+            else if (partition.Topic != DirectoryNames.MetadataTopic)
+            {
+                Partitions.Add(partition);
+                partitions.Add((partition, name));
+            }
+        }
+
+        if (!directory.HadCleanShutdown && partitions.Count > 0)
+        {
+            // Sync all existing names once. Only directories that are created later then need a sync with their first records.
+            context.Disk.SyncDirectory(directory.DirectoryPath);
+        }
+
+        ConcurrentBag<PartitionLog> logs = Load(partitions);
+        StorageLog.Loaded(
+            context.Logger,
+            logs.Count,
+            directory.DirectoryPath,
+            context.Time.GetElapsedTime(started).TotalMilliseconds,
+            directory.HadCleanShutdown ? "clean stop before" : "no clean stop before");
+        return logs;
+    }
+
+    private ConcurrentBag<PartitionLog> Load(List<(TopicPartition Partition, string Name)> partitions)
+    {
+        Dictionary<TopicPartition, long> recoveryPoints = directory.ReadCheckpoint(LogDirectory.RecoveryPointFile);
+        Dictionary<TopicPartition, long> logStarts = directory.ReadCheckpoint(LogDirectory.LogStartOffsetFile);
+        Dictionary<TopicPartition, long> cleanedUpTo = directory.ReadCheckpoint(LogDirectory.CleanerOffsetFile);
+        Dictionary<TopicPartition, long> checkedEpochs = directory.HadCleanShutdown ? directory.ReadCheckpoint(LogDirectory.CheckedEpochsFile) : [];
+        var logs = new ConcurrentBag<PartitionLog>();
+        var buffers = new ConcurrentBag<ScanBuffer>();
+        try
+        {
+            context.Threads.ForEach(
+                partitions,
+                options.RecoveryThreadsPerDirectory,
+                found =>
+                {
+                    (TopicPartition partition, string name) = found;
+                    ScanBuffer buffer = buffers.TryTake(out ScanBuffer? free) ? free : new();
+                    LogConfig config = options.ConfigOf(partition.Topic);
+                    long recoveryPoint = recoveryPoints.GetValueOrDefault(partition);
+                    logs.Add(PartitionLog.Open(
+                        new PartitionLogOptions
+                        {
+                            TopicPartition = partition,
+                            Directory = Path.Combine(directory.DirectoryPath, name),
+                            Context = context,
+                            Config = config,
+                            RecoveryPoint = recoveryPoint,
+                            LogStartOffset = logStarts.GetValueOrDefault(partition),
+                            CleanedUpTo = cleanedUpTo.GetValueOrDefault(partition),
+                            HadCleanShutdown = directory.HadCleanShutdown,
+                            CheckedEpochs = checkedEpochs.TryGetValue(partition, out long fingerprint) ? fingerprint : null,
+
+                            // Without a recovery point the whole log is read, including parts that were compacted before the topic's policy changed.
+                            IsWithoutGaps = !config.IsCompacted && recoveryPoint > 0,
+                        },
+                        buffer));
+                    buffers.Add(buffer);
+                });
+        }
+        catch (AggregateException exception) when (exception.InnerExceptions.FirstOrDefault(inner => inner is IOException or InvalidDataException) is { } failure)
+        {
+            foreach (PartitionLog log in logs)
+            {
+                log.CloseHandles();
+            }
+
+            throw failure as IOException ?? new IOException(failure.Message, failure);
+        }
+
+        return logs;
+    }
+}

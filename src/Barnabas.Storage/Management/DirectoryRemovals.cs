@@ -1,0 +1,188 @@
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Storage.Management;
+
+/// <summary>
+/// Renames the directories of closed logs for deletion, or to set them aside. Windows refuses that while a file in the directory is open, for example
+/// for a fetch that is being sent. The directory then gets a marker file, so that no later start loads it, and the rename is retried. Thread-safe.
+/// </summary>
+internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext context)
+{
+    /// <summary>Empty if the directory is to be deleted. Otherwise it holds the name under which the directory is set aside.</summary>
+    public const string MarkerFile = ".removed";
+
+    private readonly Lock _lock = new();
+    private readonly List<Removal> _pending = [];
+
+    private IDisk Disk => context.Disk;
+
+    /// <summary>Closes a log and renames its directory, at once if possible.</summary>
+    /// <param name="log">The log.</param>
+    /// <param name="directory">Its log directory.</param>
+    /// <param name="ending"><see cref="PartitionDirectoryName.Deleted"/> or <see cref="PartitionDirectoryName.Stray"/>.</param>
+    /// <returns>The new path.</returns>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public string Remove(PartitionLog log, LogDirectory directory, string ending)
+    {
+        // Close the log before the rename. Whoever then misses a file, such as a deletion that is due, finds a closed log and not a broken disk.
+        log.CloseHandles();
+        string target = NewPath(directory, log.TopicPartition, ending);
+        var removal = new Removal(directory, log.TopicPartition, log.DirectoryPath, target, log.Config.FileDeleteDelayMs);
+        log.Relocation.RelocateTo(removal.Target);
+        lock (_lock)
+        {
+            if (!TryWithin(TimeSpan.Zero, () => Rename(removal, removal.Target)))
+            {
+                _pending.Add(removal);
+                StorageLog.RenameDeferred(context.Logger, removal.Source);
+                TryWithin(InUseRetry.Longest, () => Mark(removal));
+            }
+        }
+
+        return removal.Target;
+    }
+
+    /// <summary>Takes on a directory with a marker that was found at the start.</summary>
+    public void Resume(LogDirectory directory, TopicPartition partition, string path)
+    {
+        string name = Path.GetFileName(Disk.ReadText(Path.Combine(path, MarkerFile)));
+        string target = name.Length == 0 ? NewPath(directory, partition, PartitionDirectoryName.Deleted)
+            : name.EndsWith(PartitionDirectoryName.Stray, StringComparison.Ordinal) ? Path.Combine(directory.DirectoryPath, name)
+            : NewPath(directory, partition, PartitionDirectoryName.Stray);
+        lock (_lock)
+        {
+            _pending.Add(new(directory, partition, path, target, DelayMs: 0));
+        }
+    }
+
+    /// <summary>Retries the renames in a log directory without waiting.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void Retry(LogDirectory directory)
+    {
+        lock (_lock)
+        {
+            foreach (Removal removal in _pending.FindAll(removal => removal.Directory == directory))
+            {
+                TryWithin(TimeSpan.Zero, () => Finish(removal, moveFiles: false));
+            }
+        }
+    }
+
+    /// <summary>Frees the name of a partition's directory if a removed log still has it.</summary>
+    /// <exception cref="IOException">The disk failed, or another program still has a file open.</exception>
+    public void Vacate(LogDirectory directory, TopicPartition partition)
+    {
+        lock (_lock)
+        {
+            if (_pending.Count == 0)
+            {
+                return;
+            }
+
+            string name = partition.ToString();
+            StringComparison comparison = directory.IgnoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
+            if (_pending.Find(removal => removal.Directory == directory && name.Equals(Path.GetFileName(removal.Source), comparison)) is { } inTheWay)
+            {
+                using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
+                Finish(inTheWay, moveFiles: true);
+            }
+        }
+    }
+
+    /// <summary>Returns false if a file is in use or the disk is full. <see cref="Retry"/> makes up for either.</summary>
+    private static bool TryWithin(TimeSpan limit, Action action)
+    {
+        using InUseRetry.Scope scope = InUseRetry.Within(limit);
+        try
+        {
+            action();
+            return true;
+        }
+        catch (IOException failure) when (failure.IsPassing())
+        {
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// A stalled client can keep a fetch from ending for minutes. But our own open files can be renamed, so moving them out one by one frees the directory.
+    /// </summary>
+    private void Finish(Removal removal, bool moveFiles)
+    {
+        if (!Disk.DirectoryExists(removal.Source))
+        {
+            // It was deleted by hand.
+            _pending.Remove(removal);
+            return;
+        }
+
+        Mark(removal);
+        if (!moveFiles && !Disk.DirectoryExists(removal.Target))
+        {
+            Rename(removal, removal.Target);
+            if (removal.IsStray)
+            {
+                // It may be renamed back by hand.
+                using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Longest);
+                Disk.DeleteFile(Path.Combine(removal.Target, MarkerFile));
+            }
+
+            return;
+        }
+
+        Disk.EnsureDirectory(removal.Target);
+        foreach (string name in Disk.Files(removal.Source).Where(static name => name != MarkerFile))
+        {
+            Disk.MoveFile(Path.Combine(removal.Source, name), Path.Combine(removal.Target, name));
+        }
+
+        Disk.SyncDirectory(removal.Target);
+        string rest = NewPath(removal.Directory, removal.Partition, PartitionDirectoryName.Deleted);
+        Rename(removal, rest);
+        deleted.Add(rest, context.UptimeAfter(removal.DelayMs));
+    }
+
+    private void Rename(Removal removal, string to)
+    {
+        Disk.MoveDirectory(removal.Source, to);
+        removal.Directory.DeletedNames.Changed();
+        _pending.Remove(removal);
+        if (!removal.IsStray)
+        {
+            deleted.Add(removal.Target, context.UptimeAfter(removal.DelayMs));
+        }
+    }
+
+    private void Mark(Removal removal)
+    {
+        string marker = Path.Combine(removal.Source, MarkerFile);
+        if (Disk.FileExists(marker))
+        {
+            return;
+        }
+
+        if (removal.IsStray)
+        {
+            // Atomically, because an empty marker would have the files deleted.
+            Disk.ReplaceFile(marker, Path.GetFileName(removal.Target));
+            return;
+        }
+
+        using (IDiskFile file = Disk.Open(marker, create: true))
+        {
+            file.Flush();
+        }
+
+        Disk.SyncDirectory(removal.Source);
+    }
+
+    private string NewPath(LogDirectory directory, TopicPartition partition, string ending) =>
+        Path.Combine(directory.DirectoryPath, PartitionDirectoryName.Of(partition, context.NewId(), ending));
+
+    private sealed record Removal(LogDirectory Directory, TopicPartition Partition, string Source, string Target, long DelayMs)
+    {
+        public bool IsStray => Target.EndsWith(PartitionDirectoryName.Stray, StringComparison.Ordinal);
+    }
+}

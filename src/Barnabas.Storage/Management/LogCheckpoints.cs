@@ -1,0 +1,77 @@
+using Barnabas.Storage.Directories;
+
+namespace Barnabas.Storage.Management;
+
+/// <summary>
+/// Writes the offsets of all logs to the checkpoint files of their directories. Thread-safe: writes run one at a time, so the last one has the latest offsets.
+/// </summary>
+/// <param name="directories">All log directories.</param>
+/// <param name="logs">Returns all logs of the <see cref="LogManager"/>. Each directory has at most one of a partition.</param>
+/// <param name="guarded">Runs an action on a directory and handles disk failures.</param>
+internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerable<PartitionLog>> logs, Action<LogDirectory, Action> guarded)
+{
+    /// <summary>The checkpoints that the loading of a log relies on.</summary>
+    private static readonly string[] OfStart = [LogDirectory.LogStartOffsetFile, LogDirectory.RecoveryPointFile, LogDirectory.CleanerOffsetFile];
+
+    private readonly Lock _writing = new();
+
+    /// <summary>Reused, because a list of thousands would be garbage that only a full collection frees.</summary>
+    private readonly List<KeyValuePair<TopicPartition, long>> _offsets = [];
+
+    public void Write(string name)
+    {
+        lock (_writing)
+        {
+            foreach (LogDirectory directory in directories.Where(static directory => directory.IsOnline))
+            {
+                guarded(directory, () => Write(directory, name));
+            }
+        }
+    }
+
+    /// <summary>
+    /// Must be called before a log is created: the checkpoints may still contain a deleted log of the same name. After a crash, recovery would trust them and
+    /// discard the new log's records below the old log's start offset.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public void ForgetDeleted(TopicPartition partition, LogDirectory directory)
+    {
+        lock (_writing)
+        {
+            foreach (string name in OfStart)
+            {
+                if (directory.IsNamed(name, partition))
+                {
+                    Write(directory, name);
+                }
+            }
+        }
+    }
+
+    private static long? OffsetOf(PartitionLog log, string name) => name switch
+    {
+        LogDirectory.RecoveryPointFile => log.RecoveryStart,
+        LogDirectory.HighWatermarkFile => log.HighWatermark,
+        LogDirectory.CleanerOffsetFile => log.CleanedUpTo > 0 ? log.CleanedUpTo : null,
+        LogDirectory.CheckedEpochsFile => log.Epochs.Fingerprint(log.LogEndOffset),
+        _ => log.StartToCheckpoint,
+    };
+
+    private void Write(LogDirectory directory, string name)
+    {
+        _offsets.Clear();
+        foreach (PartitionLog log in logs())
+        {
+            if (Path.GetDirectoryName(log.DirectoryPath.AsSpan()).SequenceEqual(directory.DirectoryPath) && OffsetOf(log, name) is { } offset)
+            {
+                _offsets.Add(new KeyValuePair<TopicPartition, long>(log.TopicPartition, offset));
+            }
+        }
+
+        // Outdated fingerprints do no harm, so an empty file is not worth a sync.
+        if (_offsets.Count > 0 || name != LogDirectory.CheckedEpochsFile)
+        {
+            directory.WriteCheckpoint(name, _offsets);
+        }
+    }
+}

@@ -1,0 +1,433 @@
+using System.Collections.Concurrent;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Management.Moving;
+
+namespace Barnabas.Storage;
+
+/// <summary>
+/// All partition logs of a broker in its log directories. <see cref="Open"/> loads every log and recovers it if necessary, <see cref="Tick(long)"/> takes care of
+/// retention, flushing, checkpoints and delayed deletion, and <see cref="Shutdown"/> closes everything. A directory that fails goes offline with its logs; the
+/// others stay in use. Thread-safe; <see cref="Tick(long)"/> is called by one loop.
+/// </summary>
+public sealed class LogManager : IDisposable
+{
+    private readonly LogManagerOptions _options;
+    private readonly StorageContext _context;
+    private readonly LogDirectory[] _directories;
+    private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = [];
+    private readonly DeletedLogs _deleted = new();
+    private readonly ConcurrentQueue<Action> _releases = new();
+    private readonly Lock _creation = new();
+    private readonly LogCheckpoints _checkpoints;
+    private readonly LogUpkeep _upkeep;
+    private bool _stopped;
+
+    private LogManager(LogManagerOptions options)
+    {
+        _options = options;
+        _context = options.Context with { OnDirectoryFailure = OnFailure };
+        _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
+        Removals = new DirectoryRemovals(_deleted, _context);
+        Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
+        _checkpoints = new LogCheckpoints(_directories, () => AllLogs, Guarded);
+        _upkeep = new LogUpkeep(this, _deleted, options, _context);
+    }
+
+    public IReadOnlyList<LogDirectory> Directories => _directories;
+
+    public ICollection<PartitionLog> Logs => _logs.Values;
+
+    /// <summary>The copies of logs that are on their way to another directory.</summary>
+    internal MovingLogs Moving { get; }
+
+    internal DirectoryRemovals Removals { get; }
+
+    /// <summary>Whether the file system of any log directory ignores the case of names.</summary>
+    internal bool IgnoresCase => _directories.Any(static directory => directory.IgnoresCase);
+
+    /// <summary>The high watermarks of the last run, with which the broker starts. A partition that is not listed starts with 0.</summary>
+    public IReadOnlyDictionary<TopicPartition, long> HighWatermarks { get; private set; } = new Dictionary<TopicPartition, long>();
+
+    /// <summary>Whether the last shutdown was clean in every directory.</summary>
+    public bool HadCleanShutdown => _directories.All(directory => directory.HadCleanShutdown);
+
+    /// <summary>The broker epoch of the last run if it is the same in every directory, otherwise -1 (KIP-966).</summary>
+    public long PreviousBrokerEpoch => _directories.Select(directory => directory.PreviousBrokerEpoch).Distinct().ToArray() is [var epoch] ? epoch : -1;
+
+    private IEnumerable<PartitionLog> AllLogs => Moving.IsEmpty ? _logs.Values : _logs.Values.Concat(Moving.All);
+
+    /// <summary>Locks and loads all directories. A directory that fails is offline from the start.</summary>
+    /// <exception cref="IOException">Every directory failed, one is in use by another broker, or two contain the same partition.</exception>
+    public static LogManager Open(LogManagerOptions options)
+    {
+        var manager = new LogManager(options);
+        try
+        {
+            manager.Load();
+            return manager;
+        }
+        catch
+        {
+            manager.Dispose();
+            throw;
+        }
+    }
+
+    public PartitionLog? Get(TopicPartition partition) => _logs.GetValueOrDefault(partition);
+
+    /// <summary>
+    /// Returns the log of a partition and applies the settings to it. A new log is created in the given directory or, without one,
+    /// in the online directory with the fewest logs.
+    /// </summary>
+    /// <exception cref="IOException">No directory is online, the disk failed or is full, or the partition's directory belongs to another topic.</exception>
+    public PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory = null) =>
+        GetOrCreate(partition, topicId, config, directory, isOnlyReplica: false);
+
+    /// <summary>Like the other overload. The only replica of a partition keeps its records after a gap, because nobody could restore them.</summary>
+    internal PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory, bool isOnlyReplica)
+    {
+        if (!_logs.TryGetValue(partition, out PartitionLog? log))
+        {
+            lock (_creation)
+            {
+                if (!_logs.TryGetValue(partition, out log))
+                {
+                    log = Moving.Adopt(partition, topicId, directory);
+                    if (log is null)
+                    {
+                        return Create(partition, topicId, config, directory ?? Moving.TakePreference(partition) ?? ChooseDirectory());
+                    }
+                }
+            }
+        }
+
+        if (DirectoryNames.IsAnotherTopic(log.TopicId, topicId))
+        {
+            throw new IOException(
+                $"{log.DirectoryPath} belongs to the topic with id {KafkaUuid.ToText(log.TopicId)}, not {KafkaUuid.ToText(topicId)}. Move it away.");
+        }
+
+        log.UpdateConfig(config);
+        if (log.SettleGap(isOnlyReplica) != ErrorCode.None)
+        {
+            throw new IOException($"{log.DirectoryPath} lacks records after a loss of power, and could not be cut off there. Check the disk and its free space.");
+        }
+
+        AssignTopicId(log, topicId);
+        return log;
+    }
+
+    /// <summary>Removes a partition's log at once. Its directory is renamed, and deleted after <c>file.delete.delay.ms</c>.</summary>
+    public ErrorCode Delete(TopicPartition partition) => TakeAway(partition, PartitionDirectoryName.Deleted, out _);
+
+    /// <summary>
+    /// Removes a log that does not seem to belong on this broker. Its files are kept in a directory whose name ends in
+    /// <c>-stray</c>, until someone deletes them by hand.
+    /// </summary>
+    /// <param name="partition">The partition of the log.</param>
+    /// <param name="directory">The new path of its directory, or null if there was an error.</param>
+    public ErrorCode SetAside(TopicPartition partition, out string? directory) => TakeAway(partition, PartitionDirectoryName.Stray, out directory);
+
+    /// <summary>Applies changed settings to all logs of a topic.</summary>
+    public void UpdateConfig(string topic, LogConfig config)
+    {
+        foreach ((TopicPartition partition, PartitionLog log) in _logs)
+        {
+            if (partition.Topic == topic)
+            {
+                log.UpdateConfig(config);
+            }
+        }
+    }
+
+    /// <summary>Gives a log that is not in use the high watermark of the last run, so that the next checkpoint does not lose it.</summary>
+    internal void RestoreHighWatermark(PartitionLog log) =>
+        log.UpdateHighWatermark(Math.Max(log.HighWatermark, Math.Min(HighWatermarks.GetValueOrDefault(log.TopicPartition), log.LogEndOffset)));
+
+    public LogDirectory DirectoryOf(PartitionLog log)
+    {
+        string parent = Path.GetDirectoryName(log.DirectoryPath)!;
+        return Array.Find(_directories, directory => directory.DirectoryPath == parent)
+            ?? throw new ArgumentException($"{log.DirectoryPath} is in none of the log directories.", nameof(log));
+    }
+
+    /// <summary>
+    /// Runs the tasks that are due: retention, flushing by time, delayed deletions, checkpoints, and the expiry of producers. Call it about once a second.
+    /// </summary>
+    /// <param name="now">The time in milliseconds since the epoch.</param>
+    public void Tick(long now) => Tick(now, _context.UptimeAt(now));
+
+    /// <summary>Like <see cref="Tick(long)"/>, by the clocks of the storage context.</summary>
+    internal void Tick() => Tick(_context.Now, _context.Uptime);
+
+    /// <summary>
+    /// Compacts the log that needs it most, which takes longer for a larger log. Returns false if no log needs compaction or none can be compacted at the
+    /// moment. Several threads may call this: each gets a different log.
+    /// </summary>
+    public bool CompactNext(CompactionOptions options, CancellationToken cancellation = default)
+    {
+        long now = _context.Now;
+        IEnumerable<(PartitionLog Log, DirtyRange Dirty)> dirtiest = _logs.Values
+            .Select(log => (Log: log, Dirty: log.Dirty(now)))
+            .Where(static candidate => candidate.Dirty is not null)
+            .Select(static candidate => (candidate.Log, candidate.Dirty!.Value))
+            .OrderByDescending(static candidate => candidate.Value.Ratio)
+            .ThenBy(static candidate => candidate.Log.DirectoryPath, StringComparer.Ordinal);
+        foreach ((PartitionLog log, DirtyRange dirty) in dirtiest)
+        {
+            if (log.TryCompact(dirty, options, cancellation))
+            {
+                // Move the recovery points past the compacted records. If recovery began with an older producer snapshot, a transaction that was open in it
+                // might never end, because the next compaction may remove its marker.
+                CheckpointRecoveryPoints();
+                _checkpoints.Write(LogDirectory.CleanerOffsetFile);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    public void CheckpointRecoveryPoints() => _checkpoints.Write(LogDirectory.RecoveryPointFile);
+
+    public void CheckpointLogStartOffsets() => _checkpoints.Write(LogDirectory.LogStartOffsetFile);
+
+    /// <summary>Writes the high watermarks that the broker has set on its logs (<c>replica.high.watermark.checkpoint.interval.ms</c>).</summary>
+    public void CheckpointHighWatermarks()
+    {
+        using InUseRetry.Scope scope = InUseRetry.Within(_stopped ? InUseRetry.Longest : InUseRetry.Brief);
+        _checkpoints.Write(LogDirectory.HighWatermarkFile);
+    }
+
+    /// <summary>
+    /// Flushes and closes every log and writes the checkpoints. Each directory in which all of that succeeded gets a clean-shutdown marker.
+    /// </summary>
+    public void Shutdown(long brokerEpoch)
+    {
+        if (_stopped)
+        {
+            return;
+        }
+
+        _stopped = true;
+        CheckpointHighWatermarks();
+        CheckpointLogStartOffsets();
+        foreach (IGrouping<LogDirectory, PartitionLog> logs in AllLogs.GroupBy(DirectoryOf).ToArray())
+        {
+            int failed = 0;
+            _options.Context.Threads.ForEach(
+                logs,
+                _options.RecoveryThreadsPerDirectory,
+                log =>
+                {
+                    if (log.Close() != ErrorCode.None)
+                    {
+                        Interlocked.Increment(ref failed);
+                    }
+                });
+            if (failed > 0)
+            {
+                logs.Key.GoOffline();
+            }
+        }
+
+        CheckpointRecoveryPoints();
+        foreach (LogDirectory directory in _directories.Where(directory => directory.IsOnline))
+        {
+            Guarded(directory, () => directory.WriteCleanShutdown(brokerEpoch));
+        }
+
+        // Last, because it only saves time, and must not take the space that the marker needs.
+        _checkpoints.Write(LogDirectory.CheckedEpochsFile);
+        Dispose();
+    }
+
+    /// <summary>Releases files and locks without writing anything, as a crash would. Does nothing after <see cref="Shutdown"/>.</summary>
+    public void Dispose()
+    {
+        _stopped = true;
+        foreach (PartitionLog log in AllLogs)
+        {
+            log.CloseHandles();
+        }
+
+        ReleaseFailed(static work => work());
+        _deleted.Close();
+        _logs.Clear();
+        foreach (LogDirectory directory in _directories)
+        {
+            directory.Leave();
+        }
+    }
+
+    private void Tick(long now, long uptime)
+    {
+        ReleaseFailed(_context.Background);
+        _upkeep.Run(AllLogs, now, uptime);
+    }
+
+    private void Load()
+    {
+        HighWatermarks = new StartupLoad(this, _logs, _deleted, _options, _context).Run();
+        if (!HadCleanShutdown && !_logs.IsEmpty)
+        {
+            // Update the checkpoints: recovery has rewritten indexes below the old recovery points, and a log that it
+            // cut off may end below its old cleaner offset.
+            CheckpointRecoveryPoints();
+            _checkpoints.Write(LogDirectory.CleanerOffsetFile);
+        }
+    }
+
+    private LogDirectory ChooseDirectory() =>
+        _directories.Where(static directory => directory.IsOnline).MinBy(static directory => directory.LogCount) ?? throw new IOException("No log directory is online.");
+
+    private PartitionLog Create(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory directory)
+    {
+        ClaimName(partition, topicId, directory);
+        _checkpoints.ForgetDeleted(partition, directory);
+        PartitionLog log = PartitionLog.Open(new PartitionLogOptions
+        {
+            TopicPartition = partition,
+            Directory = Path.Combine(directory.DirectoryPath, partition.ToString()),
+            Context = _context,
+            Config = config,
+            HadCleanShutdown = true,
+            Names = directory.CreatedNames,
+        });
+        log.AssignTopicId(topicId);
+        directory.CountLogs(1);
+        _logs[partition] = log;
+        return log;
+    }
+
+    /// <summary>
+    /// Gives a log its topic id if it has none, because it is older than topic ids or lost its id in a loss of power. A full disk is
+    /// only logged, because the log works without an id.
+    /// </summary>
+    private void AssignTopicId(PartitionLog log, Guid topicId)
+    {
+        try
+        {
+            log.AssignTopicId(topicId);
+        }
+        catch (IOException exception) when (exception.IsPassing())
+        {
+            StorageLog.NoTopicId(_context.Logger, log.TopicPartition.ToString(), exception.Message);
+        }
+    }
+
+    private ErrorCode TakeAway(TopicPartition partition, string suffix, out string? renamed)
+    {
+        renamed = null;
+        lock (_creation)
+        {
+            Moving.Cancel(partition);
+            if (!_logs.TryRemove(partition, out PartitionLog? log))
+            {
+                return ErrorCode.UnknownTopicOrPartition;
+            }
+
+            LogDirectory directory = DirectoryOf(log);
+            directory.CountLogs(-1);
+            try
+            {
+                renamed = Removals.Remove(log, directory, suffix);
+                return ErrorCode.None;
+            }
+            catch (IOException exception)
+            {
+                OnFailure(directory.DirectoryPath, exception);
+                return ErrorCode.KafkaStorageError;
+            }
+        }
+    }
+
+    /// <summary>Must be called, under the lock of creations, before a directory gets the name of a partition.</summary>
+    /// <exception cref="IOException">The name is taken or reserved, or the disk failed.</exception>
+    internal void ClaimName(TopicPartition partition, Guid topicId, LogDirectory directory)
+    {
+        Removals.Vacate(directory, partition);
+        if (DirectoryNames.Obstacle(_context.Disk, directory, partition, topicId) is { } obstacle)
+        {
+            throw new IOException($"{partition} cannot be stored in {directory.DirectoryPath}: {obstacle}");
+        }
+
+        directory.DeletedNames.Sync();
+    }
+
+    internal void Guarded(LogDirectory directory, Action action)
+    {
+        try
+        {
+            action();
+        }
+        catch (IOException exception) when (exception.IsDiskFull())
+        {
+            StorageLog.DiskFull(_context.Logger, directory.DirectoryPath, exception.Message);
+        }
+        catch (FileInUseException exception)
+        {
+            StorageLog.InUse(_context.Logger, directory.DirectoryPath, exception.Message);
+        }
+        catch (IOException exception) when (exception.IsOutOfFiles())
+        {
+            StorageLog.OutOfFiles(_context.Logger, directory.DirectoryPath, exception.Message);
+        }
+        catch (IOException exception)
+        {
+            OnFailure(directory.DirectoryPath, exception);
+        }
+    }
+
+    internal void OnFailure(string path, IOException exception)
+    {
+        LogDirectory? directory = Array.Find(_directories, candidate => candidate.DirectoryPath == path);
+        if (directory?.GoOffline() != true)
+        {
+            return;
+        }
+
+        StorageLog.DirectoryFailed(_context.Logger, exception, path, "all its partitions");
+        foreach ((TopicPartition partition, PartitionLog log) in _logs)
+        {
+            if (Path.GetDirectoryName(log.DirectoryPath) == path)
+            {
+                TakeOffline(log);
+                _logs.TryRemove(partition, out _);
+            }
+        }
+
+        Moving.OnFailure(path);
+        _releases.Enqueue(directory.Leave);
+        _options.OnDirectoryFailure(directory);
+        _options.Context.OnDirectoryFailure(path, exception);
+    }
+
+    /// <summary>Its files are closed later, because whoever notices a failure may hold the lock of a log.</summary>
+    internal void TakeOffline(PartitionLog log)
+    {
+        log.GoOffline();
+        _releases.Enqueue(log.CloseHandles);
+    }
+
+    /// <summary>Closes the files in failed directories, so that their disks can be unmounted. That may hang for as long as such a disk does.</summary>
+    private void ReleaseFailed(Action<Action> run)
+    {
+        List<Action> releases = [];
+        while (_releases.TryDequeue(out Action? release))
+        {
+            releases.Add(release);
+        }
+
+        if (releases.Count > 0)
+        {
+            run(() => releases.ForEach(release => _context.Try("Closing the files of a failed log directory", release)));
+        }
+    }
+}

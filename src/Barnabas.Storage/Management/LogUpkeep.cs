@@ -1,0 +1,113 @@
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Storage.Management;
+
+/// <summary>
+/// The periodic work of a <see cref="LogManager"/>. Intervals run on the monotonic clock, and only the age of records and producers on the wall clock. A task
+/// that fails is logged and does not hold up the others. For one loop.
+/// </summary>
+internal sealed class LogUpkeep(LogManager manager, DeletedLogs deleted, LogManagerOptions options, StorageContext context)
+{
+    /// <summary>When a directory with an open file is deleted again.</summary>
+    private const long InUseDelayMs = 10_000;
+
+    private long _nextRetention = context.UptimeAfter(options.InitialTaskDelayMs);
+    private long _nextRecoveryCheckpoint = context.UptimeAfter(options.InitialTaskDelayMs);
+    private long _nextStartCheckpoint = context.UptimeAfter(options.InitialTaskDelayMs);
+    private long _nextProducerExpiration = context.UptimeAfter(options.InitialTaskDelayMs);
+
+    /// <param name="logs">All logs, with the copies that are on their way to another directory.</param>
+    /// <param name="now">Milliseconds since the epoch.</param>
+    /// <param name="uptime">The same moment as <see cref="StorageContext.Uptime"/>.</param>
+    public void Run(IEnumerable<PartitionLog> logs, long now, long uptime)
+    {
+        // All of this is repeated, so it does not wait long for a file that is in use.
+        using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
+        bool retention = IsDue(ref _nextRetention, options.RetentionCheckIntervalMs, uptime);
+        bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime);
+        foreach (PartitionLog log in logs)
+        {
+            if (retention)
+            {
+                Try("Retention", log, now, static (log, now) => log.DeleteOldSegments(now));
+            }
+
+            if (expiration)
+            {
+                Try("The expiry of producers", log, now, static (log, now) => log.ExpireProducers(now));
+            }
+
+            Try("A flush", log, uptime, static (log, uptime) => log.FlushIfDueAt(uptime));
+            Try("The deletion of files", log, uptime, static (log, uptime) => log.DeleteFilesDueAt(uptime));
+        }
+
+        context.Batches.CleanUp();
+        foreach (LogDirectory directory in manager.Directories.Where(static directory => directory.IsOnline))
+        {
+            context.Try("Renaming partition directories", () => manager.Guarded(directory, () => manager.Removals.Retry(directory)));
+            context.Try("Syncing a log directory", () => manager.Guarded(directory, directory.DeletedNames.Sync));
+        }
+
+        foreach (DeletedLogs.Deletion deletion in deleted.TakeDue(uptime))
+        {
+            context.Try("Deleting a partition directory", () => Delete(deletion));
+        }
+
+        if (IsDue(ref _nextRecoveryCheckpoint, options.RecoveryCheckpointIntervalMs, uptime))
+        {
+            context.Try("The checkpoint of recovery points", manager.CheckpointRecoveryPoints);
+        }
+
+        if (IsDue(ref _nextStartCheckpoint, options.StartOffsetCheckpointIntervalMs, uptime))
+        {
+            context.Try("The checkpoint of log start offsets", manager.CheckpointLogStartOffsets);
+        }
+    }
+
+    private static bool IsDue(ref long next, long interval, long uptime)
+    {
+        if (uptime < next)
+        {
+            return false;
+        }
+
+        next = StorageContext.Later(uptime, interval);
+        return true;
+    }
+
+    /// <summary>Takes its arguments apart from the task, so that idle partitions cause no garbage.</summary>
+    private static void Try(string task, PartitionLog log, long time, Action<PartitionLog, long> run)
+    {
+        try
+        {
+            run(log, time);
+        }
+        catch (Exception failure)
+        {
+            log.ReportFailure(task, failure);
+        }
+    }
+
+    private void Delete(DeletedLogs.Deletion deletion)
+    {
+        deletion.Log?.CloseHandles();
+        if (manager.Directories.FirstOrDefault(candidate => candidate.DirectoryPath == Path.GetDirectoryName(deletion.Path)) is { IsOnline: true } directory)
+        {
+            manager.Guarded(directory, () =>
+            {
+                try
+                {
+                    context.Disk.DeleteDirectory(deletion.Path);
+                    StorageLog.DeletedDirectory(context.Logger, deletion.Path);
+                }
+                catch (FileInUseException)
+                {
+                    deleted.Add(deletion.Path, context.UptimeAfter(InUseDelayMs));
+                    throw;
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,277 @@
+using System.Collections.Concurrent;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Storage.Management.Moving;
+
+/// <summary>
+/// The copies of logs that are on their way to another log directory (KIP-113). The copy is in <c>topic-partition.id-future</c>. When it is complete, the original is
+/// renamed to <c>topic-partition.id-delete</c>, with the same id, and then the copy gets the name of the partition. If the broker dies between the two, the next start
+/// recognizes this by the id, and does the second. Owned by the <see cref="LogManager"/>, whose lock it shares. Thread-safe.
+/// </summary>
+internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicPartition, PartitionLog> logs, Lock creation, DeletedLogs deleted, StorageContext context)
+{
+    private const int ChunkBytes = 1 << 20;
+
+    /// <summary>Clients may name partitions that will never exist.</summary>
+    private const int MaxPreferences = 10_000;
+
+    private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _preferred = [];
+    private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _copies = [];
+
+    public bool IsEmpty => _copies.IsEmpty;
+
+    public ICollection<PartitionLog> All => _copies.Values;
+
+    /// <summary>Whether the name of a partition is short enough for a copy of its log.</summary>
+    public static bool CanMove(TopicPartition partition) => PartitionDirectoryName.Fits(partition);
+
+    public PartitionLog? Find(TopicPartition partition) => _copies.GetValueOrDefault(partition);
+
+    /// <summary>Gives copies that were complete when the broker died their final name. Call it before the logs are loaded.</summary>
+    public void FinishInterrupted()
+    {
+        Dictionary<LogDirectory, string[]> names = [];
+        foreach (LogDirectory directory in manager.Directories.Where(static directory => directory.IsOnline))
+        {
+            manager.Guarded(directory, () => names[directory] = context.Disk.Directories(directory.DirectoryPath));
+        }
+
+        foreach ((LogDirectory directory, string[] children) in names)
+        {
+            foreach (string copy in children.Where(name => name.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal)))
+            {
+                string original = copy[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted;
+                if (names.Values.Any(others => others.Contains(original)) && PartitionDirectoryName.TryParse(copy, PartitionDirectoryName.Future, out TopicPartition partition))
+                {
+                    manager.Guarded(directory, () =>
+                    {
+                        context.Disk.MoveDirectory(Path.Combine(directory.DirectoryPath, copy), Path.Combine(directory.DirectoryPath, partition.ToString()));
+                        context.Disk.SyncDirectory(directory.DirectoryPath);
+                    });
+                }
+            }
+        }
+    }
+
+    /// <summary>Creates the log of a partition in this directory, unless the metadata names another one then.</summary>
+    public void Prefer(TopicPartition partition, LogDirectory directory)
+    {
+        if (_preferred.Count < MaxPreferences || _preferred.ContainsKey(partition))
+        {
+            _preferred[partition] = directory;
+        }
+    }
+
+    /// <summary>Returns the directory that somebody has asked for, and forgets it.</summary>
+    public LogDirectory? TakePreference(TopicPartition partition) => _preferred.TryRemove(partition, out LogDirectory? directory) && directory.IsOnline ? directory : null;
+
+    /// <summary>Takes a copy that was not complete when the broker stopped. Returns false if there is another one.</summary>
+    public bool TryAdd(PartitionLog copy) => _copies.TryAdd(copy.TopicPartition, copy);
+
+    /// <summary>Called when a log directory has failed. Moves to it have ended; a copy from it stays, in case that the directory returns.</summary>
+    public void OnFailure(string path)
+    {
+        foreach ((TopicPartition partition, PartitionLog copy) in _copies)
+        {
+            if (Path.GetDirectoryName(copy.DirectoryPath) == path)
+            {
+                manager.TakeOffline(copy);
+                _copies.TryRemove(partition, out _);
+            }
+        }
+    }
+
+    /// <summary>Begins to move a log to another directory, or goes on with it. The caller has cancelled a move to any other.</summary>
+    /// <exception cref="IOException">The disk failed or is full, or another topic has the name there.</exception>
+    public PartitionLog Begin(PartitionLog original, LogDirectory target)
+    {
+        lock (creation)
+        {
+            if (_copies.TryGetValue(original.TopicPartition, out PartitionLog? copy))
+            {
+                return copy;
+            }
+
+            manager.ClaimName(original.TopicPartition, original.TopicId, target);
+            copy = PartitionLog.Open(new PartitionLogOptions
+            {
+                TopicPartition = original.TopicPartition,
+                Directory = Path.Combine(target.DirectoryPath, PartitionDirectoryName.Of(original.TopicPartition, context.NewId(), PartitionDirectoryName.Future)),
+                Context = context,
+                Config = original.Config,
+                HadCleanShutdown = true,
+                Names = target.CreatedNames,
+            });
+            copy.AssignTopicId(original.TopicId);
+            target.CountLogs(1);
+            _copies[copy.TopicPartition] = copy;
+            return copy;
+        }
+    }
+
+    /// <summary>Gives a move up, and deletes what was copied.</summary>
+    public void Cancel(TopicPartition partition)
+    {
+        lock (creation)
+        {
+            if (!_copies.TryRemove(partition, out PartitionLog? copy))
+            {
+                return;
+            }
+
+            LogDirectory directory = manager.DirectoryOf(copy);
+            directory.CountLogs(-1);
+            manager.Guarded(directory, () => manager.Removals.Remove(copy, directory, PartitionDirectoryName.Deleted));
+        }
+    }
+
+    /// <summary>Makes a copy the log of its partition, because the metadata says so and the original is gone with its directory.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public PartitionLog? Adopt(TopicPartition partition, Guid topicId, LogDirectory? directory)
+    {
+        if (Find(partition) is not { } copy || copy.TopicId != topicId || manager.DirectoryOf(copy) != directory)
+        {
+            return null;
+        }
+
+        manager.ClaimName(partition, topicId, directory);
+        copy.Relocation.WhileStill(() =>
+        {
+            copy.MoveTo(Path.Combine(directory.DirectoryPath, partition.ToString()));
+            context.Disk.SyncDirectory(directory.DirectoryPath);
+            return true;
+        });
+        _copies.TryRemove(partition, out _);
+        return logs[partition] = copy;
+    }
+
+    /// <summary>
+    /// Copies the last records while nobody appends, and lets the copy take over. If too much is missing for that, nothing happens: copy more, and try again.
+    /// </summary>
+    /// <param name="original">The log of the partition.</param>
+    /// <param name="copy">The copy.</param>
+    /// <param name="onReplaced">Called when the copy is the log of the partition, before anyone appends again.</param>
+    /// <returns>Whether the copy has taken over, or why that is not possible.</returns>
+    /// <exception cref="IOException">A file is in use, or another topic has taken the name in the copy's log directory. Nothing has changed.</exception>
+    public (ErrorCode Error, bool IsDone) TryFinish(PartitionLog original, PartitionLog copy, Action onReplaced)
+    {
+        lock (creation)
+        {
+            if (logs.GetValueOrDefault(original.TopicPartition) != original || Find(original.TopicPartition) != copy)
+            {
+                return (ErrorCode.UnknownTopicOrPartition, false);
+            }
+
+            manager.ClaimName(copy.TopicPartition, copy.TopicId, manager.DirectoryOf(copy));
+            return original.Relocation.WhileStill(() => copy.Relocation.WhileStill(() =>
+            {
+                ErrorCode error = CopyRest(original, copy, out bool isEqual);
+                if (!isEqual)
+                {
+                    return (error, false);
+                }
+
+                error = TakeOver(original, copy);
+                if (error == ErrorCode.None)
+                {
+                    onReplaced();
+                }
+
+                return (error, error == ErrorCode.None);
+            }));
+        }
+    }
+
+    private static ErrorCode CopyRest(PartitionLog original, PartitionLog copy, out bool isEqual)
+    {
+        isEqual = false;
+        for (int left = ChunkBytes; left > 0;)
+        {
+            (ErrorCode failed, int bytes) = LogCopy.Next(original, copy, ChunkBytes);
+            if (failed != ErrorCode.None)
+            {
+                return failed;
+            }
+
+            if (bytes == 0)
+            {
+                ErrorCode error = copy.Succeed(original);
+                error = error == ErrorCode.None ? copy.DeleteRecords(original.LogStartOffset) : error;
+                error = error == ErrorCode.None ? copy.Flush() : error;
+                isEqual = error == ErrorCode.None;
+                return error;
+            }
+
+            left -= bytes;
+        }
+
+        return ErrorCode.None;
+    }
+
+    /// <summary>Renames both directories. From the first rename on, a start after a crash uses the copy.</summary>
+    private ErrorCode TakeOver(PartitionLog original, PartitionLog copy)
+    {
+        LogDirectory source = manager.DirectoryOf(original);
+        LogDirectory target = manager.DirectoryOf(copy);
+        (string path, string copyPath) = (original.DirectoryPath, copy.DirectoryPath);
+        string deletedPath = Path.Combine(source.DirectoryPath, Path.GetFileName(copyPath)[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted);
+        if (copy.LogStartOffset > copy.FirstSegmentBaseOffset)
+        {
+            manager.CheckpointLogStartOffsets();
+        }
+
+        try
+        {
+            original.Relocation.MoveTo(deletedPath, InUseRetry.Brief);
+            source.DeletedNames.Changed();
+            source.DeletedNames.Sync();
+        }
+        catch (IOException failure) when (failure is not FileInUseException)
+        {
+            manager.OnFailure(source.DirectoryPath, failure);
+            return ErrorCode.KafkaStorageError;
+        }
+
+        original.Relocation.Retire();
+        try
+        {
+            copy.MoveTo(Path.Combine(target.DirectoryPath, copy.TopicPartition.ToString()));
+            context.Disk.SyncDirectory(target.DirectoryPath);
+        }
+        catch (IOException failure)
+        {
+            MoveBack(original, source, path);
+            if (failure is FileInUseException)
+            {
+                throw;
+            }
+
+            manager.OnFailure(target.DirectoryPath, failure);
+            return ErrorCode.KafkaStorageError;
+        }
+
+        logs[copy.TopicPartition] = copy;
+        _copies.TryRemove(copy.TopicPartition, out _);
+        source.CountLogs(-1);
+        deleted.Add(deletedPath, context.UptimeAfter(original.Config.FileDeleteDelayMs), original);
+        return ErrorCode.None;
+    }
+
+    private void MoveBack(PartitionLog original, LogDirectory source, string path)
+    {
+        try
+        {
+            original.MoveTo(path);
+            context.Disk.SyncDirectory(source.DirectoryPath);
+        }
+        catch (IOException failure)
+        {
+            // Even if the failure is temporary: the next start would use the copy, so the original must not take any more records.
+            manager.OnFailure(source.DirectoryPath, failure);
+        }
+
+        original.Relocation.Return();
+    }
+}

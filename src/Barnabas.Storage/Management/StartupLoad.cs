@@ -1,0 +1,88 @@
+using System.Collections.Concurrent;
+using Barnabas.Storage.Directories;
+
+namespace Barnabas.Storage.Management;
+
+/// <summary>Locks and loads the directories of a <see cref="LogManager"/> in parallel, and gives it their logs. Used once, at the start.</summary>
+internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<TopicPartition, PartitionLog> logs, DeletedLogs deleted, LogManagerOptions options, StorageContext context)
+{
+    private readonly ConcurrentDictionary<TopicPartition, long> _highWatermarks = [];
+    private readonly ConcurrentQueue<PartitionLog> _loaded = new();
+
+    private IEnumerable<LogDirectory> Online => manager.Directories.Where(static directory => directory.IsOnline);
+
+    /// <summary>Returns the high watermarks of the last run.</summary>
+    /// <exception cref="IOException">Every directory failed, one is in use by another broker, or two contain the same partition.</exception>
+    public IReadOnlyDictionary<TopicPartition, long> Run()
+    {
+        foreach (LogDirectory directory in manager.Directories)
+        {
+            try
+            {
+                directory.Enter();
+            }
+            catch (IOException exception) when (exception is not DirectoryInUseException)
+            {
+                manager.OnFailure(directory.DirectoryPath, exception);
+            }
+        }
+
+        manager.Moving.FinishInterrupted();
+        context.Threads.ForEach(Online, manager.Directories.Count, Load);
+        Register();
+        return Online.Any() ? _highWatermarks : throw new IOException("None of the log directories is usable.");
+    }
+
+    private void Load(LogDirectory directory)
+    {
+        try
+        {
+            var checkpoint = directory.ReadCheckpoint(LogDirectory.HighWatermarkFile);
+            var loader = new DirectoryLoader(directory, manager.Removals, options, context);
+            foreach (PartitionLog log in loader.Load())
+            {
+                _loaded.Enqueue(log);
+            }
+
+            foreach ((TopicPartition partition, long offset) in checkpoint)
+            {
+                if (loader.Partitions.Contains(partition))
+                {
+                    // Two directories name a partition that was on its way from one to the other. The later offset is right, because it never goes back.
+                    _highWatermarks.AddOrUpdate(partition, offset, (_, other) => Math.Max(offset, other));
+                }
+            }
+
+            loader.Deleted.ForEach(path => deleted.Add(path, due: long.MinValue));
+        }
+        catch (IOException exception)
+        {
+            // Applies to a full disk too, because a directory that was not loaded must not be taken for one without these logs.
+            manager.OnFailure(directory.DirectoryPath, exception);
+        }
+    }
+
+    /// <exception cref="IOException">A partition is in two directories, and only a person can tell which copy is the right one.</exception>
+    private void Register()
+    {
+        string? doubled = null;
+        foreach (PartitionLog log in _loaded)
+        {
+            bool isCopy = log.DirectoryPath.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal);
+            if (isCopy ? manager.Moving.TryAdd(log) : logs.TryAdd(log.TopicPartition, log))
+            {
+                manager.DirectoryOf(log).CountLogs(1);
+                continue;
+            }
+
+            PartitionLog first = isCopy ? manager.Moving.Find(log.TopicPartition)! : logs[log.TopicPartition];
+            doubled = $"{log.TopicPartition} is in two log directories, {first.DirectoryPath} and {log.DirectoryPath}. Move the outdated one away.";
+            log.CloseHandles();
+        }
+
+        if (doubled is not null)
+        {
+            throw new IOException(doubled);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using Barnabas.Protocol.Records;
+
+namespace Barnabas.Storage.Records;
+
+/// <summary>
+/// Opens batches whose records must be read. A batch of one megabyte may decompress to hundreds, so batches that take more than
+/// <paramref name="ordinaryBytes"/> are opened one at a time: many of them at once cost time, not memory. Thread-safe.
+/// </summary>
+internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
+{
+    /// <summary>
+    /// The most bytes that a batch may take when decompressed. <c>max.message.bytes</c> counts compressed bytes, so without this second limit a
+    /// small batch could ask for any amount of memory.
+    /// </summary>
+    public const int MaxBytes = 512 * 1024 * 1024;
+
+    private readonly Lock _large = new();
+    private volatile bool _hasGarbage;
+
+    /// <summary>Opens a batch. The caller must dispose it soon, on the same thread.</summary>
+    /// <exception cref="InvalidRecordsException">The batch is incomplete, cannot be decompressed, or takes more than <see cref="MaxBytes"/>.</exception>
+    public OpenBatch Open(ReadOnlyMemory<byte> batch)
+    {
+        try
+        {
+            return new OpenBatch(BatchRecords.Open(batch, ordinaryBytes), null);
+        }
+        catch (DecompressionLimitException)
+        {
+            _large.Enter();
+            try
+            {
+                return new OpenBatch(BatchRecords.Open(batch, MaxBytes), this);
+            }
+            catch
+            {
+                CloseLarge();
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Frees the memory of large batches. On a quiet broker, the next garbage collection may be hours away.</summary>
+    public void CleanUp()
+    {
+        if (_hasGarbage)
+        {
+            _hasGarbage = false;
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        }
+    }
+
+    private void CloseLarge()
+    {
+        _hasGarbage = true;
+        _large.Exit();
+    }
+
+    public readonly struct OpenBatch(BatchRecords records, BatchOpener? ofLarge) : IDisposable
+    {
+        public RecordIterator GetEnumerator() => records.GetEnumerator();
+
+        /// <summary>Throws unless all records can be decoded and their offsets rise within the range that the header names.</summary>
+        /// <exception cref="InvalidRecordsException">They do not.</exception>
+        public void RequireOrder(in RecordBatchHeader header)
+        {
+            long previous = header.BaseOffset - 1;
+            long last = header.LastOffset;
+            foreach (Record record in records)
+            {
+                previous = record.Offset > previous && record.Offset <= last
+                    ? record.Offset
+                    : throw new InvalidRecordsException($"A record has the offset delta {record.Offset - header.BaseOffset}, which does not fit its position in the batch.");
+            }
+        }
+
+        public void Dispose()
+        {
+            records.Dispose();
+            ofLarge?.CloseLarge();
+        }
+    }
+}
