@@ -1,0 +1,83 @@
+using System.Text.RegularExpressions;
+using Mono.Cecil;
+
+namespace Barnabas.Architecture.Tests;
+
+/// <summary>Checks the compiled assemblies against the order of their folders in docs/architecture.md.</summary>
+public sealed partial class FolderOrderTests
+{
+    private const string Page = "docs/architecture.md";
+
+    /// <summary>How the page names the files that are in no folder.</summary>
+    private const string Root = ".";
+
+    public static TheoryData<string> Assemblies() => ["Broker", "Client", "Storage"];
+
+    [Theory]
+    [MemberData(nameof(Assemblies))]
+    public void The_order_lists_each_folder_once(string name) =>
+        Assert.Equal(FilesOf(name).Select(FolderOf).Distinct().Order(StringComparer.Ordinal), OrderOf(name).Order(StringComparer.Ordinal));
+
+    [Theory]
+    [MemberData(nameof(Assemblies))]
+    public void A_folder_uses_only_those_before_it(string name)
+    {
+        string[] violations = Violations(name, OrderOf(name));
+        Assert.True(violations.Length == 0, $"Move these types, or change the order of {name}'s folders in {Page}:\n{string.Join('\n', violations)}");
+    }
+
+    [Fact]
+    public void A_wrong_order_is_reported_with_both_types() => Assert.Contains(
+        "Barnabas.Storage.PartitionLog in '.' uses Barnabas.Storage.Logs.LogWriter in 'Logs'", Violations("Storage", [.. OrderOf("Storage").Except(["Logs"]), "Logs"]));
+
+    private static string[] Violations(string name, List<string> order)
+    {
+        Dictionary<string, string> folders = FoldersOfTypes(name);
+        using ModuleDefinition module = ModuleDefinition.ReadModule(Path.Combine(AppContext.BaseDirectory, $"Barnabas.{name}.dll"));
+        Dictionary<TypeDefinition, string> places = module.Types.Where(IsHandWritten).ToDictionary(static type => type, Locate);
+        return
+        [
+            .. from user in places
+               from used in TypeUses.Of(user.Key)
+               where places.ContainsKey(used) && order.IndexOf(places[used]) > order.IndexOf(user.Value)
+               select $"{user.Key.FullName} in '{user.Value}' uses {used.FullName} in '{places[used]}'",
+        ];
+
+        string Locate(TypeDefinition type)
+        {
+            Assert.True(folders.TryGetValue(type.FullName.Split('`')[0], out string? folder), $"No file in src/Barnabas.{name} declares {type.FullName}.");
+            Assert.True(order.Contains(folder), $"The folder '{folder}' of {name} is not in {Page}.");
+            return folder;
+        }
+    }
+
+    /// <summary>The top-level types of the compiler and of source generators have other namespaces, or names that C# does not allow.</summary>
+    private static bool IsHandWritten(TypeDefinition type) => type.Namespace.StartsWith("Barnabas.", StringComparison.Ordinal) && !type.Name.Contains('<');
+
+    /// <summary>Reads the sources, because a released type keeps its namespace when its file moves.</summary>
+    private static Dictionary<string, string> FoldersOfTypes(string name) => FilesOf(name).SelectMany(static path =>
+    {
+        string source = Repository.Read(path);
+        string space = Namespace().Match(source).Groups[1].Value;
+        return Declaration().Matches(source).Select(type => ($"{space}.{type.Groups["name"].Value}", FolderOf(path)));
+    }).Distinct().ToDictionary();
+
+    private static IEnumerable<string> FilesOf(string name) => Sources.HandWrittenFiles($"src/Barnabas.{name}");
+
+    private static string FolderOf(string path) => path.Split('/') is [_, _, string folder, _, ..] ? folder : Root;
+
+    private static List<string> OrderOf(string name)
+    {
+        string section = Repository.Read(Page).ReplaceLineEndings("\n").Split("\n#").Single(part => part.StartsWith($"## The folders of {name}\n", StringComparison.Ordinal));
+        return [.. Row().Matches(section).Select(static row => row.Groups[1].Value)];
+    }
+
+    [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
+    private static partial Regex Namespace();
+
+    [GeneratedRegex(@"^(public|internal) ([a-z]+ )*((class|struct|interface|enum|record) (?<name>[A-Z]\w*)|delegate [^(]* (?<name>\w+)(<[^(]*>)?\()", RegexOptions.Multiline)]
+    private static partial Regex Declaration();
+
+    [GeneratedRegex(@"^\| `([\w.]+)` \|", RegexOptions.Multiline)]
+    private static partial Regex Row();
+}
