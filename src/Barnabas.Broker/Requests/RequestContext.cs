@@ -1,4 +1,3 @@
-using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Quotas;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
