@@ -21,7 +21,7 @@ internal static class CommandCatalog
     public static Tool? Find(string name) => name switch
     {
         "storage" => new StorageTool(),
-        // Kafka's tool, and clusters on this machine.
+        // Kafka's tool, plus the commands for local clusters.
         "cluster" => new ClusterTool(LocalClusterTool.All),
         "completion" => new CompletionTool(),
         // As in DescribeConfigs, an unknown key may be a secret.

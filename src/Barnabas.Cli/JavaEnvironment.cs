@@ -15,7 +15,7 @@ internal static class JavaEnvironment
         KafkaOptions, OfServers, "_JAVA_OPTIONS",
     ];
 
-    /// <summary>Sets this process's <c>KAFKA_OPTS</c>. Returns null, or why it could not.</summary>
+    /// <summary>Sets this process's <c>KAFKA_OPTS</c>. Returns null, or the reason for a failure.</summary>
     public static string? Gather(bool isServer)
     {
         try

@@ -10,7 +10,7 @@ internal static class KafkaClasses
 
     /// <summary>The command line that does what the class does.</summary>
     /// <param name="arguments">The name of the class, and its arguments.</param>
-    /// <param name="problem">Why there is none.</param>
+    /// <param name="problem">The reason if there is no such command.</param>
     public static string[]? CommandLine(IReadOnlyList<string> arguments, out string problem)
     {
         problem = "Which class? For example: kafka-run-class.sh kafka.tools.GetOffsetShell --bootstrap-server localhost:9092";
@@ -33,12 +33,12 @@ internal static class KafkaClasses
 
         if (script is not null && CommandCatalog.Find(script) is not null)
         {
-            // Kafka's tools were told the brokers' addresses with this flag until 4.0; log-dirs names the brokers' ids with it.
+            // Until 4.0, Kafka's tools took the brokers' addresses in this flag. In log-dirs it takes broker ids.
             return [script, .. arguments.Skip(1).Select(argument => argument == "--broker-list" && script != "log-dirs" ? "--bootstrap-server" : argument)];
         }
 
         problem = script is null
-            ? $"{name} is no class that Barnabas stands in for; 'barnabas --help' lists what it can do."
+            ? $"{name} is not a class that Barnabas provides; 'barnabas --help' lists what it can do."
             : $"{name} is Apache Kafka's {script}, which Barnabas does not have; 'barnabas --help' lists what it can do.";
         return null;
     }

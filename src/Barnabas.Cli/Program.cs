@@ -4,7 +4,7 @@ using Barnabas.Cli.Processes;
 using Barnabas.Cli.ZooKeeper;
 using Barnabas.Tools.Running;
 
-// Runs completions of socket operations on the thread that polled them, which takes a third of the CPU of a hop through the thread pool
+// Runs completions of socket operations on the thread that polled them, which takes a third of the CPU time of a hop through the thread pool
 // (docs/decisions/0002-plain-sockets.md). The runtime reads this setting once, before the first socket is created.
 const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
 if (Environment.GetEnvironmentVariable(InlineCompletions) is null)

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.WebConsole;
 
-/// <summary>Everything on a node's HTTP port. The port opens while the broker starts, so it answers during a long recovery too.</summary>
+/// <summary>Everything on a node's HTTP port. The port opens while the broker starts, so it responds during a long recovery too.</summary>
 internal sealed class ConsoleServer : IAsyncDisposable
 {
     private readonly ConsoleSite _site;
@@ -16,7 +16,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
 
     private ConsoleServer(ConsoleSite site) => _site = site;
 
-    /// <summary>With the actual port.</summary>
+    /// <summary>The address, with the port that was actually bound.</summary>
     public HttpAddress Address => _port.Address;
 
     /// <summary>Attach the broker when it has started.</summary>

@@ -54,8 +54,8 @@ public sealed class KafkaClassesTests
     [Theory]
     [InlineData("org.apache.kafka.connect.cli.ConnectDistributed", "org.apache.kafka.connect.cli.ConnectDistributed is Apache Kafka's connect-distributed, which Barnabas does not have;")]
     [InlineData("kafka.admin.ZkSecurityMigrator", "kafka.admin.ZkSecurityMigrator is Apache Kafka's zookeeper-security-migration, which")]
-    [InlineData("kafka.tools.Mistyped", "kafka.tools.Mistyped is no class that Barnabas stands in for;")]
-    [InlineData("org.example.TopicCommand", "org.example.TopicCommand is no class")]
+    [InlineData("kafka.tools.Mistyped", "kafka.tools.Mistyped is not a class that Barnabas provides;")]
+    [InlineData("org.example.TopicCommand", "org.example.TopicCommand is not a class")]
     public void Class_without_a_command_is_named(string name, string problem)
     {
         Assert.Null(KafkaClasses.CommandLine([name], out string told));

@@ -12,8 +12,8 @@ internal sealed class CompletionTool : Tool
     internal override string Name => "completion";
 
     internal override string Summary =>
-        "Prints a script by which a shell completes barnabas and kafka-*.sh: commands, flags and the values that flags know.\n" +
-        "For good: in ~/.bashrc, source <(barnabas completion bash); in ~/.zshrc, source <(barnabas completion zsh); for fish, barnabas completion fish > ~/.config/fish/completions/barnabas.fish.";
+        "Prints a shell completion script for barnabas and kafka-*.sh: commands, flags and their values.\n" +
+        "To install it: in ~/.bashrc, source <(barnabas completion bash); in ~/.zshrc, source <(barnabas completion zsh); for fish, barnabas completion fish > ~/.config/fish/completions/barnabas.fish.";
 
     internal override string[] Examples => ["bash", "zsh", "fish"];
 
@@ -25,10 +25,10 @@ internal sealed class CompletionTool : Tool
 
     internal override Task<int> RunAsync(Invocation run)
     {
-        string shell = run.Parsed.GetValue(Shell) ?? throw new UsageException("Which shell? It is bash, zsh or fish.");
+        string shell = run.Parsed.GetValue(Shell) ?? throw new UsageException("Specify a shell: bash, zsh or fish.");
         if (!CompletionScript.Shells.Contains(shell))
         {
-            throw new UsageException($"'{shell}' is no shell that is known here; bash, zsh and fish are.");
+            throw new UsageException($"'{shell}' is not a supported shell: use bash, zsh or fish.");
         }
 
         CommandWords[] commands = [.. CommandWords.Of(CommandCatalog.Root(run.Context))];

@@ -10,15 +10,15 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;
 
-/// <summary>Writes what the nodes of a new cluster begin with: their configuration, and formatted data directories. Stateless.</summary>
+/// <summary>Writes the configuration of a new cluster's nodes, and formats their data directories. Stateless.</summary>
 internal static class ClusterFiles
 {
     private const int WantedReplicas = 3;
 
     /// <summary>The configuration of a node.</summary>
-    /// <param name="id">From 1 on.</param>
+    /// <param name="id">The node's id, starting at 1.</param>
     /// <param name="nodes">The number of nodes.</param>
-    /// <param name="firstPort">The first of three rows of ports, each with one for every node: for clients, controllers and consoles.</param>
+    /// <param name="firstPort">The first of three port ranges, each with one port per node: for clients, controllers and consoles.</param>
     /// <param name="dataDirectory">The full path.</param>
     public static string Configuration(int id, int nodes, int firstPort, string dataDirectory)
     {

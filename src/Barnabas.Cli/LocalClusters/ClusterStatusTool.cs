@@ -8,14 +8,14 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;
 
-/// <summary><c>barnabas cluster status</c>: shows which nodes run, which one is the controller, and which topics miss replicas.</summary>
+/// <summary><c>barnabas cluster status</c>: shows which nodes are running, which one is the controller, and which topics are missing replicas.</summary>
 internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(cluster)
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(15);
 
     internal override string Name => "status";
 
-    internal override string Summary => "Shows the cluster on this machine: which nodes run, which one is the controller, and where replicas are missing.";
+    internal override string Summary => "Shows the cluster on this machine: which nodes are up, which one is the controller, and where replicas are missing.";
 
     internal override string[] Examples => [""];
 
@@ -33,7 +33,7 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
             try
             {
                 topics = await TopicsAsync(admin, run.Cancellation).ConfigureAwait(false);
-                // A majority elects the controller. What a minority remembers of one is out of date.
+                // A majority elects the controller. A minority's view of the controller is out of date.
                 controller = running.Count < cluster.Majority ? null
                     : (await admin.DescribeMetadataQuorumAsync(new CallOptions { Timeout = AnswerLimit }, run.Cancellation).ConfigureAwait(false)).LeaderId;
             }
@@ -44,7 +44,7 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
 
             if (running.Count < cluster.Majority)
             {
-                problem = string.Create(CultureInfo.InvariantCulture, $"There is no controller: {cluster.Majority} of {cluster.Nodes.Count} nodes have to run.");
+                problem = string.Create(CultureInfo.InvariantCulture, $"There is no controller: {cluster.Majority} of {cluster.Nodes.Count} nodes must be running.");
             }
         }
 

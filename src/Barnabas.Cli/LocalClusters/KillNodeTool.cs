@@ -6,12 +6,12 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;
 
-/// <summary><c>barnabas cluster kill</c>: ends a node by <c>kill -9</c>, to see what the others do.</summary>
+/// <summary><c>barnabas cluster kill</c>: kills a node with <c>kill -9</c>, to see what the others do.</summary>
 internal sealed class KillNodeTool(ClusterTool cluster) : LocalClusterTool(cluster)
 {
     internal override string Name => "kill";
 
-    internal override string Summary => "Ends a node of the cluster on this machine at once, as a crash does, to see how the others take over.";
+    internal override string Summary => "Kills a node of the cluster on this machine, as in a crash, to see how the others take over.";
 
     internal override string[] Examples => ["1"];
 
@@ -21,7 +21,7 @@ internal sealed class KillNodeTool(ClusterTool cluster) : LocalClusterTool(clust
     {
         if (run.Parsed.GetValue(NodeArgument) is null)
         {
-            throw new UsageException("Which node is missing: its number, such as 1.");
+            throw new UsageException("Specify a node by its number, such as 1.");
         }
 
         var node = NodesOf(run, Find(run))[0];
@@ -29,7 +29,7 @@ internal sealed class KillNodeTool(ClusterTool cluster) : LocalClusterTool(clust
         run.Results.Show(
             NodeEnd.Listing("Killed", killed),
             writer => writer.WriteLine(killed.Count == 0
-                ? $"Node {node.Id} did not run."
+                ? $"Node {node.Id} was not running."
                 : $"Node {node.Id} is dead. '{Command("status", run)}' shows what the others do, and '{Command($"start {node.Id}", run)}' brings it back."));
         return 0;
     }

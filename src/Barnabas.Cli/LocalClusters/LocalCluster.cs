@@ -4,16 +4,16 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;
 
-/// <summary>A cluster whose nodes all run on this machine, each in a directory <c>node-N</c> of the cluster's. Immutable.</summary>
+/// <summary>A cluster whose nodes all run on this machine, each in a directory <c>node-N</c> under the cluster's directory. Immutable.</summary>
 /// <param name="DirectoryPath">The cluster's directory, as the user named it.</param>
-/// <param name="Nodes">By their ids.</param>
+/// <param name="Nodes">Sorted by id.</param>
 internal sealed record LocalCluster(string DirectoryPath, IReadOnlyList<LocalNode> Nodes)
 {
     private const string NodePrefix = "node-";
 
     public IReadOnlyList<LocalNode> Running => [.. Nodes.Where(static node => node.Process.Id is not null)];
 
-    /// <summary>How many nodes have to run for the cluster to have a controller.</summary>
+    /// <summary>How many nodes must be running for the cluster to have a controller.</summary>
     public int Majority => (Nodes.Count / 2) + 1;
 
     /// <summary>The cluster in a directory, or null if the directory is empty or does not exist.</summary>
@@ -60,7 +60,7 @@ internal sealed record LocalCluster(string DirectoryPath, IReadOnlyList<LocalNod
     }
 
     /// <summary>The node with this id.</summary>
-    /// <exception cref="ToolException">There is none.</exception>
+    /// <exception cref="ToolException">There is no such node.</exception>
     public LocalNode Node(int id) => Nodes.FirstOrDefault(node => node.Id == id) ?? throw new ToolException($"There is no node {id}: the nodes of {DirectoryPath} are {string.Join(", ", Nodes.Select(static node => node.Id))}.");
 
     /// <summary>Formats the nodes that have no data, for the cluster that the others belong to.</summary>

@@ -6,17 +6,17 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;
 
-/// <summary>A command of <c>barnabas cluster</c> about a cluster on this machine, which it finds by its directory. Created for one run.</summary>
+/// <summary>A <c>barnabas cluster</c> command for a local cluster, which it finds by its directory. Created for one run.</summary>
 internal abstract class LocalClusterTool(ClusterTool cluster) : Tool
 {
     private static readonly string DefaultDirectory = Path.Combine("data", "cluster");
 
     internal override IEnumerable<Option> Options => [DirectoryOption];
 
-    /// <summary>The node that is meant, for those commands that take one.</summary>
+    /// <summary>The argument that selects a node, for commands that take one.</summary>
     protected Argument<string?> NodeArgument { get; } = new("node") { Description = "The number of a node.", Arity = ArgumentArity.ZeroOrOne };
 
-    protected Option<string?> DirectoryOption { get; } = Flags.Text("--directory", "path", "Where the cluster has its configuration, data and logs; data/cluster where not given.");
+    protected Option<string?> DirectoryOption { get; } = Flags.Text("--directory", "path", "Where the cluster has its configuration, data and logs (default: data/cluster).");
 
     public static IEnumerable<Tool> All(ClusterTool cluster) =>
         [new StartClusterTool(cluster), new ClusterStatusTool(cluster), new StopClusterTool(cluster), new KillNodeTool(cluster), new DeleteClusterTool(cluster)];
@@ -31,7 +31,7 @@ internal abstract class LocalClusterTool(ClusterTool cluster) : Tool
 
     protected string DirectoryOf(Invocation run) => run.Get(DirectoryOption) ?? DefaultDirectory;
 
-    /// <exception cref="ToolException">There is none.</exception>
+    /// <exception cref="ToolException">The directory contains no cluster.</exception>
     protected LocalCluster Find(Invocation run) => LocalCluster.Find(DirectoryOf(run))
         ?? throw new ToolException($"There is no cluster in {DirectoryOf(run)}: '{Command("start", run)}' makes one.");
 

@@ -10,7 +10,10 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;
 
-/// <summary>A node of a cluster on this machine, with its configuration, data and log in a directory of its own. Immutable; what it tells is read anew each time.</summary>
+/// <summary>
+/// A node of a cluster on this machine, with its configuration, data and log in a directory of its own. Immutable; its properties are read again on each
+/// access.
+/// </summary>
 internal sealed class LocalNode
 {
     private readonly BrokerConfiguration _configuration;
@@ -36,10 +39,10 @@ internal sealed class LocalNode
 
     public int Id => _configuration.NodeId;
 
-    /// <summary>Where clients connect.</summary>
+    /// <summary>The address for clients.</summary>
     public string Address => $"localhost:{Ports[0].ToString(CultureInfo.InvariantCulture)}";
 
-    /// <summary>Of the listener for clients, and of the one for other nodes.</summary>
+    /// <summary>The ports of the client listener and of the listener for other nodes.</summary>
     public int[] Ports => [.. _configuration.Listeners.OrderBy(listener => _configuration.ControllerListenerNames.Contains(listener.Name)).Select(static listener => listener.Port)];
 
     public string DataDirectory => _configuration.LogDirs[0];
@@ -49,7 +52,7 @@ internal sealed class LocalNode
     public NodeProcess Process { get; }
 
     /// <summary>The cluster that the data belongs to, or null if there is no data yet.</summary>
-    /// <exception cref="ToolException">The data is not that of a node.</exception>
+    /// <exception cref="ToolException">The data does not belong to a node.</exception>
     public string? ClusterId
     {
         get
@@ -87,11 +90,11 @@ internal sealed class LocalNode
         return null;
     }
 
-    /// <summary>Starts the node, and waits until it serves clients.</summary>
-    /// <param name="time">For pauses.</param>
-    /// <param name="timeout">How long to wait. A check of the logs after a crash can take longer.</param>
-    /// <param name="cancellation">Ends the wait, but not the node.</param>
-    /// <exception cref="ToolException">It has exited. The message has the reason from its log.</exception>
+    /// <summary>
+    /// Starts the node, and waits up to <paramref name="timeout"/> until it serves clients. Log recovery after a crash can take longer. Cancellation ends the
+    /// wait, but does not stop the node.
+    /// </summary>
+    /// <exception cref="ToolException">The node has exited. The message has the reason from its log.</exception>
     public async Task<NodeStart> StartAsync(TimeProvider time, TimeSpan timeout, CancellationToken cancellation)
     {
         using var daemon = Process.Start(Log);

@@ -1,6 +1,6 @@
 namespace Barnabas.Cli.LocalClusters;
 
-/// <summary>How the start of a node went. Immutable.</summary>
+/// <summary>The result of starting a node. Immutable.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="IsReady">Whether it serves clients; false if it is still starting.</param>
 /// <param name="Console">The URL of its console, if that is open.</param>

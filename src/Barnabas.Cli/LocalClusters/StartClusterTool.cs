@@ -8,7 +8,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;
 
-/// <summary><c>barnabas cluster start</c>: starts the nodes that do not run, and makes the cluster first if there is none.</summary>
+/// <summary><c>barnabas cluster start</c>: starts the nodes that are not running, and creates the cluster first if there is none.</summary>
 internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(cluster)
 {
     private const int DefaultNodes = 3, DefaultPort = 9092, MostNodes = 99;
@@ -17,7 +17,7 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
 
     internal override string Name => "start";
 
-    internal override string Summary => "Starts a cluster of three nodes on this machine, in the background; or those of its nodes that do not run.";
+    internal override string Summary => "Starts a cluster of three nodes on this machine, in the background, or restarts its stopped nodes.";
 
     internal override string[] Examples => ["", "2", "--directory /tmp/five --nodes 5 --first-port 19092"];
 
@@ -25,7 +25,7 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
 
     internal override IEnumerable<Option> Options => [.. base.Options, Nodes, FirstPort];
 
-    private Option<int?> Nodes { get; } = Flags.Number("--nodes", "n", "The number of nodes of a new cluster; 3 where not given.");
+    private Option<int?> Nodes { get; } = Flags.Number("--nodes", "n", "The number of nodes of a new cluster (default: 3).");
 
     private Option<int?> FirstPort { get; } =
         Flags.Number("--first-port", "port", "The first port of a new cluster, 9092 by default. Each node takes two, and a third for its console.");
@@ -60,7 +60,7 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
 
         cluster.FormatNew(run.Context);
         bool hasMajority = cluster.Running.Count + stopped.Length >= cluster.Majority;
-        // Without a majority they wait for further nodes. They have failed by then if they cannot start at all.
+        // Without a majority the nodes wait for more nodes. A node that cannot start at all has failed by then.
         var timeout = hasMajority ? StartTimeout : TimeSpan.FromSeconds(2);
         var starts = await Task.WhenAll(stopped.Select(node => node.StartAsync(run.Context.Time, timeout, run.Cancellation))).ConfigureAwait(false);
         Show(run, cluster, starts, hasMajority);
@@ -106,13 +106,13 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
 
         if (started.Length == 0)
         {
-            run.Results.Tell($"{Names(NodesOf(run, cluster))} of {cluster.DirectoryPath} already ran.");
+            run.Results.Tell($"{Names(NodesOf(run, cluster))} of {cluster.DirectoryPath}: already running.");
         }
         else if (waiting.Length > 0)
         {
             run.Results.Tell(hasMajority
                 ? $"{Names(waiting)}: still starting, see {string.Join(", ", waiting.Select(static node => node.Log))}"
-                : $"{Names(waiting)}: waiting for others, because {cluster.Majority} of {cluster.Nodes.Count} nodes have to run.");
+                : $"{Names(waiting)}: waiting for others, because {cluster.Majority} of {cluster.Nodes.Count} nodes must be running.");
         }
         else
         {

@@ -22,7 +22,7 @@ internal sealed class StopClusterTool(ClusterTool cluster) : LocalClusterTool(cl
         var stopped = await NodeEnd.AwaitAsync(nodes, StopSignal.Terminate, run.Context.Time, run.Cancellation).ConfigureAwait(false);
         run.Results.Show(
             NodeEnd.Listing("Stopped", stopped),
-            writer => writer.WriteLine(stopped.Count == 0 ? $"{Names(nodes)} did not run." : $"{Names(stopped)} stopped."));
+            writer => writer.WriteLine(stopped.Count == 0 ? $"{Names(nodes)}: not running." : $"{Names(stopped)} stopped."));
         return 0;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class Daemon : IDisposable
     {
         _log = log;
         Directory.CreateDirectory(Path.GetDirectoryName(log)!);
-        // The log of the run before is kept: it says why that one died.
+        // Keep the log of the previous run, because it says why that run died.
         using (var file = new FileStream(log, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete))
         {
             _position = file.Length;
@@ -54,7 +54,7 @@ internal sealed class Daemon : IDisposable
 
     public int Id { get; }
 
-    /// <summary>What it has printed so far, without the entries of its log, which begin with the time in brackets.</summary>
+    /// <summary>The daemon's output so far, without log entries, which begin with a timestamp in brackets.</summary>
     public IReadOnlyList<string> Lines => _lines;
 
     /// <summary>Its last error, once it has exited.</summary>

@@ -1,6 +1,6 @@
 namespace Barnabas.Cli.Processes;
 
-/// <summary>How far the start of a server in the background has come.</summary>
+/// <summary>The startup state of a background server.</summary>
 internal enum DaemonState
 {
     Starting,

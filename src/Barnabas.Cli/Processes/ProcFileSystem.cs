@@ -40,7 +40,7 @@ internal sealed class ProcFileSystem : ProcessTable
             return null;
         }
 
-        // The name may contain blanks and parentheses. A zombie's files stay open until its last thread has exited.
+        // The name may contain spaces and parentheses. A zombie's files stay open until its last thread has exited.
         string[] fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
         return fields[State] is "Z" or "X" && fields[Threads] is "0" or "1" ? null : long.Parse(fields[StartTime], CultureInfo.InvariantCulture);
     }

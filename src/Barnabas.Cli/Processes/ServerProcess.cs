@@ -63,7 +63,7 @@ internal sealed record ServerProcess(int Id, long Started, ServerKind Kind, stri
         }
         catch (ConfigurationException)
         {
-            // The file has gone since the start. A broker whose settings are unknown matches no filter.
+            // The file was deleted after the start. A broker whose settings are unknown matches no filter.
             return null;
         }
     }

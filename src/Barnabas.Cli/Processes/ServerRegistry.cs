@@ -69,7 +69,7 @@ internal sealed class ServerRegistry(string directory) : ProcessTable
 
     public override bool IsRunning(ServerProcess server) => StartOf(server.Id) == server.Started;
 
-    /// <summary>In ticks of UTC; null if the process has exited.</summary>
+    /// <summary>In UTC ticks; null if the process has exited.</summary>
     private static long? StartOf(int id)
     {
         try

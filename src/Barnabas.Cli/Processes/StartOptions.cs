@@ -3,7 +3,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Processes;
 
-/// <summary>Where a start command runs its server: in this process, as a daemon, or as a Windows service. Made for one command.</summary>
+/// <summary>Where a start command runs its server: in this process, as a daemon, or as a Windows service. Created for one command.</summary>
 internal sealed class StartOptions(ServerKind kind)
 {
     /// <summary>A recovery or an import can take longer, and so can the wait for a quorum whose other nodes the same script starts next.</summary>
@@ -17,7 +17,7 @@ internal sealed class StartOptions(ServerKind kind)
 
     private readonly Option<bool> _service = new("--windows-service")
     {
-        Description = "For the command line of a Windows service. Relative paths then begin in the directory of the configuration file.",
+        Description = "For the command line of a Windows service. Relative paths are resolved against the directory of the configuration file.",
         Arity = ArgumentArity.Zero,
     };
 

@@ -3,7 +3,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Processes;
 
-/// <summary><c>barnabas server stop</c> and <c>barnabas zookeeper stop</c>: stop servers of this user. Made for one command.</summary>
+/// <summary><c>barnabas server stop</c> and <c>barnabas zookeeper stop</c>: stop servers of this user. Created for one command.</summary>
 internal sealed class StopCommand(ServerKind kind)
 {
     private readonly Argument<string?> _file = new("config")

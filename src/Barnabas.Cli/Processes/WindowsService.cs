@@ -22,7 +22,7 @@ internal sealed class WindowsService : ServiceBase
     }
 
     /// <summary>Returns the exit code when the service has stopped.</summary>
-    /// <param name="directory">Relative paths begin here. Otherwise they would begin in <c>System32</c>.</param>
+    /// <param name="directory">The base for relative paths, which would otherwise be <c>System32</c>.</param>
     /// <param name="logName">The file that gets the output.</param>
     /// <param name="serve">Runs the server until the token is cancelled.</param>
     public static int Run(string directory, string logName, Func<CancellationToken, Task<int>> serve)

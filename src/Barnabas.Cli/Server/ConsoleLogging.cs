@@ -6,15 +6,15 @@ using Microsoft.Extensions.Options;
 namespace Barnabas.Cli.Server;
 
 /// <summary>
-/// The log of a broker in the foreground: one line for each entry on standard output, starting with the time. Put together by hand, because
-/// <c>LoggerFactory.Create</c> builds a service container, which takes a tenth of the start. Thread-safe.
+/// The log of a broker in the foreground: one line for each entry on standard output, starting with the time. Assembled by hand, because
+/// <c>LoggerFactory.Create</c> builds a service container, which takes a tenth of the startup time. Thread-safe.
 /// </summary>
 internal sealed class ConsoleLogging : ILoggerFactory
 {
     private readonly ConsoleLoggerProvider _console = new(new FixedOptions(), [new LogLineFormatter(TimeProvider.System)]);
 
     /// <summary>The levels can be changed while the broker runs.</summary>
-    /// <param name="level">The root logger's level by Kafka's name, such as <c>WARN</c>; INFO unless it is one.</param>
+    /// <param name="level">The root logger's level by Kafka's name, such as <c>WARN</c>; INFO if it is not a valid level.</param>
     public static ILoggerFactory Create(string? level = null) => new LoggerLevels(new ConsoleLogging(), LevelOf(level));
 
     public ILogger CreateLogger(string categoryName) => _console.CreateLogger(categoryName);

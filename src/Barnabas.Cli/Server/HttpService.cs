@@ -13,12 +13,12 @@ namespace Barnabas.Cli.Server;
 internal sealed class HttpService : IAsyncDisposable
 {
     /// <summary>
-    /// The value of the key, alone or followed by a colon and a port, for a console on loopback that the broker can do without. The shipped configurations
+    /// The value of the key, alone or followed by a colon and a port, for a console on loopback that is optional for the broker. The shipped configurations
     /// have it, because a port that the operator did not choose must not stop a start.
     /// </summary>
     public const string Automatic = "auto";
 
-    /// <summary>How the line about the console begins, if it is open and if it is not.</summary>
+    /// <summary>The prefixes of the line that says whether the console is open.</summary>
     public const string IsAt = "The console is at ", IsOff = "The console is off: ";
 
     /// <summary>Not 8080, which the application that uses the broker is likely to want.</summary>

@@ -3,7 +3,7 @@ using System.CommandLine;
 
 namespace Barnabas.Cli.Server;
 
-/// <summary>The arguments by which the commands about a broker are told its configuration. Made for one command.</summary>
+/// <summary>The arguments that give the broker commands their configuration. Created for one command.</summary>
 internal sealed class ServerArguments
 {
     private readonly Argument<FileInfo?> _file = new("config")
@@ -14,7 +14,7 @@ internal sealed class ServerArguments
 
     private readonly Option<string[]> _overrides = new("--override")
     {
-        Description = "A key=value that wins over the file; may be given several times.",
+        Description = "A key=value that overrides the file; may be given several times.",
         HelpName = "key=value",
         AllowMultipleArgumentsPerToken = false,
     };
@@ -33,7 +33,7 @@ internal sealed class ServerArguments
 
     public string? File(ParseResult parsed) => parsed.GetValue(_file)?.FullName;
 
-    /// <summary>The variables of the container that this process runs in; null if it was not told that it does.</summary>
+    /// <summary>The environment variables of the container; null unless the process was told that it runs in one.</summary>
     public Dictionary<string, string>? Container(ParseResult parsed) => !parsed.GetValue(_container) ? null
         : Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(static variable => (string)variable.Key, static variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
 

@@ -4,13 +4,13 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Server;
 
-/// <summary><c>barnabas server health</c>: asks the broker of a configuration for an answer, as health checks of containers do.</summary>
+/// <summary><c>barnabas server health</c>: checks that the configured broker responds, for container health checks.</summary>
 internal static class ServerHealthCommand
 {
     public static Command Create()
     {
         var arguments = new ServerArguments();
-        var command = new Command("health", "Says whether the broker that a configuration describes answers; the exit code is 0 if it does.\n\nExample:\n  barnabas server health config/server.properties");
+        var command = new Command("health", "Checks that the configured broker responds; the exit code is 0 if it does.\n\nExample:\n  barnabas server health config/server.properties");
         arguments.AddTo(command);
         command.SetAction((parsed, cancellation) => RunAsync(() => arguments.Properties(parsed), cancellation));
         return command;
@@ -33,8 +33,8 @@ internal static class ServerHealthCommand
     }
 
     /// <summary>
-    /// Of the first listener for clients, as this machine reaches it. The rest of the configuration does not matter: in a container some of it may be known
-    /// to the broker's process alone.
+    /// The address of the first client listener, as this machine reaches it. The rest of the configuration does not matter: in a container some of it may be
+    /// known to the broker's process alone.
     /// </summary>
     internal static string AddressOf(IReadOnlyDictionary<string, string> properties)
     {

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace Barnabas.Cli.Server;
 
-/// <summary>Tells systemd that the broker serves, so that what a unit starts after it finds it ready (sd_notify, <c>Type=notify</c>). Stateless.</summary>
+/// <summary>Notifies systemd that the broker is ready, so that dependent units can start (sd_notify, <c>Type=notify</c>). Stateless.</summary>
 internal static class ServiceManager
 {
     /// <param name="address">The value of <c>NOTIFY_SOCKET</c>; null if no service manager started this process.</param>
@@ -14,7 +14,7 @@ internal static class ServiceManager
         }
 
         using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-        // An address that begins with @ is of Linux's abstract namespace, where a zero byte stands in its place.
+        // An address that begins with @ is in Linux's abstract namespace, where a zero byte replaces the @.
         socket.SendTo("READY=1"u8, new UnixDomainSocketEndPoint(address[0] == '@' ? "\0" + address[1..] : address));
     }
 }

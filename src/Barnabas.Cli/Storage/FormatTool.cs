@@ -41,23 +41,23 @@ internal sealed class FormatTool : Tool
 
     private Option<string?> Config { get; } = Flags.Text("--config", "file", "The node's configuration, a server.properties file.");
 
-    private Option<string?> ClusterId { get; } = Flags.Text("--cluster-id", "id", "The id of the cluster; random-uuid makes one.");
+    private Option<string?> ClusterId { get; } = Flags.Text("--cluster-id", "id", "The id of the cluster; random-uuid generates one.");
 
-    private Option<bool> IgnoreFormatted { get; } = Flags.Switch("--ignore-formatted", "Leaves directories that are formatted already, and formats the others.");
+    private Option<bool> IgnoreFormatted { get; } = Flags.Switch("--ignore-formatted", "Skips directories that are already formatted, and formats the others.");
 
-    private Option<string?> Release { get; } = Flags.Text("--release-version", "release", "The release whose features the cluster begins with, for example 4.0; the latest where not given.");
+    private Option<string?> Release { get; } = Flags.Text("--release-version", "release", "The release whose features the cluster starts with, for example 4.0 (default: the latest).");
 
-    private Option<string[]> Feature { get; } = Flags.Texts("--feature", "feature=level", "A feature that begins at another level; may be given several times.");
+    private Option<string[]> Feature { get; } = Flags.Texts("--feature", "feature=level", "A feature that starts at another level; may be given several times.");
 
-    private Option<bool> Standalone { get; } = Flags.Switch("--standalone", "The quorum begins with this node as its only voter, and can grow (KIP-853).");
+    private Option<bool> Standalone { get; } = Flags.Switch("--standalone", "The quorum starts with this node as its only voter, and can grow (KIP-853).");
 
     private Option<string?> InitialControllers { get; } = Flags.Text(
-        "--initial-controllers", "id@host:port:directory,...", "The quorum begins with these voters; the same for all of them, each with the id that its metadata directory is to have.");
+        "--initial-controllers", "id@host:port:directory,...", "The initial voters, each with the id for its metadata directory. Use the same list on all of them.");
 
     private Option<string[]> AddScram { get; } = Flags.Texts(
         "--add-scram", "mechanism=[...]", "A user's SCRAM credential, for example SCRAM-SHA-256=[name=alice,password=alice-secret]; may be given several times.");
 
-    private Option<bool> NoInitialControllers { get; } = Flags.Switch("--no-initial-controllers", "The node joins a quorum that others begin.");
+    private Option<bool> NoInitialControllers { get; } = Flags.Switch("--no-initial-controllers", "The node joins a quorum that other nodes start.");
 
     internal override Task<int> RunAsync(Invocation run)
     {

@@ -16,7 +16,7 @@ internal sealed class InfoTool : Tool
 
     internal override string Name => "info";
 
-    internal override string Summary => "Tells what the log directories of a node are formatted for.";
+    internal override string Summary => "Shows what the log directories of a node are formatted for.";
 
     internal override string[] Examples => ["--config config/server.properties"];
 

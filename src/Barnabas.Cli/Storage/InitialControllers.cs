@@ -66,7 +66,7 @@ internal static class InitialControllers
         bool isBracketed = host.StartsWith('[') && host.EndsWith(']');
         if (host.Contains(':') != isBracketed || (isBracketed && !IPAddress.TryParse(host, out _)))
         {
-            throw new ToolException($"--initial-controllers has '{text}': an address with colons stands in brackets, as in 1@[::1]:9093:JEXY6aqzQY-32P5TStzaFg.");
+            throw new ToolException($"--initial-controllers has '{text}': put an address with colons in brackets, as in 1@[::1]:9093:JEXY6aqzQY-32P5TStzaFg.");
         }
 
         return new(id, directoryId, listener, isBracketed ? host[1..^1] : host, number);

@@ -10,7 +10,7 @@ internal sealed class RandomUuidTool : Tool
 {
     internal override string Name => "random-uuid";
 
-    internal override string Summary => "Makes an id for a new cluster.";
+    internal override string Summary => "Generates an id for a new cluster.";
 
     internal override string[] Examples => [""];
 

@@ -10,7 +10,7 @@ internal sealed class StorageTool : Tool
 {
     internal override string Name => "storage";
 
-    internal override string Summary => "Formats the log directories of a node, and tells what they are formatted for; asks no broker.";
+    internal override string Summary => "Formats the log directories of a node, and shows what they are formatted for; needs no broker.";
 
     internal override string[] Examples => ["format --config config/server.properties --cluster-id $(bin/kafka-storage.sh random-uuid)", "info --config config/server.properties"];
 

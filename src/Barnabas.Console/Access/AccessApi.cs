@@ -8,7 +8,7 @@ using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.WebConsole.Access;
 
-/// <summary>The calls behind the pages of ACLs, SCRAM users and quotas. Stateless.</summary>
+/// <summary>The API calls of the ACL, SCRAM user and quota pages. Stateless.</summary>
 internal static class AccessApi
 {
     /// <summary>The name of the default user, client or address, as Kafka's tools print it.</summary>
@@ -28,7 +28,7 @@ internal static class AccessApi
         }
     }
 
-    /// <summary>Refuses ACLs that a broker would store but never apply, because the page would promise too much for them.</summary>
+    /// <summary>Refuses ACLs that a broker would store but never apply, because the page would suggest that they are in effect.</summary>
     public static async Task AddAclAsync(ApiCall call)
     {
         var acl = await call.ReadAsync<AclBinding>();

@@ -13,7 +13,7 @@ using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Cluster;
 
-/// <summary>The calls behind the page of the cluster. Stateless.</summary>
+/// <summary>The API calls of the cluster page. Stateless.</summary>
 internal static class ClusterApi
 {
     private static readonly CallOptions Impatient = new() { Timeout = BrokerCalls.Patience };
@@ -32,7 +32,7 @@ internal static class ClusterApi
         var survey = await surveying;
         var replicas = survey.Partitions.SelectMany(static partition => partition.Replicas).CountBy(static broker => broker).ToDictionary();
         var leaders = survey.Partitions.CountBy(static partition => partition.Leader).ToDictionary();
-        // In ZooKeeper mode, only its replicas tell of a stopped broker.
+        // In ZooKeeper mode, a stopped broker shows up only in replica lists.
         var brokers = survey.Brokers.Values.Concat(fenced.Select(static node => new BrokerFacts(node.Id, $"{node.Host}:{node.Port}", node.Rack)))
             .UnionBy(replicas.Keys.Select(static id => new BrokerFacts(id, null, null)), static broker => broker.Id);
         return new
@@ -89,7 +89,7 @@ internal static class ClusterApi
             .ToDictionary(static move => new TopicPartition(move.Topic, move.Partition), static move => move.To?.ToImmutableArray());
         foreach (var moving in (await call.Admin.ListPartitionReassignmentsAsync(null, null, call.Aborted)).Keys)
         {
-            // The page has offered its old and new replicas together.
+            // The page listed its old and new replicas together.
             if (targets.GetValueOrDefault(moving) is not null)
             {
                 throw new Refusal($"{moving} is being moved. Wait for it, or revert its move on the Cluster page.", HttpStatusCode.Conflict);

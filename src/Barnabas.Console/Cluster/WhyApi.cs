@@ -4,7 +4,7 @@ using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.WebConsole.Cluster;
 
-/// <summary>The last events of a topic, a group or a producer, which one broker collects from all nodes. Stateless.</summary>
+/// <summary>The latest events of a topic, a group or a producer, which one broker collects from all nodes. Stateless.</summary>
 internal static class WhyApi
 {
     public static async Task<object> AskAsync(ApiCall call)
@@ -19,7 +19,7 @@ internal static class WhyApi
         };
         var brokers = call.Session.Brokers;
         using var answer = await brokers.AskAsync(await brokers.NearestAsync(), new HistoryQuery(kind, call["name"], call.Number("partition") ?? -1).ToRequest(), short.MaxValue);
-        var report = HistoryReport.Of(answer.Response) ?? throw new Refusal("The broker that was asked keeps no events. Open the console of a Barnabas broker.");
+        var report = HistoryReport.Of(answer.Response) ?? throw new Refusal("This broker keeps no events. Open the console of a Barnabas broker.");
         Failure.ThrowIf(report.Error);
         return new
         {

@@ -7,7 +7,7 @@ using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Groups;
 
-/// <summary>The calls behind the pages of groups. Stateless.</summary>
+/// <summary>The API calls of the group pages. Stateless.</summary>
 internal static class GroupApi
 {
     public static async Task<object> ListAsync(ApiCall call)

@@ -24,7 +24,7 @@ internal static class MonitoringEndpoints
             response.Headers.WWWAuthenticate = "Bearer";
         }
 
-        // In pieces, because the server copies each one, and keeps the copy for as long as a slow client takes.
+        // Write in chunks, because the server copies each one and keeps the copy until a slow client has read it.
         const int PieceBytes = 64 * 1024;
         for (int sent = 0; sent < page.Body.Length && !http.RequestAborted.IsCancellationRequested; sent += PieceBytes)
         {

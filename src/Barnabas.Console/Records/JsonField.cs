@@ -11,7 +11,7 @@ internal sealed class JsonField(string path)
     /// <summary>False if the bytes are not JSON, or lack the field.</summary>
     public bool Satisfies(ReadOnlySpan<byte> json, Comparison test)
     {
-        // Spares most other formats the cost of an exception.
+        // Avoids the cost of an exception for most other formats.
         if (json.TrimStart(" \t\r\n"u8) is not [(byte)'{' or (byte)'[', ..])
         {
             return false;

@@ -2,7 +2,9 @@ using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.WebConsole.Records;
 
-/// <summary>Follows the end of a topic. Each page has the newest records since the previous one, and its rest is skipped. Owned by one request.</summary>
+/// <summary>
+/// Follows the end of a topic. Each page has the newest records since the previous one, and older ones that do not fit are skipped. Owned by one request.
+/// </summary>
 internal sealed class LiveTail(ReadBudget budget)
 {
     private RecordQuery? _query;
@@ -11,7 +13,7 @@ internal sealed class LiveTail(ReadBudget budget)
     {
         _query ??= await call.ReadAsync<RecordQuery>() with { From = RecordQuery.Origin.Newest, Rest = null };
         var page = await RecordApi.ReadPageAsync(call, _query, budget, isTail: true);
-        // A partition whose leader is away keeps its place.
+        // A partition whose leader is unavailable keeps its position.
         _query = _query with { After = page.Ends.UnionBy(_query.After ?? [], static end => end.Key).ToDictionary() };
         return page;
     }

@@ -4,6 +4,6 @@ namespace Barnabas.WebConsole.Records;
 /// <param name="Partition">The partition's number.</param>
 /// <param name="Low">The first offset.</param>
 /// <param name="High">The offset after the last.</param>
-/// <param name="Time">The timestamp that reading has reached, by which partitions take turns.</param>
+/// <param name="Time">The timestamp that reading has reached, which decides the order in which partitions are read.</param>
 /// <param name="Window">How many offsets the next step backwards covers.</param>
 internal readonly record struct OffsetRange(int Partition, long Low, long High, double? Time = null, int Window = RecordSearch.PageSize);

@@ -11,12 +11,12 @@ internal static class RecordSearch
 
     private const int MostBytes = 4 << 20;
 
-    /// <summary>A call with nothing to show goes on for longer, because each one costs the threads that serve producers a few requests.</summary>
+    /// <summary>A call that has found nothing yet runs longer, because each call costs the threads that serve producers a few requests.</summary>
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(1), LongestEmptyCall = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// Partitions that cannot be read are added to <paramref name="gaps"/>, and stay unread. A search ends its page where an unread record might come next. A
-    /// tail never returns to what it leaves, so it takes all that it has found.
+    /// tail never revisits skipped records, so it returns everything that it has found.
     /// </summary>
     public static List<FoundRecord> Run(PartitionScan[] scans, ReadBudget budget, List<string> gaps, bool isTail)
     {

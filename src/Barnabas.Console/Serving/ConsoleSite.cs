@@ -54,7 +54,7 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
-            // The client has left, which is how most streams end.
+            // The client has disconnected, which is how most streams end.
         }
         catch (Exception e) when (EventStreams.HasBegun(http.Response) && StatusOf(e) is { } status)
         {
@@ -86,7 +86,7 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
             await WriteAsync(http, await AskAsync());
         }
 
-        // Checks the user for each event, so that a stream does not outlive a session or a right.
+        // Checks the user for each event, so that a stream does not outlive a session or a permission.
         async Task<object> AskAsync()
         {
             var call = new ApiCall(http, _sessions.Require(http, EntranceFor(http)), Node);

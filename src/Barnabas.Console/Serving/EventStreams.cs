@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Barnabas.WebConsole.Serving;
 
-/// <summary>Repeats a call for as long as its client listens, and sends each answer that differs from the last as a server-sent event. Thread-safe.</summary>
+/// <summary>Repeats a call for as long as its client listens, and sends each response that differs from the last as a server-sent event. Thread-safe.</summary>
 internal sealed class EventStreams(TimeProvider time)
 {
     /// <summary>Leaves most of the port's connections to other calls, scrapes and health checks.</summary>

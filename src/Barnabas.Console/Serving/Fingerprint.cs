@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Barnabas.WebConsole.Serving;
 
-/// <summary>Hashes an answer's JSON on its way to another stream, so that a change shows without keeping the JSON. Used once.</summary>
+/// <summary>Hashes a response's JSON while writing it to another stream, so that changes can be detected without keeping the JSON. Used once.</summary>
 internal sealed class Fingerprint(Stream target) : Stream
 {
     private HashCode _hash;
@@ -19,7 +19,7 @@ internal sealed class Fingerprint(Stream target) : Stream
 
     private int Hash => _hash.ToHashCode();
 
-    /// <summary>Writes an answer, and returns its hash.</summary>
+    /// <summary>Writes a response, and returns its hash.</summary>
     public static async Task<int> WriteAsync(Stream target, object answer, CancellationToken cancellation)
     {
         var fingerprint = new Fingerprint(target);

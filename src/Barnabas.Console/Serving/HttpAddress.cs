@@ -4,7 +4,7 @@ using Barnabas.Broker.Configuration;
 
 namespace Barnabas.WebConsole.Serving;
 
-/// <summary>Where the HTTP port listens. An empty host means every interface.</summary>
+/// <summary>The address of the HTTP port. An empty host means every interface.</summary>
 internal sealed record HttpAddress(bool HasTls, string Host, int Port)
 {
     public const string Key = "barnabas.http.listener";

@@ -15,7 +15,7 @@ internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsy
 {
     private const int LargestRequestBytes = 4 << 20;
 
-    /// <summary>With the actual port.</summary>
+    /// <summary>The address, with the port that was actually bound.</summary>
     public HttpAddress Address => address;
 
     /// <exception cref="BrokerStartException">The address cannot be bound.</exception>

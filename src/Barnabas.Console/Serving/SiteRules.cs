@@ -23,7 +23,7 @@ internal static class SiteRules
     /// <summary>Other machines need a login, and TLS for its password.</summary>
     public static void CheckPeer(HttpContext http, bool hasLogin, bool hasTls)
     {
-        // A proxy on this machine connects from loopback on behalf of anybody.
+        // A proxy on this machine connects from loopback on behalf of any client.
         bool isProxied = http.Request.Headers.ContainsKey("X-Forwarded-For") || http.Request.Headers.ContainsKey("Forwarded");
         bool isLocal = IPAddress.IsLoopback(PeerOf(http));
         if (!hasLogin && (isProxied || !isLocal))
@@ -57,7 +57,7 @@ internal static class SiteRules
     {
         if (!IsOwn(request))
         {
-            throw new Refusal("The console takes no calls from other sites.", HttpStatusCode.Forbidden);
+            throw new Refusal("The console does not accept calls from other sites.", HttpStatusCode.Forbidden);
         }
 
         if (!HttpMethods.IsGet(request.Method) && !request.HasJsonContentType())

@@ -12,11 +12,11 @@ namespace Barnabas.WebConsole.Sessions;
 
 /// <summary>
 /// Sends a user's requests to single brokers. Unlike the admin client it never retries, so that a page can show the rest of the cluster while a broker is down.
-/// What <paramref name="own"/> can answer needs no connection. Thread-safe.
+/// Requests that <paramref name="own"/> can handle need no connection. Thread-safe.
 /// </summary>
 internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? own = null) : IAsyncDisposable
 {
-    /// <summary>The times that ListOffsets takes for the two ends of a log.</summary>
+    /// <summary>The timestamps that make ListOffsets return the start and the end of a log.</summary>
     public const long Latest = -1, Earliest = -2;
 
     /// <summary>Keeps each request short for the broker, and its buffers small.</summary>
@@ -32,15 +32,15 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
 
     public Task ConnectAsync() => WithinPatienceAsync(cancellation => _cluster.RequireBrokersAsync(cancellation).AsTask());
 
-    /// <summary>The caller disposes the answer.</summary>
+    /// <summary>The caller disposes the response.</summary>
     public Task<BrokerAnswer<T>> AskAsync<T>(int broker, IRequest<T> request, short highestVersion)
         where T : class, IResponse, IMessageType<T>, new() => ReachAsync(_cluster, broker, cancellation => _cluster.AskAsync(broker, request.ApiKey, _ => request, cancellation, highestVersion));
 
-    /// <summary>Blocks, and is woken without the thread pool. The caller disposes the answer.</summary>
+    /// <summary>Blocks, and is woken without the thread pool. The caller disposes the response.</summary>
     public BrokerAnswer<FetchResponse> Fetch(int broker, FetchRequest request, short highestVersion) =>
         ReachAsync(_fetching, broker, cancellation => _fetching.AskDirectlyAsync(broker, ApiKey.Fetch, _ => request, highestVersion, cancellation)).GetAwaiter().GetResult();
 
-    /// <summary>For answers without byte or record fields.</summary>
+    /// <summary>For responses without byte or record fields.</summary>
     public async Task<T> SendAsync<T>(int broker, IRequest<T> request, short highestVersion = short.MaxValue)
         where T : class, IResponse, IMessageType<T>, new()
     {
@@ -53,7 +53,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         return answer.Response;
     }
 
-    /// <summary>This node if it is a broker, since it is known to run, or else any broker.</summary>
+    /// <summary>This node if it is a broker, since it is known to be running, or else any broker.</summary>
     public async Task<int> NearestAsync()
     {
         await ConnectAsync();
@@ -62,7 +62,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
 
     public Task<bool> OffersAsync(ApiKey api) => WithinPatienceAsync(async cancellation => (await _cluster.VersionsAsync(await NearestAsync(), cancellation)).Find(api) is not null);
 
-    /// <summary>Describes these topics, or with null all that the user may see.</summary>
+    /// <summary>Describes these topics, or, if null, all topics that the user may see.</summary>
     public async Task<MetadataResponse> MetadataAsync(string[]? topics) =>
         await SendAsync(own?.Answers(ApiKey.Metadata) == true ? nodeId : await NearestAsync(), TopicMetadata.RequestFor(topics, short.MaxValue));
 
@@ -74,8 +74,10 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         return new TopicFacts(described).Partitions;
     }
 
-    /// <summary>Asks the leaders for the first offset at or after a time. It is -1 if there is none, and null if the leader does not tell.</summary>
-    /// <returns>For each leader, why it could not be asked, or null.</returns>
+    /// <summary>
+    /// Asks the leaders for the first offset at or after a time. It is -1 if there is none, and null if the leader does not respond with one.
+    /// </summary>
+    /// <returns>For each leader, the reason why the request failed, or null.</returns>
     public Task<string?[]> ListOffsetsAsync(IEnumerable<PartitionFacts> partitions, long time, Action<PartitionFacts, long?> found) =>
         Task.WhenAll(partitions.GroupBy(static partition => partition.Leader).Select(async led =>
         {
@@ -94,12 +96,12 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
             return fault;
         }));
 
-    /// <summary>Fills in where the partitions start and end. Returns why a leader could not be asked, or null.</summary>
+    /// <summary>Fills in the start and end offsets of the partitions. Returns the reason why a request to a leader failed, or null.</summary>
     public async Task<string?> FindBoundsAsync(IEnumerable<PartitionFacts> partitions) => (await Task.WhenAll(
         ListOffsetsAsync(partitions, Earliest, static (partition, offset) => partition.Start = offset),
         ListOffsetsAsync(partitions, Latest, static (partition, offset) => partition.End = offset))).SelectMany(static faults => faults).OfType<string>().FirstOrDefault();
 
-    /// <summary>Runs a part of a page that may stay unknown. Returns why it failed, or null.</summary>
+    /// <summary>Loads an optional part of a page. Returns the reason why it failed, or null.</summary>
     public static async Task<string?> TryAsync(Func<Task> part)
     {
         try

@@ -45,7 +45,7 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
     private bool NeedsCertificate =>
         Protocol.HasTls && (!HasLogin || Settings.NameOf(ClientAuthKey) != ClientAuthKey) && "required".Equals(Settings.Text(ClientAuthKey), StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Lowest first. The console has no certificate to show.</summary>
+    /// <summary>Lowest first. The console has no certificate to present.</summary>
     private (bool NeedsCertificate, bool IsBetweenBrokers, bool LacksTls) Rank => (NeedsCertificate, IsBetweenBrokers, !Protocol.HasTls);
 
     /// <summary>A node that is only a controller does not know which mechanisms the brokers offer.</summary>
@@ -69,13 +69,13 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
             return withPasswords;
         }
 
-        // Nor can a controller tell whether the brokers' TLS listeners ask for certificates.
+        // A controller also cannot tell whether the brokers' TLS listeners require certificates.
         return all.Any(entrance => entrance.Authenticates || (!configuration.IsBroker && entrance.Protocol.HasTls))
             ? throw new Refusal("The console signs users in by password. Enable SCRAM-SHA-512, SCRAM-SHA-256 or PLAIN on a listener that it may use.", HttpStatusCode.Forbidden)
             : allowed.MinBy(static entrance => (entrance.Protocol.HasTls, entrance.IsBetweenBrokers))!;
     }
 
-    /// <summary>The ways in which a password may be valid, strongest first.</summary>
+    /// <summary>The mechanisms to try with a password, strongest first.</summary>
     public IEnumerable<SaslOptions> LoginsOf(string user, string password) => Mechanisms.Select(mechanism => mechanism switch
     {
         SaslMechanisms.ScramSha512 => SaslOptions.ScramSha512(user, password),
@@ -99,7 +99,7 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
         Logging = NullLoggerFactory.Instance,
     };
 
-    /// <summary>Trusts what the node trusts, but never shows the node's certificate, which would lend users the node's rights.</summary>
+    /// <summary>Trusts what the node trusts, but never presents the node's certificate, which would give users the node's permissions.</summary>
     private TlsDialer CreateTlsDialer(TimeProvider time)
     {
         var settings = HttpsLayer.SettingsOf(Settings);

@@ -6,7 +6,7 @@ using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.WebConsole.Sessions;
 
-/// <summary>Brokers see the node's address, not the browser's. Refuses users who would gain rights by that. Stateless.</summary>
+/// <summary>Brokers see the node's address, not the browser's. Rejects users who would gain permissions that way. Stateless.</summary>
 internal static class HostAcls
 {
     public static void Check(AclsImage acls, string? user, IPAddress browser)

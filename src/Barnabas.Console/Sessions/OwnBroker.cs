@@ -5,8 +5,8 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.WebConsole.Sessions;
 
 /// <summary>
-/// Asks the broker of this process what it holds, without a connection: in half the time, and not on the threads that serve producers. That leaves out who
-/// asks, so it is an option only without sign-in, authorizer and quotas. Thread-safe.
+/// Queries the broker in this process without a connection, which takes half the time and stays off the threads that serve producers. The caller's identity is
+/// lost, so this is used only without login, authorizer and quotas. Thread-safe.
 /// </summary>
 internal sealed class OwnBroker(Func<KafkaBroker?> node, string listenerName)
 {
@@ -19,7 +19,7 @@ internal sealed class OwnBroker(Func<KafkaBroker?> node, string listenerName)
     public async Task<IResponse> AskAsync(IRequest request, short highestVersion, CancellationToken cancellation)
     {
         var response = await node()!.Local.AskAsync(listenerName, request, highestVersion).WaitAsync(cancellation);
-        // Leaves the broker's thread that may have answered.
+        // Get off the broker thread that may have completed the response.
         await Task.Yield();
         return response;
     }

@@ -34,7 +34,7 @@ internal sealed partial class SessionTable : IAsyncDisposable
         _sweeper = time.CreateTimer(state => _ = SweepAsync(logger), null, SweepInterval, SweepInterval);
     }
 
-    /// <summary>POST signs in and DELETE signs out. Every method answers with who is signed in.</summary>
+    /// <summary>POST signs in and DELETE signs out. Every method returns the current user.</summary>
     public async Task<object> ServeAsync(HttpContext http, Entrance entrance)
     {
         var session = Find(http, entrance);
@@ -49,7 +49,7 @@ internal sealed partial class SessionTable : IAsyncDisposable
 
     public Session Require(HttpContext http, Entrance entrance) => Find(http, entrance) ?? throw new Refusal("Sign in first.", HttpStatusCode.Unauthorized);
 
-    /// <summary>Begins the user's survey while the browser loads the app. If it fails, the page's own call tries again and reports why.</summary>
+    /// <summary>Starts the user's survey while the browser loads the app. If it fails, the page's own call tries again and reports why.</summary>
     public void Anticipate(HttpContext http, Entrance entrance) => _ = Find(http, entrance)?.Surveys.CurrentAsync();
 
     public async ValueTask DisposeAsync()

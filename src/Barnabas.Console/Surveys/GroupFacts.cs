@@ -1,6 +1,6 @@
 namespace Barnabas.WebConsole.Surveys;
 
-/// <summary>What its coordinator has told about a group. Null stands for unknown.</summary>
+/// <summary>What the coordinator reports about a group. Null means unknown.</summary>
 internal sealed record GroupFacts(string Name)
 {
     public const string UnknownState = "Unknown";

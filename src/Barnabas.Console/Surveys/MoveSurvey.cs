@@ -3,13 +3,13 @@ using Barnabas.WebConsole.Sessions;
 
 namespace Barnabas.WebConsole.Surveys;
 
-/// <summary>Tells replicas that a move is adding from those that have fallen behind. Stateless.</summary>
+/// <summary>Distinguishes replicas that a move is adding from those that have fallen behind. Stateless.</summary>
 internal static class MoveSurvey
 {
     /// <summary>Short, because replicas often fall behind when the controller is gone too.</summary>
     private const int TimeoutMs = 500;
 
-    /// <summary>Without a quick answer, or the right to ask, no replica counts as being added.</summary>
+    /// <summary>Without a quick response, or without permission, no replica counts as being added.</summary>
     public static async Task MarkAsync(BrokerCalls calls, BrokerFacts? controller, List<PartitionFacts> outOfSync)
     {
         if (outOfSync is [])

@@ -3,7 +3,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.WebConsole.Surveys;
 
-/// <summary>What the brokers have told about a partition. Null stands for unknown.</summary>
+/// <summary>What the brokers report about a partition. Null means unknown.</summary>
 internal sealed class PartitionFacts(string topic, MetadataResponse.MetadataResponsePartition metadata)
 {
     public string Topic => topic;

@@ -10,7 +10,7 @@ internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
 
     private static readonly TimeSpan ShortestLife = TimeSpan.FromSeconds(0.5), LongestLife = TimeSpan.FromSeconds(4), LongestUnused = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long after a change a broker may still answer with the old state.</summary>
+    /// <summary>How long after a change a broker may still respond with the old state.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -29,7 +29,7 @@ internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
         }
     }
 
-    /// <summary>Makes the user see their own change.</summary>
+    /// <summary>Invalidates the survey, so that users see their own changes.</summary>
     public void Outdate()
     {
         lock (_gate)

@@ -3,7 +3,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.WebConsole.Surveys;
 
-/// <summary>What the brokers have told about a topic. Null stands for unknown.</summary>
+/// <summary>What the brokers report about a topic. Null means unknown.</summary>
 [JsonConverter(typeof(TopicJson))]
 internal sealed class TopicFacts
 {

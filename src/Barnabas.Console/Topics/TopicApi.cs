@@ -7,7 +7,7 @@ using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Topics;
 
-/// <summary>The calls behind the pages of topics. Stateless.</summary>
+/// <summary>The API calls of the topic pages. Stateless.</summary>
 internal static class TopicApi
 {
     public static async Task<object> ListAsync(ApiCall call)

@@ -36,7 +36,7 @@ public sealed class LocalNodeTests : LocalClusterTestBase
             Assert.DoesNotContain("stopped", StatesOf(await StatusAsync()));
             Assert.Contains("Node 2 stopped.", (await RunAsync("stop 2")).Succeeded().Out);
             await RunAsync("kill 1");
-            Assert.Contains("2 of 3 nodes have to run", (await StatusAsync()).GetProperty("problem").GetString());
+            Assert.Contains("2 of 3 nodes must be running", (await StatusAsync()).GetProperty("problem").GetString());
         }
         finally
         {
@@ -60,8 +60,8 @@ public sealed class LocalNodeTests : LocalClusterTestBase
         {
             await File.WriteAllTextAsync(Path.Combine(node.DirectoryPath, "node.pid"), $"{id}\n");
             Assert.Equal(["stopped"], StatesOf(await StatusAsync()));
-            Assert.Contains("Node 1 did not run.", (await RunAsync("kill 1")).Succeeded().Out);
-            Assert.Contains("Node 1 did not run.", (await RunAsync("stop")).Succeeded().Out);
+            Assert.Contains("Node 1 was not running.", (await RunAsync("kill 1")).Succeeded().Out);
+            Assert.Contains("Node 1: not running.", (await RunAsync("stop")).Succeeded().Out);
         }
 
         Assert.False(other.HasEnded);

@@ -12,8 +12,8 @@ public sealed class CompletionToolTests
         Assert.Contains("kafka-console-consumer.sh", (await OurTool.RunAsync("completion", shell)).Succeeded().Out);
 
     [Theory]
-    [InlineData("", "Which shell?")]
-    [InlineData("tcsh", "'tcsh' is no shell that is known here; bash, zsh and fish are.")]
+    [InlineData("", "Specify a shell")]
+    [InlineData("tcsh", "'tcsh' is not a supported shell: use bash, zsh or fish.")]
     public async Task A_shell_that_is_not_known_gets_a_sentence(string arguments, string sentence) =>
         Assert.Contains(sentence, (await OurTool.RunAsync("completion", arguments)).Failed().Error);
 }

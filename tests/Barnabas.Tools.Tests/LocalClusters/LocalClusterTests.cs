@@ -37,7 +37,7 @@ public sealed class LocalClusterTests : LocalClusterTestBase
     [InlineData("start 2", "There is no cluster in")]
     [InlineData("start --nodes 0", "--nodes is 0; it is from 1 to 99.")]
     [InlineData("start --first-port 65533", "--first-port is 65533; it is from 1 to 65530 for 3 nodes")]
-    [InlineData("kill", "Which node is missing")]
+    [InlineData("kill", "Specify a node")]
     [InlineData("stop --bootstrap-server localhost:9092", "--bootstrap-server cannot be used with cluster stop")]
     public async Task A_wrong_command_gets_a_sentence(string arguments, string sentence) => Assert.Contains(sentence, (await RunAsync(arguments)).Failed().Error);
 

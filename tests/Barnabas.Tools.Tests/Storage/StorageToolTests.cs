@@ -136,7 +136,7 @@ public sealed class StorageToolTests : IDisposable
     [InlineData("-I 1@127.0.0.1:9093", "which is not id@host:port:directory-id")]
     [InlineData("-I one@127.0.0.1:9093:JEXY6aqzQY-32P5TStzaFg", "which is not id@host:port:directory-id")]
     [InlineData("-I 1@127.0.0.1:99999:JEXY6aqzQY-32P5TStzaFg", "which is not id@host:port:directory-id")]
-    [InlineData("-I 1@::1:9093:JEXY6aqzQY-32P5TStzaFg", "an address with colons stands in brackets")]
+    [InlineData("-I 1@::1:9093:JEXY6aqzQY-32P5TStzaFg", "put an address with colons in brackets")]
     [InlineData("-I 1@a:9093:JEXY6aqzQY-32P5TStzaFg,1@b:9093:MvDxzVmcRsaTz33bUuRU6A", "Node id 1 was specified more than once.")]
     [InlineData("-I ,", "No voters given.")]
     public async Task What_no_quorum_can_begin_with_gets_a_sentence_and_exit_code_1(string arguments, string sentence)
