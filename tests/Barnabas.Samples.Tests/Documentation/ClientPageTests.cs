@@ -12,7 +12,8 @@ public sealed class ClientPageTests
 
     private const string Testing = "docs/testing.md";
 
-    public static TheoryData<string> Pages() => [Guide, Testing, "src/Barnabas.Client/README.md", "src/Barnabas.Client.Hosting/README.md", "src/Barnabas.Testing/README.md"];
+    public static TheoryData<string> Pages() =>
+        ["README.md", Guide, Testing, "src/Barnabas.Client/README.md", "src/Barnabas.Client.Hosting/README.md", "src/Barnabas.Testing/README.md"];
 
     [Theory]
     [MemberData(nameof(Pages))]
@@ -32,13 +33,14 @@ public sealed class ClientPageTests
         Assert.Contains(Repository.Read("tests/Barnabas.Testing.Tests/Examples/CheckoutTests.cs"), Repository.Read(Testing), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData(Guide)]
-    [InlineData(Testing)]
-    public async Task Code_of_the_guide_prints_what_stands_under_it(string page)
+    [InlineData("README.md", 1)]
+    [InlineData(Guide, 5)]
+    [InlineData(Testing, 5)]
+    public async Task Code_of_the_guide_prints_what_stands_under_it(string page, int fewestOutputs)
     {
         await using KafkaCluster cluster = await KafkaCluster.StartAsync();
         CodeBlock[] blocks = [.. CodeBlock.Of(page)];
-        Assert.True(blocks.Count(static block => block.Output is not null) > 4);
+        Assert.True(blocks.Count(static block => block.Output is not null) >= fewestOutputs);
         foreach (CodeBlock block in blocks)
         {
             // What sends to a topic is run as well: later ones read it.

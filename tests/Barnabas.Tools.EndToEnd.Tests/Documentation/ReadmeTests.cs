@@ -18,7 +18,7 @@ public sealed partial class ReadmeTests
     public async Task The_first_minutes_go_as_the_readme_says()
     {
         string readme = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "README.md"));
-        string section = readme[readme.IndexOf("## Start a broker and use it", StringComparison.Ordinal)..];
+        string section = readme[readme.IndexOf("## Use it with Kafka's tools", StringComparison.Ordinal)..];
         section = section[..section.IndexOf("\n#", 1, StringComparison.Ordinal)];
         using var checkout = new Checkout();
         string port = Ports.Next().ToString(CultureInfo.InvariantCulture);
