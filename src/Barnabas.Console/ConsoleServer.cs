@@ -12,9 +12,10 @@ namespace Barnabas.WebConsole;
 internal sealed class ConsoleServer : IAsyncDisposable
 {
     private readonly ConsoleSite _site;
+    private readonly bool _isDefault;
     private HttpPort _port = null!;
 
-    private ConsoleServer(ConsoleSite site) => _site = site;
+    private ConsoleServer(ConsoleSite site, bool isDefault) => (_site, _isDefault) = (site, isDefault);
 
     /// <summary>The address, with the port that was actually bound.</summary>
     public HttpAddress Address => _port.Address;
@@ -26,7 +27,10 @@ internal sealed class ConsoleServer : IAsyncDisposable
     public static async Task<ConsoleServer> StartAsync(HttpAddress address, BrokerConfiguration configuration, Func<KafkaBroker?> broker, TimeProvider time, ILoggerFactory logging)
     {
         var tls = address.HasTls ? new HttpsLayer(configuration, time, logging.CreateLogger<HttpsLayer>()) : null;
-        var server = new ConsoleServer(new(address, tls, broker, time, logging.CreateLogger<ConsoleServer>())) { Monitoring = new(logging.CreateLogger<MonitoringPages>()) };
+        var server = new ConsoleServer(new(address, tls, broker, time, logging.CreateLogger<ConsoleServer>()), address.IsDefault)
+        {
+            Monitoring = new(logging.CreateLogger<MonitoringPages>()),
+        };
         server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, time, logging);
         return server;
     }
@@ -40,7 +44,9 @@ internal sealed class ConsoleServer : IAsyncDisposable
 
     private async Task ServeAsync(HttpContext http)
     {
-        if (await Monitoring.TryServeAsync(http))
+        // Nobody asked for the default port, so no web site may read its metrics by DNS rebinding. The site refuses such a name, and says why.
+        bool mayBeRebound = _isDefault && !SiteRules.IsOwnHost(http.Request, static name => name == "host.docker.internal");
+        if (!mayBeRebound && await Monitoring.TryServeAsync(http))
         {
             return;
         }

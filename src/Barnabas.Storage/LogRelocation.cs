@@ -34,18 +34,23 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher
                 files.AddRange(segment.Files);
             }
 
-            files.ForEach(static file => file.BlockOpening());
+            Block();
             try
             {
                 CloseUnused();
-                using InUseRetry.Scope scope = InUseRetry.Within(limit, CloseUnused);
+                // A reader may hold one file and wait to open the next, so it has to be let through between the attempts.
+                using InUseRetry.Scope scope = InUseRetry.Within(limit, beforeRetry: (Action)Block + CloseUnused, beforePause: Allow);
                 state.Context.Disk.MoveDirectory(state.Directory, directory);
                 RelocateTo(directory);
             }
             finally
             {
-                files.ForEach(static file => file.AllowOpening());
+                Allow();
             }
+
+            void Block() => files.ForEach(static file => file.BlockOpening());
+
+            void Allow() => files.ForEach(static file => file.AllowOpening());
 
             void CloseUnused()
             {

@@ -1,3 +1,4 @@
+using System.Text;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Groups.Consumers.Patterns;
@@ -18,7 +19,8 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
     protected override async Task<ListTransactionsResponse> AnswerAsync(RequestContext context, ListTransactionsRequest request)
     {
         TopicPattern? pattern = null;
-        if (request.TransactionalIdPattern is { Length: > 0 } text && !TopicPattern.TryParse(text, out pattern, out _))
+        // The matcher cannot tell characters outside ASCII apart, so a pattern that names one would miss ids in silence.
+        if (request.TransactionalIdPattern is { Length: > 0 } text && !(Ascii.IsValid(text) && TopicPattern.TryParse(text, out pattern, out _)))
         {
             return new() { ErrorCode = ErrorCode.InvalidRegularExpression };
         }
@@ -50,13 +52,19 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
             response.TransactionStates.AddRange(answer.Response.TransactionStates.Where(state => context.Has(Right.DescribeTransactionalId, state.TransactionalId)));
         }
 
+        // Not on the shards' loops, where a costly pattern would hold up every transaction.
+        if ((pattern is null ? response.TransactionStates : pattern.Filter(response.TransactionStates, static state => state.TransactionalId)) is not { } matching)
+        {
+            return new() { ErrorCode = ErrorCode.InvalidRegularExpression };
+        }
+
+        response.TransactionStates = matching;
         return response;
 
         bool IsAsked(Transaction transaction) =>
             (states.Count == 0 || states.Contains(transaction.Status))
             && (request.ProducerIdFilters.Count == 0 || request.ProducerIdFilters.Contains(transaction.ProducerId))
-            && (request.DurationFilter < 0 || (transaction.StartedMs >= 0 && now - transaction.StartedMs > request.DurationFilter))
-            && pattern?.Matches(transaction.Id) != false;
+            && (request.DurationFilter < 0 || (transaction.StartedMs >= 0 && now - transaction.StartedMs > request.DurationFilter));
     }
 
     /// <summary>Kafka has two more states, which it keeps in memory for a moment and never lists.</summary>

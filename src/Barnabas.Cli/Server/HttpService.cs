@@ -42,7 +42,7 @@ internal sealed class HttpService : IAsyncDisposable
         {
             if (_isOptional)
             {
-                address = address with { Host = "127.0.0.1" };
+                address = address with { Host = "127.0.0.1", IsDefault = true };
                 WebFramework.Require();
                 RefuseSharedPort(address.Port);
             }

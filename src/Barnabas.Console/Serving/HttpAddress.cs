@@ -9,6 +9,9 @@ internal sealed record HttpAddress(bool HasTls, string Host, int Port)
 {
     public const string Key = "barnabas.http.listener";
 
+    /// <summary>Whether this is the port that a node opens without being asked to.</summary>
+    public bool IsDefault { get; init; }
+
     /// <exception cref="ConfigurationException">The text is not an address.</exception>
     public static HttpAddress Parse(string text)
     {

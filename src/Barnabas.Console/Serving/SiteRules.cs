@@ -41,11 +41,14 @@ internal static class SiteRules
     public static void CheckHost(HttpRequest request, Predicate<string> isOwnName)
     {
         string host = request.Host.Host;
-        if (!host.Equals("localhost", StringComparison.OrdinalIgnoreCase) && !IPAddress.TryParse(host, out _) && !isOwnName(host))
+        if (!IsOwnHost(request, isOwnName))
         {
             throw new Refusal($"{host} is not a name of this node. Use its IP address, the name in {HttpAddress.Key}, or a name in its certificate.", HttpStatusCode.MisdirectedRequest);
         }
     }
+
+    public static bool IsOwnHost(HttpRequest request, Predicate<string> isOwnName) =>
+        request.Host.Host is var host && (host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || IPAddress.TryParse(host, out _) || isOwnName(host));
 
     /// <summary>Browsers say which site makes a request.</summary>
     public static bool IsOwn(HttpRequest request) => (string?)request.Headers["Sec-Fetch-Site"] is { } site

@@ -101,12 +101,12 @@ internal static class AddressRace
     }
 
     /// <summary>
-    /// Ranks failures, to choose which one to report. Brokers take a refused connection as proof that a peer has exited, so it must not hide a timeout. It is
-    /// more informative than an unroutable address, though.
+    /// Ranks failures, to choose which one to report. Brokers take a refused connection as proof that a peer has exited, so it must not hide a host that
+    /// does not respond. It is more informative than an address family without a route, though.
     /// </summary>
     private static int Weight(Exception failure) => failure switch
     {
-        TimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut } => 2,
+        TimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut or SocketError.HostUnreachable } => 2,
         SocketException { SocketErrorCode: SocketError.ConnectionRefused } => 1,
         _ => 0,
     };

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Barnabas.Network.Tls;
@@ -13,6 +15,12 @@ internal static class CertificateFacts
             .. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
                 .SelectMany(static names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static address => address.ToString()))),
         ];
+
+        /// <summary>Java takes an IP address only from the alternative names. The system's check also accepts one in the common name.</summary>
+        public bool IsForOtherHost(string host, SslPolicyErrors errors) => errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+            || (IPAddress.TryParse(host, out IPAddress? address)
+                && !certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(static names => names.EnumerateIPAddresses())
+                    .Any(named => named.GetAddressBytes().AsSpan().SequenceEqual(address.GetAddressBytes())));
 
         /// <summary>The subject for a message.</summary>
         public string Label => DistinguishedName.Quote(certificate.SubjectName);

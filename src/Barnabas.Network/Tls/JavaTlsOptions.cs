@@ -62,15 +62,16 @@ internal static class JavaTlsOptions
         };
     }
 
-    /// <summary>Checks settings that have no trust store, for which Java would use its default one.</summary>
-    /// <exception cref="SettingException">The default trust store is not a file.</exception>
-    public static void RequireTrustInFile(SystemProperties properties)
+    /// <summary>For settings without a trust store: whether Java's default one is the operating system's own, and not a file.</summary>
+    /// <exception cref="SettingException">It is neither.</exception>
+    public static bool TrustsSystem(SystemProperties properties) => properties[TrustStore + "Type"]?.ToUpperInvariant() switch
     {
-        if (properties[TrustStore + "Type"] is { Length: > 0 } type && type.ToUpperInvariant() is not ("JKS" or "PKCS12"))
-        {
-            throw new SettingException($"-D{TrustStore}Type={type} is not supported: name a JKS, PKCS12 or PEM file in {TlsSettings.TrustStore}, or remove the option.");
-        }
-    }
+        null or "" or "JKS" or "PKCS12" => false,
+        "WINDOWS-ROOT" or "WINDOWS-ROOT-LOCALMACHINE" or "WINDOWS-ROOT-CURRENTUSER" when OperatingSystem.IsWindows() => true,
+        "KEYCHAINSTORE" or "KEYCHAINSTORE-ROOT" when OperatingSystem.IsMacOS() => true,
+        _ => throw new SettingException(
+            $"-D{TrustStore}Type={properties[TrustStore + "Type"]} is not supported: name a JKS, PKCS12 or PEM file in {TlsSettings.TrustStore}, or remove the option."),
+    };
 
     /// <summary>Whether one of Kafka's keys asks for TLS other than Java's own, such as a FIPS provider or a custom trust manager.</summary>
     public static bool NamesOtherProvider(string key, string? value) => !JavaText.IsBlank(value)

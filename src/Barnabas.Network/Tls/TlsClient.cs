@@ -71,7 +71,7 @@ internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, Tls
 
         string? fault = trust.FaultOf(chain, TlsRole.Server);
         SslPolicyErrors found = fault is null ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors;
-        if (settings.ChecksHostName && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+        if (settings.ChecksHostName && certificate.IsForOtherHost(host, errors))
         {
             found |= SslPolicyErrors.RemoteCertificateNameMismatch;
             fault ??= $"is for {(certificate.Hosts is { Count: > 0 } hosts ? string.Join(", ", hosts) : "no alternative names")}, not for {host}: use one of its names in " +

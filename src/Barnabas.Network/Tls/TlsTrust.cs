@@ -32,8 +32,8 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
         string? key = settings.OneOf(TlsSettings.TrustStore, TlsSettings.TrustedPem, TlsSettings.TrustedFile);
         if (key is null)
         {
-            JavaTlsOptions.RequireTrustInFile(settings.Properties);
-            if (JavaTlsOptions.DefaultsOf(settings.Properties) is { } defaults && defaults[TlsSettings.TrustStore] is not null)
+            if (!JavaTlsOptions.TrustsSystem(settings.Properties)
+                && JavaTlsOptions.DefaultsOf(settings.Properties) is { } defaults && defaults[TlsSettings.TrustStore] is not null)
             {
                 return Load(defaults);
             }

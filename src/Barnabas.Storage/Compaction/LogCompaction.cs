@@ -225,6 +225,8 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
     /// </summary>
     private void Replace(LogSegment[] old, LogSegment cleaned, int truncations)
     {
+        // Appends wait meanwhile, and a later run can try again.
+        using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
         lock (state.AppendLock)
         {
             SegmentSet segments = state.Segments;

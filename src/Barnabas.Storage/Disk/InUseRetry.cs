@@ -26,10 +26,11 @@ internal sealed class InUseRetry(Action<TimeSpan> sleep)
     /// <summary>Sets the limit for each operation of this thread until the scope is disposed, which must happen on the same thread.</summary>
     /// <param name="limit">How long to retry.</param>
     /// <param name="beforeRetry">Closes files of our own that may be in the way.</param>
-    public static Scope Within(TimeSpan limit, Action? beforeRetry = null)
+    /// <param name="beforePause">Releases locks that the users of those files may be waiting for.</param>
+    public static Scope Within(TimeSpan limit, Action? beforeRetry = null, Action? beforePause = null)
     {
         var scope = new Scope(_limit);
-        _limit = new(limit, beforeRetry);
+        _limit = new(limit, beforeRetry, beforePause);
         return scope;
     }
 
@@ -67,13 +68,21 @@ internal sealed class InUseRetry(Action<TimeSpan> sleep)
             }
 
             var pause = TimeSpan.FromMilliseconds(pauseMs);
-            sleep(pause);
+            limit.BeforePause?.Invoke();
+            try
+            {
+                sleep(pause);
+            }
+            finally
+            {
+                limit.BeforeRetry?.Invoke();
+            }
+
             waited += pause;
-            limit.BeforeRetry?.Invoke();
         }
     }
 
-    public readonly record struct Limit(TimeSpan Duration, Action? BeforeRetry);
+    public readonly record struct Limit(TimeSpan Duration, Action? BeforeRetry, Action? BeforePause = null);
 
     public readonly ref struct Scope(Limit? before)
     {

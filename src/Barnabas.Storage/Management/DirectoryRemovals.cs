@@ -1,6 +1,7 @@
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Management;
 
@@ -88,6 +89,9 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
                 using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
                 Finish(inTheWay, moveFiles: true);
             }
+
+            // Without its marker, a start would find the partition in two log directories.
+            _pending.FindAll(removal => removal.Partition == partition && removal.Directory.IsOnline && Disk.DirectoryExists(removal.Source)).ForEach(Mark);
         }
     }
 
@@ -118,9 +122,10 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
             return;
         }
 
-        Mark(removal);
         if (!moveFiles && !Disk.DirectoryExists(removal.Target))
         {
+            // The rename may succeed where the marker finds no room.
+            TryWithin(TimeSpan.Zero, () => Mark(removal));
             Rename(removal, removal.Target);
             if (removal.IsStray)
             {
@@ -132,6 +137,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
             return;
         }
 
+        Mark(removal);
         Disk.EnsureDirectory(removal.Target);
         foreach (string name in Disk.Files(removal.Source).Where(static name => name != MarkerFile))
         {
@@ -170,12 +176,28 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
             return;
         }
 
-        using (IDiskFile file = Disk.Open(marker, create: true))
+        try
         {
-            file.Flush();
+            CreateEmpty(marker);
+        }
+        catch (IOException failure) when (failure.IsDiskFull())
+        {
+            // Deleting a topic is how an operator makes room. The oldest segments go first, so a crash leaves what retention would have left.
+            foreach (string segment in Disk.Files(removal.Source).Where(static name => name.EndsWith(LogFileNames.Log, StringComparison.Ordinal)).Order(StringComparer.Ordinal))
+            {
+                Disk.DeleteFile(Path.Combine(removal.Source, segment));
+            }
+
+            CreateEmpty(marker);
         }
 
         Disk.SyncDirectory(removal.Source);
+    }
+
+    private void CreateEmpty(string path)
+    {
+        using IDiskFile file = Disk.Open(path, create: true);
+        file.Flush();
     }
 
     private string NewPath(LogDirectory directory, TopicPartition partition, string ending) =>

@@ -259,6 +259,13 @@ internal sealed class SegmentFile
     /// <summary>Opens the file for its first user. Returns false if another thread was faster or the owner has closed the file.</summary>
     private bool TryOpen()
     {
+        if (_closed || IsOpen)
+        {
+            return false;
+        }
+
+        // Before the lock, which a rename of the directory may hold for long.
+        DiskWaits.Announce();
         lock (_changing)
         {
             if (_closed || IsOpen)

@@ -48,7 +48,7 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
             SnapshotRecords = keys.Number("snapCount", 2) ?? options.SnapshotRecords,
             SweepIntervalMs = keys.Number("znode.container.checkIntervalMs", 1) ?? options.SweepIntervalMs,
         };
-        return new(options, IgnoredKeys(keys));
+        return new(options, [.. IgnoredKeys(keys), .. keys["skipACL"] is null or "yes" or "no" or "false" ? [] : (string[])["skipACL (only yes turns ACLs off)"]]);
     }
 
     private static string[] IgnoredKeys(ServerKeys keys)

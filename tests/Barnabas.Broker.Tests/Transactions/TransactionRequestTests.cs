@@ -101,6 +101,23 @@ public sealed class TransactionRequestTests
     }
 
     [Fact]
+    public async Task Pattern_of_ids_matches_beyond_ascii_and_a_costly_one_is_refused()
+    {
+        await using var broker = await WireProducer.StartBrokerAsync();
+        await WireProducer.StartAsync(broker);
+        foreach (string id in (string[])["zahlung-\u00fc\U0001F600", new('a', 3000)])
+        {
+            Assert.Equal(ErrorCode.None, (await broker.CallAsync(new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 1000 }, 5)).ErrorCode);
+        }
+
+        Assert.StartsWith("zahlung", Assert.Single((await ListAsync("zahlung-.[^a]")).TransactionStates).TransactionalId);
+        Assert.Equal(ErrorCode.InvalidRegularExpression, (await ListAsync("zahlung-\u00fc.")).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidRegularExpression, (await ListAsync(string.Concat(Enumerable.Repeat("(?:.?){1000}", 49)) + "x")).ErrorCode);
+
+        async Task<ListTransactionsResponse> ListAsync(string pattern) => await broker.CallAsync(new ListTransactionsRequest { TransactionalIdPattern = pattern }, 2);
+    }
+
+    [Fact]
     public async Task All_of_Kafkas_states_are_known_filters()
     {
         await using var broker = await WireProducer.StartBrokerAsync();

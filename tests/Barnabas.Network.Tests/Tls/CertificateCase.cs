@@ -30,6 +30,7 @@ public sealed record CertificateCase(X509Certificate2[] Chain, X509Certificate2 
         Party root = new("root", null, [Authority]), rsaRoot = new("root", null, [Authority], RSA.Create(1024));
         Party team = new("team", root, [Authority]), lastIssuer = new("team", root, [X509BasicConstraintsExtension.CreateForCertificateAuthority(0)]);
         Party pinned = new("bob", null, [Usage(DigitalSignature | KeyCertSign)]);
+        Party demanding = new("team", root, [Authority, Policy(1), new("2.5.29.36", [0x30, 0x03, 0x80, 0x01, 0x00], critical: true)]);
         X509Extension unknown = new("1.3.6.1.4.1.32473.1", [0x05, 0x00], critical: true);
         return new()
         {
@@ -60,6 +61,9 @@ public sealed record CertificateCase(X509Certificate2[] Chain, X509Certificate2 
             ["intermediate without basic constraints"] = Below(new("team", root, [Usage(KeyCertSign)]), root, "not a certificate authority"),
             ["intermediate without keyCertSign"] = Below(new("team", root, [Authority, Usage(DigitalSignature)]), root, "lacks keyCertSign"),
             ["expired intermediate"] = Below(new("team", root, [Authority], lastDay: -1), root, "'CN=team', which expired"),
+            ["required policy"] = Case(new("peer", demanding, [Policy(1)]), root, null),
+            ["other policy than the required one"] = Case(new("peer", demanding, [Policy(2)]), root, "shares no certificate policy"),
+            ["no policy where one is required"] = Below(demanding, root, "shares no certificate policy"),
             ["path that is too long"] = Below(new("deeper", lastIssuer, [Authority]), root, "InvalidBasicConstraints"),
             ["missing intermediate"] = new([new Party("peer", team, []).Certificate], root.Certificate, "comes from 'CN=team'", "comes from 'CN=team'"),
             ["trusted intermediate"] = Below(team, team, null),
@@ -87,6 +91,9 @@ public sealed record CertificateCase(X509Certificate2[] Chain, X509Certificate2 
     private static X509KeyUsageExtension Usage(X509KeyUsageFlags usage) => new(usage, critical: true);
 
     private static X509EnhancedKeyUsageExtension Purpose(string id) => new([new Oid(id)], critical: false);
+
+    /// <summary>A certificate policy in the arc 2.999, which is reserved for examples.</summary>
+    private static X509Extension Policy(byte number) => new("2.5.29.32", [0x30, 0x07, 0x30, 0x05, 0x06, 0x03, 0x88, 0x37, number], critical: false);
 
     private static X509Extension NetscapeType(byte bits, byte unused) => new("2.16.840.1.113730.1.1", [0x03, 0x02, unused, bits], critical: false);
 

@@ -126,6 +126,14 @@ public sealed class HandshakeTests
     }
 
     [Fact]
+    public async Task Address_in_the_common_name_does_not_count()
+    {
+        TlsBench.Show(_bench.Server, _bench.Authority.Issue("127.0.0.1", "kafka.test"));
+        await using TestServer server = _bench.Start();
+        Assert.Contains("is for kafka.test, not for 127.0.0.1", await RefusalAsync(server));
+    }
+
+    [Fact]
     public async Task Subject_without_a_rule_is_refused()
     {
         TlsBench.Show(_bench.Client, _bench.Authority.Issue("alice"));

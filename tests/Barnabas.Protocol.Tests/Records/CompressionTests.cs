@@ -102,6 +102,21 @@ public sealed class CompressionTests
     }
 
     [Fact]
+    public void Snappy_header_with_little_endian_versions_is_read()
+    {
+        byte[] bytes = TestBatches.Text(500, 1), compressed = Compress(CompressionCodec.Snappy, bytes);
+        compressed.AsSpan(8, 8).Reverse();
+        Assert.Equal(bytes, Decompress(CompressionCodec.Snappy, compressed, bytes.Length));
+    }
+
+    [Fact]
+    public void Bytes_after_the_end_of_an_lz4_frame_are_ignored()
+    {
+        byte[] bytes = TestBatches.Text(500, 1);
+        Assert.Equal(bytes, Decompress(CompressionCodec.Lz4, [.. Compress(CompressionCodec.Lz4, bytes), 0, 0, 0, 0, 0], bytes.Length));
+    }
+
+    [Fact]
     public void Gzip_members_one_behind_the_other_are_read()
     {
         byte[] member = Compress(CompressionCodec.Gzip, [1, 2, 3]);

@@ -33,6 +33,30 @@ public sealed class DirectoryRemovalsTests : IDisposable
         Assert.True(_windows.IsOnline);
     }
 
+    [Fact]
+    public void Deleting_a_topic_makes_room_on_a_disk_that_is_too_full_for_a_rename()
+    {
+        using TemporaryDirectory root = new();
+        FaultyDisk disk = new();
+        using LogManager logs = LogManager.Open(new() { LogDirectories = [root.Path], Context = new(_windows.Clock, new(1)) { Disk = disk, Background = static work => work() } });
+        PartitionLog log = logs.GetOrCreate(Orders, FirstId, LogConfig.Default, logs.Directories[0]);
+        log.Add(Batch.Of());
+        var (directory, segment) = (log.DirectoryPath, FirstSegmentOf(log));
+        disk.Using = path =>
+        {
+            if (File.Exists(segment) && (path == directory || path.EndsWith(DirectoryRemovals.MarkerFile, StringComparison.Ordinal)))
+            {
+                throw FaultyDisk.Full();
+            }
+        };
+
+        Assert.Equal(ErrorCode.None, logs.Delete(Orders));
+
+        Assert.False(File.Exists(segment));
+        Assert.True(File.Exists(Path.Combine(directory, DirectoryRemovals.MarkerFile)));
+        Assert.True(logs.Directories[0].IsOnline);
+    }
+
     [Theory]
     [InlineData("Orders")]
     [InlineData("orders")]

@@ -11,7 +11,7 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// Finds the topics that match the regular expressions of consumer groups. It works outside the loop, on all of a group's expressions at once,
 /// whenever there is a new expression or topic, and periodically (<c>group.consumer.regex.refresh.interval.ms</c>). Owned by the shard's loop.
 /// </summary>
-internal sealed class RegexResolution(GroupTable groups, IGroupConfiguration configuration, MetadataHash hash, ILogger logger)
+internal sealed partial class RegexResolution(GroupTable groups, IGroupConfiguration configuration, MetadataHash hash, ILogger logger)
 {
     /// <summary>
     /// The shortest time between two runs, so that members that subscribe in quick succession, and topics that are created that way, are handled
@@ -111,17 +111,21 @@ internal sealed class RegexResolution(GroupTable groups, IGroupConfiguration con
         decision.OnFailed((_, _) => _running.Remove(groupId));
         ITopicCatalog topics = decision.Topics;
         long nowMs = decision.NowMs;
-        decision.Compute(() => Resolve(regexes, topics, mayDescribe, nowMs), (next, resolved) => Take(next, groupId, topics, resolved), _ => _running.Remove(groupId));
+        decision.Compute(() => Resolve(groupId, regexes, topics, mayDescribe, nowMs), (next, resolved) => Take(next, groupId, topics, resolved), _ => _running.Remove(groupId));
     }
 
-    private static Dictionary<string, ResolvedRegularExpression> Resolve(string[] regexes, ITopicCatalog topics, Func<string, bool>? mayDescribe, long nowMs)
+    private Dictionary<string, ResolvedRegularExpression> Resolve(string groupId, string[] regexes, ITopicCatalog topics, Func<string, bool>? mayDescribe, long nowMs)
     {
         Dictionary<string, ResolvedRegularExpression> resolved = new(StringComparer.Ordinal);
         foreach (string regex in regexes)
         {
-            ImmutableArray<string> names = TopicPattern.TryParse(regex, out TopicPattern? pattern, out _)
-                ? [.. topics.Names.Where(name => pattern.Matches(name) && mayDescribe?.Invoke(name) != false).Order(StringComparer.Ordinal)]
-                : [];
+            List<string>? matching = TopicPattern.TryParse(regex, out TopicPattern? pattern, out _) ? pattern.Filter(topics.Names, static name => name) : [];
+            if (matching is null)
+            {
+                LogTooCostly(logger, groupId, regex);
+            }
+
+            ImmutableArray<string> names = [.. (matching ?? []).Where(name => mayDescribe?.Invoke(name) != false).Order(StringComparer.Ordinal)];
             resolved.Add(regex, new(names, topics.Offset, nowMs));
         }
 
@@ -153,4 +157,7 @@ internal sealed class RegexResolution(GroupTable groups, IGroupConfiguration con
             group.MetadataRefreshed(decision.NowMs + GroupEpochs.RefreshIntervalMs, group.Epoch + 1);
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Members of group {Group} get no topics for the pattern {Pattern}, because matching it takes too long. Simplify the pattern")]
+    private static partial void LogTooCostly(ILogger logger, string group, string pattern);
 }

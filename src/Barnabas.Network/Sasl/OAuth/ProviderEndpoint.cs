@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Security;
 using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
 
@@ -68,7 +67,7 @@ internal sealed class ProviderEndpoint
         {
             handler.SslOptions = tls.CreateOptions();
             handler.SslOptions.RemoteCertificateValidationCallback = (_, _, chain, errors) => (fault = chain is null ? "is missing"
-                : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? $"is not for {_url.Host}: use one of its names in the URL"
+                : chain.ChainElements[0].Certificate.IsForOtherHost(_url.Host, errors) ? $"is not for {_url.Host}: use one of its names in the URL"
                 : trust.FaultOf(chain, TlsRole.Server)) is null;
         }
 

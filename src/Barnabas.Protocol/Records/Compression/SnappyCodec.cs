@@ -103,9 +103,10 @@ internal sealed class SnappyCodec : ICompressionCodec
 
     private static void SkipHeader(ref ReadOnlySpan<byte> source)
     {
-        if (source.Length < FrameHeaderSize || BinaryPrimitives.ReadInt32BigEndian(source[12..]) > FrameVersion)
+        // The versions are ignored, as librdkafka does: older Redpanda releases wrote them little-endian.
+        if (source.Length < FrameHeaderSize)
         {
-            throw new InvalidRecordsException("The snappy stream has a truncated header or an unknown version.");
+            throw new InvalidRecordsException("The snappy stream has a truncated header.");
         }
 
         source = source[FrameHeaderSize..];

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Barnabas.Coordination.Groups.Consumers.Patterns;
 
-/// <summary>A set of ASCII characters. Others do not matter, because topic names cannot contain them. Immutable.</summary>
+/// <summary>A set of ASCII characters. Topic names have no others; see <see cref="PatternMatcher"/> for other names. Immutable.</summary>
 internal readonly record struct AsciiSet(UInt128 Bits)
 {
     private const int Size = 128;

@@ -12,6 +12,9 @@ internal sealed class PatternMatcher(Instruction[] program)
     private const int Alphabet = 128;
     private const int End = -1;
 
+    /// <summary>Stands for every character outside ASCII, which a transactional id may have: a dot and a negated class match it, and no letter does.</summary>
+    private const char NotAscii = '\x7F';
+
     private readonly Dictionary<State, State> _states = [];
     private readonly bool[] _visited = new bool[program.Length];
     private readonly Stack<int> _pending = new();
@@ -26,17 +29,30 @@ internal sealed class PatternMatcher(Instruction[] program)
         OtherCharacter,
     }
 
-    public bool Matches(string name)
+    /// <summary>The work that the cache has not saved so far, in visited instructions.</summary>
+    public long Work { get; private set; }
+
+    /// <summary>Returns null if <see cref="Work"/> passes the limit first.</summary>
+    public bool? Matches(string name, long maxWork)
     {
         State state = _start;
-        foreach (char c in name)
+        foreach (char next in name)
         {
-            if (c >= Alphabet || state.Positions.Length == 0)
+            if (state.Positions.Length == 0)
             {
                 return false;
             }
 
-            state = state.Next[c] ??= Step(state, c);
+            if (Work > maxWork)
+            {
+                return null;
+            }
+
+            if (!char.IsLowSurrogate(next))
+            {
+                char c = char.IsAscii(next) ? next : NotAscii;
+                state = state.Next[c] ??= Step(state, c);
+            }
         }
 
         return state.Accepts ??= Follow(state, End);
@@ -69,10 +85,12 @@ internal sealed class PatternMatcher(Instruction[] program)
     {
         bool isBoundary = (from.Previous == Previous.WordCharacter) != IsWord(c);
         Array.Clear(_visited);
+        Work += _visited.Length / 64;
         _reached.Clear();
         Array.ForEach(from.Positions, Visit);
         while (_pending.TryPop(out int at))
         {
+            Work++;
             Instruction instruction = program[at];
             switch (instruction.Operation)
             {

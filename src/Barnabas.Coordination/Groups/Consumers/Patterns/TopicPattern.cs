@@ -8,11 +8,16 @@ namespace Barnabas.Coordination.Groups.Consumers.Patterns;
 /// </summary>
 internal sealed class TopicPattern
 {
+    /// <summary>About a second. The longest list of names needs less, and its first steps are cached after a few names.</summary>
+    private const long BaseWork = 50_000_000, WorkPerName = 10_000;
+
     private readonly PatternNode _root;
     private readonly Lock _gate = new();
     private PatternMatcher? _matcher;
 
     private TopicPattern(PatternNode root) => _root = root;
+
+    private PatternMatcher Matcher => _matcher ??= new(_root.Compile());
 
     public static bool TryParse(string text, [NotNullWhen(true)] out TopicPattern? pattern, out string fault)
     {
@@ -26,7 +31,30 @@ internal sealed class TopicPattern
     {
         lock (_gate)
         {
-            return (_matcher ??= new(_root.Compile())).Matches(topic);
+            return Matcher.Matches(topic, long.MaxValue)!.Value;
+        }
+    }
+
+    /// <summary>Returns the items whose name matches; null if that takes far more work than any real pattern needs.</summary>
+    public List<T>? Filter<T>(IEnumerable<T> items, Func<T, string> nameOf)
+    {
+        lock (_gate)
+        {
+            List<T> matching = [];
+            long maxWork = Matcher.Work + BaseWork;
+            foreach (T item in items)
+            {
+                switch (Matcher.Matches(nameOf(item), maxWork += WorkPerName))
+                {
+                    case null:
+                        return null;
+                    case true:
+                        matching.Add(item);
+                        break;
+                }
+            }
+
+            return matching;
         }
     }
 }

@@ -71,7 +71,7 @@ internal sealed class Lz4Codec(bool brokenHeaderChecksum, ILz4Library? library =
                 throw Malformed();
             }
         }
-        while (!source.IsEmpty);
+        while (Lz4FrameHeader.Begins(source)); // Apache Kafka ignores whatever else follows the end mark.
     }
 
     private unsafe void WriteBlock(ReadOnlySpan<byte> block, int mode, PooledBuffer target)

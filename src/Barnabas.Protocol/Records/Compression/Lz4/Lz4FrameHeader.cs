@@ -73,6 +73,8 @@ internal readonly record struct Lz4FrameHeader(int Size, byte Flags, int MaxBloc
         return new(size, flags, maxBlockSize, hasContentSize ? BinaryPrimitives.ReadUInt64LittleEndian(header[(MagicSize + 2)..]) : 0);
     }
 
+    public static bool Begins(ReadOnlySpan<byte> bytes) => bytes.Length >= MagicSize && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Magic;
+
     private static byte Checksum(ReadOnlySpan<byte> header, bool withMagic) =>
         (byte)(XxHash32.HashToUInt32(withMagic ? header[..^1] : header[MagicSize..^1]) >> 8);
 }

@@ -7,6 +7,15 @@ public sealed class TopicPatternTests
     internal static readonly string[] Topics =
         ["a", "b", "k", "K", "foo", "FOO", "foo-1", "foo.bar", "orders_eu", "orders_us", "0", "12", "a.b-c_d", "A1", "zzz", "aa", "aaa", "ab", "abab", "-", "__x"];
 
+    [Fact]
+    public void The_longest_list_of_names_stays_within_the_limit_of_work()
+    {
+        string[] names = [.. Enumerable.Range(0, 50_000).Select(static number => $"team-{number * 7919 % 100_003}.orders")];
+        Assert.True(TopicPattern.TryParse(string.Join('|', names[..1500].Select(static name => name + ".*")), out TopicPattern? pattern, out _));
+
+        Assert.Equal(names[..1500], pattern.Filter(names, static name => name));
+    }
+
     [Theory]
     [InlineData("foo.*", "foo", "foo-1", "foo.bar")]
     [InlineData("(?i)FOO", "foo", "FOO")]
