@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Authentication;
 /// <summary>Reads and writes the frames of a login. Stateless.</summary>
 internal static class LoginFrames
 {
-    /// <summary>Returns the API that a frame claims to be of; null if it is too short.</summary>
+    /// <summary>Returns the API that a frame claims to belong to; null if it is too short.</summary>
     public static ApiKey? KeyOf(ReadOnlySpan<byte> frame) => frame.Length < 2 * sizeof(short) ? null : (ApiKey)BinaryPrimitives.ReadInt16BigEndian(frame);
 
     /// <exception cref="ProtocolException">The request is malformed.</exception>
@@ -37,7 +37,7 @@ internal static class LoginFrames
         return writer;
     }
 
-    /// <summary>A frame without Kafka's header, as it follows a handshake of version 0.</summary>
+    /// <summary>A frame without Kafka's header, as used after a version 0 handshake.</summary>
     public static MessageWriter Bare(ReadOnlySpan<byte> message)
     {
         var writer = new MessageWriter { LongStrings = LongStrings.Shorten };

@@ -1,12 +1,10 @@
 namespace Barnabas.Broker.Authentication;
 
 /// <summary>A mechanism that a listener offers. Immutable.</summary>
-/// <param name="Name">Its name in the handshake.</param>
-/// <param name="Begin">Starts a login.</param>
 /// <param name="LongestSessionMs"><c>connections.max.reauth.ms</c>; 0 for no limit.</param>
 internal sealed record OfferedMechanism(string Name, Func<ILoginExchange> Begin, long LongestSessionMs)
 {
-    /// <summary>Returns how long a session lasts: until the limit or the end of the credential, whichever comes first; 0 if there is neither.</summary>
+    /// <summary>Returns how long a session lasts: until the limit or the credential's expiry, whichever comes first; 0 if there is neither.</summary>
     public long SessionMs(TimeSpan? credentialLeft) => credentialLeft is { } left
         ? Math.Clamp((long)left.TotalMilliseconds, 1, LongestSessionMs > 0 ? LongestSessionMs : long.MaxValue)
         : Math.Max(LongestSessionMs, 0);

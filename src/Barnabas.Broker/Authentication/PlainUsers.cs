@@ -9,12 +9,12 @@ namespace Barnabas.Broker.Authentication;
 /// <summary>Checks PLAIN logins (RFC 4616) against the <c>user_NAME="password"</c> options of a listener's JAAS entries. Immutable.</summary>
 internal sealed class PlainUsers : ILoginExchange
 {
-    /// <summary>Passwords are compared by their hashes, so that the time does not tell their length.</summary>
+    /// <summary>Passwords are compared by their hashes, so that timing does not reveal their length.</summary>
     private readonly Dictionary<string, byte[]> _hashes;
     private readonly byte[] _nobody = new byte[SHA256.HashSizeInBytes];
     private readonly string _source;
 
-    /// <param name="entries">Only those of the PLAIN module count. If several have a user, the first one does.</param>
+    /// <param name="entries">Only those of the PLAIN module count. If several define a user, the first one wins.</param>
     /// <param name="source">The key or section that has the entries, for messages.</param>
     public PlainUsers(IEnumerable<JaasEntry> entries, string source)
     {

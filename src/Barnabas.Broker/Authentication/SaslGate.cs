@@ -2,7 +2,9 @@ using Barnabas.Network.Serving;
 
 namespace Barnabas.Broker.Authentication;
 
-/// <summary>Stands before the dispatcher, and passes the requests of SASL listeners through their connection's <see cref="SaslSession"/>. Thread-safe.</summary>
+/// <summary>
+/// Sits in front of the dispatcher, and passes the requests of SASL listeners through their connection's <see cref="SaslSession"/>. Thread-safe.
+/// </summary>
 internal sealed class SaslGate(IReadOnlyDictionary<string, SaslListener> listeners, IRequestProcessor dispatcher) : IRequestProcessor
 {
     public void Process(InboundRequest request)

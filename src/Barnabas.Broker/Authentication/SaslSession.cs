@@ -9,12 +9,12 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Authentication;
 
 /// <summary>
-/// The login of one connection, and its renewals (KIP-368). Owned by the connection's receive loop, which reads no further request while a step of a login
-/// is in progress.
+/// The login of one connection, and its re-authentications (KIP-368). Owned by the connection's receive loop, which reads no further request while a step of a
+/// login is in progress.
 /// </summary>
 internal sealed class SaslSession(SaslListener listener, ConnectionContext connection)
 {
-    /// <summary>A client may have to ask a few times to find a version of ApiVersions that the broker knows.</summary>
+    /// <summary>A client may have to try a few times to find a version of ApiVersions that the broker knows.</summary>
     private const int MostVersionRequests = 3;
     private const long ShortestRenewalIntervalMs = 1000;
 
@@ -24,10 +24,10 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
     private ILoginExchange? _exchange;
     private long _loggedInMs;
 
-    /// <summary>0 if the session has no end.</summary>
+    /// <summary>0 if the session does not expire.</summary>
     private long _lifetimeMs;
 
-    /// <summary>When the latest renewal began; null until there is one.</summary>
+    /// <summary>When the latest re-authentication began; null until there is one.</summary>
     private long? _renewalMs;
 
     private enum Stage
@@ -37,7 +37,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         /// <summary>The mechanism's messages come in SaslAuthenticate requests.</summary>
         Messages,
 
-        /// <summary>They come without a header, after a handshake of version 0.</summary>
+        /// <summary>The mechanism's messages come without a header, after a version 0 handshake.</summary>
         BareMessages,
         LoggedIn,
         Ended,
@@ -80,7 +80,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         return false;
     }
 
-    /// <summary>Keeps text that a client has chosen from forging lines of the log, or filling it.</summary>
+    /// <summary>Keeps client-supplied text from forging log lines or flooding the log.</summary>
     private static string Printable(string text) => string.Concat(text.Take(500).Select(static character => char.IsControl(character) ? '?' : character));
 
     private async Task StepAsync(InboundRequest request, ApiKey? key)
@@ -100,7 +100,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         }
         catch (Exception e) when (e is ProtocolException or InvalidDataException or IOException or OperationCanceledException)
         {
-            // Without an answer the client tries again, which is right if the identity provider is only down.
+            // Without a response the client retries, which is right if the identity provider is only down.
             await FailAsync(request, null, e.Message).ConfigureAwait(false);
         }
         catch (Exception e)
@@ -138,7 +138,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         return ExchangeAsync(request, header, body.AuthBytes.ToArray());
     }
 
-    /// <summary>Passes a message to the mechanism, and answers in the form of the request: bare if it has no header.</summary>
+    /// <summary>Passes a message to the mechanism, and responds in the form of the request: bare if it has no header.</summary>
     private async Task ExchangeAsync(InboundRequest request, RequestHeader? header, byte[] message)
     {
         // The buffer goes back to a pool, and may hold a password.
@@ -173,7 +173,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
             }
             else if (_stage == Stage.LoggedIn && _mechanism!.Name == SaslMechanisms.Gssapi)
             {
-                // The other mechanisms end with a message of the broker, if only an empty one.
+                // The other mechanisms end with a message from the broker, if only an empty one.
                 request.CompleteWithoutResponse();
             }
             else
@@ -201,7 +201,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         }
     }
 
-    /// <summary>Answers if there is a response, and closes the connection. Both wait a moment, which slows down the guessing of passwords.</summary>
+    /// <summary>Sends the response, if any, and closes the connection. Both are delayed a moment, to slow down password guessing.</summary>
     private async Task FailAsync(InboundRequest request, MessageWriter? response, string detail)
     {
         EndExchange(Stage.Ended);

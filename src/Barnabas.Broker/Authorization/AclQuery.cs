@@ -7,12 +7,12 @@ using Barnabas.Protocol.MetadataRecords;
 namespace Barnabas.Broker.Authorization;
 
 /// <summary>
-/// Asks the ACLs whether a principal on a host has a right, by the rules of Kafka's StandardAuthorizer: any DENY that matches wins, however specific an ALLOW is.
-/// Immutable.
+/// Checks whether the ACLs grant a permission to a principal on a host, by the rules of Kafka's StandardAuthorizer: any DENY that matches wins, however
+/// specific an ALLOW is. Immutable.
 /// </summary>
 internal readonly record struct AclQuery(string Principal, string Host, Right Right)
 {
-    /// <summary>Judges the access to one resource. Does not allocate.</summary>
+    /// <summary>Evaluates access to one resource. Does not allocate.</summary>
     public Verdict On(AclIndex acls, string name) => On(acls.Of(Right.Type), name, isPrefix: false);
 
     /// <summary>Whether an ACL allows writing to topics that no DENY covers entirely.</summary>
@@ -54,7 +54,7 @@ internal readonly record struct AclQuery(string Principal, string Host, Right Ri
         return strongest;
     }
 
-    /// <summary>Whoever may use or change a resource may also describe it. A DENY implies nothing.</summary>
+    /// <summary>Permission to use or change a resource implies permission to describe it. A DENY implies nothing.</summary>
     private bool Covers(AccessControlEntryRecord acl) =>
         acl.Operation == Acl.AllOperations
         || acl.Operation == (sbyte)Right.Operation

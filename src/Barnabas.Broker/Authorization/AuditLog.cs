@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Authorization;
 
-/// <summary>The audit log. Logger and line have Kafka's form, which operators' filters and alerts expect.</summary>
+/// <summary>The audit log. The logger name and line format are Kafka's, which operators' filters and alerts expect.</summary>
 internal static partial class AuditLog
 {
     public const string Name = "kafka.authorizer.logger";

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Authorization;
 
-/// <summary>ACLs, and the authorizer that stands before every handler.</summary>
+/// <summary>ACLs, and the authorizer that guards every handler.</summary>
 internal sealed class AuthorizationPart(NodeContext node, INodeMetadata metadata) : NodePart
 {
     private readonly Authorizer? _authorizer = AuthorizerSettings.Of(node.Configuration) is { } settings

@@ -5,13 +5,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Authorization;
 
-/// <summary>Decides what clients may do, from the ACLs in the metadata, and writes the audit log. Handlers ask it through <see cref="Access"/>. Thread-safe.</summary>
-/// <param name="settings">Super users and the default.</param>
-/// <param name="image">Returns the metadata, or null until it is loaded.</param>
-/// <param name="audit">The logger named <see cref="AuditLog.Name"/>.</param>
+/// <summary>
+/// Decides what clients may do, from the ACLs in the metadata, and writes the audit log. Handlers call it through <see cref="Access"/>. <c>image</c> returns
+/// null until the metadata is loaded. Thread-safe.
+/// </summary>
 internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage?> image, ILogger audit) : IAuthorizer
 {
-    /// <summary>For each request. A small one can name very many resources, and must not fill the log.</summary>
+    /// <summary>The limit per request, because a small request can name a great many resources and must not flood the log.</summary>
     private const int LoggedRefusals = 100;
 
     private bool _hasWarned;

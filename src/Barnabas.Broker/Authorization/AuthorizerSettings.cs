@@ -5,7 +5,7 @@ using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Authorization;
 
-/// <summary>The keys of server.properties that the authorizer goes by. Immutable.</summary>
+/// <summary>The keys of server.properties that the authorizer uses. Immutable.</summary>
 /// <param name="SuperUsers">super.users</param>
 /// <param name="AllowsWithoutAcl">allow.everyone.if.no.acl.found</param>
 /// <param name="EarlyListeners">early.start.listeners</param>

@@ -4,7 +4,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Authorization;
 
-/// <summary>Subjects the requests of a handler to an authorizer. A node without an authorizer has no such wrappers. Thread-safe.</summary>
+/// <summary>Authorizes requests before they reach a handler. A node without an authorizer has no such wrappers. Thread-safe.</summary>
 internal sealed class GuardedHandler(IApiHandler inner, Authorizer authorizer) : IApiHandler
 {
     public ApiKey Key => inner.Key;

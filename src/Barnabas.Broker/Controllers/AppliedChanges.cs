@@ -6,13 +6,13 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Controllers;
 
-/// <summary>Tells whether the metadata of a broker shows what the active controller has answered. Whatever it refused counts as shown. Stateless.</summary>
+/// <summary>Checks whether a broker's metadata reflects a response of the active controller. Rejected parts count as applied. Stateless.</summary>
 internal static class AppliedChanges
 {
     public static bool Shows(this MetadataImage image, CreateTopicsResponse response) => response.Topics.TrueForAll(topic => topic.ErrorCode switch
     {
         ErrorCode.None when topic.TopicId != Guid.Empty => image.Topics.Find(topic.TopicId) is not null,
-        // Perhaps it exists because of an earlier attempt of the same client, which wants to use it now.
+        // It may exist because of an earlier attempt by the same client, which wants to use it now.
         ErrorCode.None or ErrorCode.TopicAlreadyExists => image.Topics.Find(topic.Name) is not null,
         _ => true,
     });
@@ -49,7 +49,7 @@ internal static class AppliedChanges
     public static bool Shows(this MetadataImage image, ControllerRegistrationRequest request, ControllerRegistrationResponse response) =>
         response.ErrorCode != ErrorCode.None || image.Cluster.Controllers.GetValueOrDefault(request.ControllerId)?.IncarnationId == request.IncarnationId;
 
-    /// <summary>The broker knew the replicas when it asked, so one that is gone or elsewhere has been overtaken by a later change.</summary>
+    /// <summary>The broker knew the replicas when it sent the request, so one that is gone or elsewhere has been superseded by a later change.</summary>
     public static bool Shows(this MetadataImage image, int brokerId, AssignReplicasToDirsResponse response) =>
         response.ErrorCode != ErrorCode.None || response.Directories.TrueForAll(directory => directory.Topics.TrueForAll(topic => topic.Partitions.TrueForAll(
             partition => partition.ErrorCode != ErrorCode.None

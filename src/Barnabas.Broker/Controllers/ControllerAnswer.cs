@@ -3,11 +3,11 @@ using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Broker.Controllers;
 
-/// <summary>The controller's response, or the error if none arrived within the client's time-out.</summary>
+/// <summary>The controller's response, or the error if none arrived within the client's timeout.</summary>
 internal readonly record struct ControllerAnswer<TResponse>(ErrorCode Error, TResponse? Response)
     where TResponse : class
 {
-    /// <summary>Asks the controller, unless the client's time-out is zero or less: then the request fails at once, and the controller does nothing.</summary>
+    /// <summary>Asks the controller, unless the client's timeout is zero or less: then the request fails at once, and the controller does nothing.</summary>
     public static async Task<ControllerAnswer<TResponse>> AskAsync(Func<Task<TResponse>> ask, int timeoutMs, TimeProvider time)
     {
         if (timeoutMs <= 0)

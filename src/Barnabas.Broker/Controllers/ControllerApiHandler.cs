@@ -5,7 +5,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Controllers;
 
-/// <summary>Base class of the handlers for requests of other nodes to the active controller. Any other controller refuses them with NOT_CONTROLLER.</summary>
+/// <summary>Base class of the handlers for requests from other nodes to the active controller. Any other controller refuses them with NOT_CONTROLLER.</summary>
 internal abstract class ControllerApiHandler<TRequest, TResponse> : ApiHandler<TRequest, TResponse>
     where TRequest : class, IRequest, IMessageType<TRequest>, new()
     where TResponse : class, IResponse

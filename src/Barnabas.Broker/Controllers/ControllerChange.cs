@@ -4,10 +4,10 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Controllers;
 
-/// <summary>A client's request to change the metadata, ready for the controller of this node and for any other. Immutable.</summary>
-/// <param name="Request">What another node is sent.</param>
-/// <param name="Decide">How this node decides.</param>
-/// <param name="IsApplied">Whether an image shows what another node has answered.</param>
+/// <summary>A client's request to change the metadata, in the forms needed for both a local and a remote controller. Immutable.</summary>
+/// <param name="Request">The request for a remote controller.</param>
+/// <param name="Decide">Makes the decision on the local controller.</param>
+/// <param name="IsApplied">Whether an image reflects a remote controller's response.</param>
 internal sealed record ControllerChange<TResponse>(
     IRequest<TResponse> Request, Func<Controller, ControllerContext, ControllerResult<TResponse>> Decide, Func<MetadataImage, TResponse, bool> IsApplied)
     where TResponse : class, IResponse, IMessageType<TResponse>, new();

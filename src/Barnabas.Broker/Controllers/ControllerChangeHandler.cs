@@ -7,7 +7,9 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Controllers;
 
-/// <summary>Base class of the handlers that hand a client's whole request to the active controller, and answer when this node has applied the change.</summary>
+/// <summary>
+/// Base class of the handlers that hand a client's whole request to the active controller, and respond when this node has applied the change.
+/// </summary>
 internal abstract class ControllerChangeHandler<TRequest, TResponse>(IClusterController active) : ApiHandler<TRequest, TResponse>
     where TRequest : class, IRequest<TResponse>, IMessageType<TRequest>, new()
     where TResponse : class, IResponse, IMessageType<TResponse>, new()
@@ -29,7 +31,7 @@ internal abstract class ControllerChangeHandler<TRequest, TResponse>(IClusterCon
     /// <summary>Runs on the metadata loop, if this node is the active controller.</summary>
     protected abstract ControllerResult<TResponse> Decide(RequestContext context, TRequest request, Controller controller, long nowMs);
 
-    /// <summary>Whether an image shows what the active controller has answered. Whatever it refused counts as shown.</summary>
+    /// <summary>Whether an image reflects the active controller's response. Rejected parts count as applied.</summary>
     protected abstract bool IsApplied(MetadataImage image, TRequest request, TResponse response);
 
     protected abstract TResponse Refuse(TRequest request, ApiError error);

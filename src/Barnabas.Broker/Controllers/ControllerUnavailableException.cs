@@ -6,6 +6,6 @@ namespace Barnabas.Broker.Cluster;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ControllerUnavailableException(string message, Exception? cause = null) : Exception(message, cause)
 {
-    /// <summary>Whether a node has answered that it is not the active controller, so that another may be soon.</summary>
+    /// <summary>Whether a node responded that it is not the active controller, in which case another one may soon be.</summary>
     internal bool IsOfFormerController { get; init; }
 }

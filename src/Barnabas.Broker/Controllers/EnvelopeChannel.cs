@@ -8,7 +8,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Controllers;
 
 /// <summary>
-/// The way to the active controller for the request of a client. It travels in an Envelope (KIP-590), so that the controller applies the rights and quotas of the
+/// Forwards a client's request to the active controller. It travels in an Envelope (KIP-590), so that the controller applies the permissions and quotas of the
 /// client instead of the broker's. Thread-safe.
 /// </summary>
 internal sealed class EnvelopeChannel(IControllerChannel inner, RequestContext client) : IControllerChannel
@@ -18,7 +18,7 @@ internal sealed class EnvelopeChannel(IControllerChannel inner, RequestContext c
     public async Task<TResponse> AskAsync<TResponse>(ApiKey key, Func<short, IRequest<TResponse>> request, CancellationToken cancellation = default)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
-        // The link negotiates only the version of the envelope. An older controller says so if it does not know that of the content.
+        // The link negotiates only the version of the envelope. An older controller returns an error if it does not support the version of the inner request.
         for (short version = MutationBudget.LenientVersionOf(client) ?? TResponse.HighestVersion; ; version--)
         {
             EnvelopeRequest envelope = Seal(request(version), version);

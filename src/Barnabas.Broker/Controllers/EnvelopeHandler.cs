@@ -10,10 +10,10 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Controllers;
 
 /// <summary>
-/// Envelope (KIP-590): the request of a client, which its broker passes on to the active controller with the client's principal and address. It is answered as if
-/// the client had sent it here. The broker drops the client's connection on UNSUPPORTED_VERSION, and looks for the active controller on NOT_CONTROLLER. Thread-safe.
+/// Envelope (KIP-590): a client's request that a broker forwards to the active controller with the client's principal and address. It is handled as if the
+/// client had sent it here. The broker drops the client's connection on UNSUPPORTED_VERSION, and looks for the active controller on NOT_CONTROLLER.
+/// <c>handlers</c> are those of the controller listener. Thread-safe.
 /// </summary>
-/// <param name="handlers">Those of the controller listener.</param>
 internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<EnvelopeRequest, EnvelopeResponse>
 {
     private const int IPv4Length = 4;

@@ -6,7 +6,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Controllers;
 
 /// <summary>
-/// The active controller as the nodes of its cluster know it. They register with it and report to it, and pass on what clients ask for. The promises of
+/// The active controller as seen by the nodes of its cluster. They register with it and report to it, and forward client requests. The guarantees of
 /// <see cref="IActiveController"/> hold for every call.
 /// </summary>
 internal interface IClusterController : IActiveController
@@ -21,7 +21,7 @@ internal interface IClusterController : IActiveController
 
     Task<AssignReplicasToDirsResponse> AssignReplicasToDirsAsync(AssignReplicasToDirsRequest request);
 
-    /// <summary>Changes the ISR of partitions that the calling broker leads. The request is that of version 3, with the epochs of the replicas' brokers.</summary>
+    /// <summary>Changes the ISR of partitions that the calling broker leads. The request is in version 3, with the replicas' broker epochs.</summary>
     Task<AlterPartitionResponse> AlterPartitionAsync(AlterPartitionRequest request);
 
     Task<ElectLeadersResponse> ElectLeadersAsync(ElectLeadersRequest request);
@@ -33,6 +33,6 @@ internal interface IClusterController : IActiveController
     Task<TResponse> ChangeAsync<TResponse>(ControllerChange<TResponse> change)
         where TResponse : class, IResponse, IMessageType<TResponse>, new();
 
-    /// <summary>Returns the controller for calls on behalf of a client, to which the client's rights and quotas apply.</summary>
+    /// <summary>Returns the controller for calls on behalf of a client, to which the client's permissions and quotas apply.</summary>
     IClusterController For(RequestContext client) => this;
 }

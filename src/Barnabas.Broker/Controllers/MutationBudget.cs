@@ -17,8 +17,8 @@ internal sealed class MutationBudget(MutationQuotas quotas, Quota quota, bool is
         quotas.Find(client.Connection.Principal.Name, client.ClientId) is { } quota ? new(quotas, quota, LenientVersionOf(client) is null) : null;
 
     /// <summary>
-    /// Older clients do not know THROTTLING_QUOTA_EXCEEDED, so their requests are carried out and they are delayed afterwards. For these, returns the last version
-    /// that is treated so.
+    /// Older clients do not know THROTTLING_QUOTA_EXCEEDED, so their requests are carried out and they are delayed afterwards. For these, returns the last
+    /// version that is treated this way.
     /// </summary>
     public static short? LenientVersionOf(RequestContext client) => (client.ApiKey, client.ApiVersion) switch
     {

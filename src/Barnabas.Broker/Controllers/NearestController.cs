@@ -4,10 +4,10 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Controllers;
 
-/// <summary>The active controller for a node that is sometimes the active controller itself. Thread-safe.</summary>
-/// <param name="local">The controller of this node.</param>
-/// <param name="remote">Any other.</param>
-/// <param name="isLocal">Whether this node is the active controller now.</param>
+/// <summary>
+/// The active controller for a node that may be the active controller itself: calls the local controller if it is active, otherwise the remote one.
+/// Thread-safe.
+/// </summary>
 internal sealed class NearestController(IClusterController local, IClusterController remote, Func<bool> isLocal) : IClusterController
 {
     private IClusterController Active => isLocal() ? local : remote;

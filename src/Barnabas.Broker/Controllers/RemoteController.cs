@@ -11,14 +11,11 @@ namespace Barnabas.Broker.Controllers;
 
 /// <summary>
 /// The active controller in another process. After its response, a call waits until this broker has applied the change too. It does not wait for long: a broker
-/// that is far behind answers its clients early, as Apache Kafka always does. Thread-safe.
+/// that is far behind responds to its clients early, as Apache Kafka always does. Thread-safe.
 /// </summary>
-/// <param name="channel">The connection to the controller.</param>
-/// <param name="metadata">What this broker has applied.</param>
-/// <param name="time">For waits.</param>
 internal sealed class RemoteController(IControllerChannel channel, MetadataWaitList metadata, TimeProvider time) : IClusterController
 {
-    /// <summary>The first version of BrokerHeartbeat that has directories that failed.</summary>
+    /// <summary>The first version of BrokerHeartbeat that reports failed directories.</summary>
     private const short FirstVersionWithLostDirectories = 1;
 
     /// <summary>The first version of BrokerHeartbeat that has cordoned directories.</summary>
@@ -186,17 +183,17 @@ internal sealed class RemoteController(IControllerChannel channel, MetadataWaitL
     public Task<ListPartitionReassignmentsResponse> ListPartitionReassignmentsAsync(ListPartitionReassignmentsRequest request) =>
         AskAsync(ApiKey.ListPartitionReassignments, _ => request, static response => response.ErrorCode, static (_, _) => true);
 
-    /// <summary>Only clients ask for these changes, so the envelope tells if the node is not the active controller.</summary>
+    /// <summary>Only clients request these changes, so the envelope reports whether the node is not the active controller.</summary>
     public Task<TResponse> ChangeAsync<TResponse>(ControllerChange<TResponse> change)
         where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
         AskAsync(change.Request.ApiKey, _ => change.Request, static _ => ErrorCode.None, change.IsApplied);
 
     public IClusterController For(RequestContext client) => new RemoteController(new EnvelopeChannel(channel, client), metadata, time);
 
-    /// <summary>A node that is not the active controller refuses all parts of a request, so the first error tells.</summary>
+    /// <summary>A node that is not the active controller refuses all parts of a request, so the first error is enough to detect that.</summary>
     private static ErrorCode FirstOf<T>(List<T> results, Func<T, ErrorCode> errorOf) => results.Count > 0 ? errorOf(results[0]) : ErrorCode.None;
 
-    /// <summary>Apache Kafka's controller answers the resources in any order, but whoever asks expects that of the request.</summary>
+    /// <summary>Apache Kafka's controller returns the resources in any order, but callers expect the order of the request.</summary>
     private static List<TAnswer> InOrder<TResource, TAnswer>(List<TResource> resources, List<TAnswer> answers, Func<TResource, TAnswer, bool> isOf) =>
         resources.ConvertAll(resource => answers.First(answer => isOf(resource, answer)));
 

@@ -8,13 +8,10 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Broker.Coordinators;
 
 /// <summary>
-/// The coordinators of one kind on this broker: a shard for each partition of their internal topic that it leads. They are loaded and unloaded as the metadata changes,
-/// after the partitions themselves. Thread-safe; lives as long as the broker accepts requests.
+/// The coordinators of one kind on this broker: a shard for each partition of their internal topic that it leads. They are loaded and unloaded as the metadata
+/// changes, after the partitions themselves. <c>configuredPartitions</c> is the topic's partition count until it exists. Thread-safe; lives as long as the
+/// broker accepts requests.
 /// </summary>
-/// <param name="brokerId">This broker.</param>
-/// <param name="topic">The internal topic.</param>
-/// <param name="partitions">The replicas on this broker.</param>
-/// <param name="configuredPartitions">How many partitions the topic will have, for as long as it does not exist.</param>
 internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, PartitionTable partitions, Func<int> configuredPartitions) : IMetadataPublisher
     where TShard : class, ICoordinatorShard
 {
@@ -29,7 +26,7 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
     public Task<CoordinatorAnswer<TResponse>> AskAsync<TResponse>(string key, Action<TShard, Decision, PendingReply<TResponse>> request)
         where TResponse : class => Runtime.AskAsync(PartitionOf(key), request);
 
-    /// <summary>Sends a request to the coordinator of a key, and gives it a moment to load if it has just begun here.</summary>
+    /// <summary>Sends a request to the coordinator of a key, and gives it a moment to load if it has just moved to this broker.</summary>
     public Task<CoordinatorAnswer<TResponse>> AskLoadedAsync<TResponse>(string key, Action<TShard, Decision, PendingReply<TResponse>> request)
         where TResponse : class => Runtime.AskLoadedAsync(PartitionOf(key), request);
 
@@ -45,7 +42,9 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
         return [.. answers.Where(static answer => answer.Error != ErrorCode.NotCoordinator)];
     }
 
-    /// <summary>Lets every loaded shard be read, on its own thread. The samples do not travel in replies, because those wait for the shard's last write to be replicated.</summary>
+    /// <summary>
+    /// Reads every loaded shard on its own thread. The samples are not returned as replies, because those wait for the shard's last write to be replicated.
+    /// </summary>
     public async Task SampleAsync(Action<TShard, Decision> read, TimeSpan timeout, TimeProvider time)
     {
         Task replies = AskAllAsync<object>((shard, decision, reply) =>
@@ -70,10 +69,10 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
         }
     }
 
-    /// <summary>Answers all who wait with an error that makes them look for a new coordinator. Nothing is appended after that.</summary>
+    /// <summary>Fails all pending requests with an error that makes their clients look for a new coordinator. Nothing is appended after that.</summary>
     public Task StopAsync() => Runtime.StopAsync();
 
-    /// <summary>Takes from a change what the shards need, before any is loaded or unloaded.</summary>
+    /// <summary>Extracts what the shards need from a metadata change, before any of them is loaded or unloaded.</summary>
     protected abstract void Apply(MetadataChange change);
 
     private void Follow(LocalReplicaChanges changes)

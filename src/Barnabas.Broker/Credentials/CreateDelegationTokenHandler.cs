@@ -18,7 +18,7 @@ internal sealed class CreateDelegationTokenHandler(IClusterController active, To
 {
     private const int IdBytes = 16;
 
-    /// <summary>A token for oneself needs no right. A client that may not ask for tokens at all is told that instead.</summary>
+    /// <summary>A token for oneself needs no permission. A client that may not request tokens at all gets that error instead.</summary>
     private protected override CreateDelegationTokenResponse? Authorize(RequestContext context, CreateDelegationTokenRequest request)
     {
         var owner = OwnerOf(context, request);
@@ -50,7 +50,7 @@ internal sealed class CreateDelegationTokenHandler(IClusterController active, To
         MaxTimestampMs = TokenRequests.NoTimestamp,
     };
 
-    /// <summary>Not from the node's seeded source: an id that came up again would make the password of an earlier token valid for this one.</summary>
+    /// <summary>Not from the node's seeded source: an id that repeated would make the password of an earlier token valid for this one.</summary>
     private static string NewId()
     {
         string id = KafkaUuid.ToText(new Guid(RandomNumberGenerator.GetBytes(IdBytes)));

@@ -11,7 +11,7 @@ namespace Barnabas.Broker.Credentials;
 internal sealed class DescribeDelegationTokenHandler(Func<MetadataImage> image, TokenSettings settings)
     : ApiHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>
 {
-    /// <summary>Tokens of others are left out without DESCRIBE on the token or DESCRIBE_TOKENS on its owner.</summary>
+    /// <summary>Other users' tokens are left out without DESCRIBE on the token or DESCRIBE_TOKENS on its owner.</summary>
     private protected override DescribeDelegationTokenResponse? Authorize(RequestContext context, DescribeDelegationTokenRequest request) => null;
 
     protected override ValueTask<DescribeDelegationTokenResponse?> AnswerAsync(RequestContext context, DescribeDelegationTokenRequest request)

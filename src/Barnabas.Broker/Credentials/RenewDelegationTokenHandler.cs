@@ -9,7 +9,9 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Credentials;
 
-/// <summary>RenewDelegationToken (KIP-48): prolongs a token, at most to the end of its lifetime. The versions differ only in their encoding. Thread-safe.</summary>
+/// <summary>
+/// RenewDelegationToken (KIP-48): extends a token, at most to the end of its lifetime. The versions differ only in their encoding. Thread-safe.
+/// </summary>
 internal sealed class RenewDelegationTokenHandler(IClusterController active, TokenSettings settings)
     : ControllerChangeHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse>(active)
 {

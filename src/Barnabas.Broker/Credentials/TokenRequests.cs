@@ -13,7 +13,7 @@ internal static class TokenRequests
     public const short FirstVersionWithRequester = 3;
 
     /// <summary>
-    /// Whether the client has proved who it is, and not by a token, which could otherwise be prolonged for ever. The listener of a forwarded request was checked by
+    /// Whether the client has authenticated, and not with a token, which could otherwise be renewed forever. The listener of a forwarded request was checked by
     /// its broker.
     /// </summary>
     public static bool AreAllowed(RequestContext context) => !context.Connection.Principal.IsByToken && (context.IsForwarded || context.Connection.Protocol switch

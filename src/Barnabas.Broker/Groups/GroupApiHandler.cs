@@ -33,7 +33,7 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
 
     protected static ClientOrigin OriginOf(RequestContext context) => new(context.ApiVersion, context.ClientId ?? "", context.Connection.RemoteHost);
 
-    /// <summary>The origin of a request that may make its group look for the topics of its regular expressions.</summary>
+    /// <summary>The origin of a request that may make its group resolve its regular expressions to topics.</summary>
     protected static ClientOrigin SubscriberOf(RequestContext context) =>
         context.Authorizer is null ? OriginOf(context) : OriginOf(context) with { MayDescribe = topic => context.Has(Right.DescribeTopic, topic) };
 }

@@ -11,14 +11,14 @@ using Barnabas.Storage;
 
 namespace Barnabas.Broker.Groups;
 
-/// <summary>Compares the offsets of this broker's groups with the ends of their partitions, in one request to each leader. Thread-safe.</summary>
+/// <summary>Compares the offsets of this broker's groups with the end offsets of their partitions, in one request to each leader. Thread-safe.</summary>
 internal sealed class GroupLag(PartitionTable partitions, PeerQuestions peers, Func<MetadataImage> image)
 {
     /// <summary>Copies the committed offsets of a shard. Runs on the shard's loop.</summary>
     public static IEnumerable<Position> PositionsOf(GroupShard shard, ITopicCatalog topics) =>
         shard.Offsets.Current(topics).Select(static current => new Position(current.Group, current.Topic, current.Offsets));
 
-    /// <summary>Returns the lag by group and topic, largest first. A sum with an unknown part is left out, because it would look like good news.</summary>
+    /// <summary>Returns the lag by group and topic, largest first. A sum with an unknown part is left out, because it would look better than it is.</summary>
     public async Task<Measurement<long>[]> MeasureAsync(IReadOnlyList<Position> positions)
     {
         var ends = await EndsAsync(positions.SelectMany(static position => position.Offsets.Select(at => new TopicPartition(position.Topic, at.Partition)))).ConfigureAwait(false);
@@ -76,6 +76,6 @@ internal sealed class GroupLag(PartitionTable partitions, PeerQuestions peers, F
         return ends;
     }
 
-    /// <summary>What a group has committed in a topic.</summary>
+    /// <summary>A group's committed offsets for a topic.</summary>
     internal sealed record Position(string Group, string Topic, (int Partition, long Offset)[] Offsets);
 }

@@ -5,7 +5,7 @@ using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Broker.Groups;
 
-/// <summary>Sends a request about many groups: once to each coordinator, with the results in the order of the groups. Stateless.</summary>
+/// <summary>Splits a request for many groups by coordinator, and returns the results in the order of the groups. Stateless.</summary>
 internal static class GroupsByPartition
 {
     /// <summary>For requests that only name their groups.</summary>
@@ -19,9 +19,9 @@ internal static class GroupsByPartition
         where TResponse : class => AskAsync(coordinator, groupIds, static id => id, isAllowed, ask, resultsOf, refuse);
 
     /// <param name="coordinator">The coordinators of this broker.</param>
-    /// <param name="groups">What is requested of each group. A group may occur twice.</param>
+    /// <param name="groups">The part of the request for each group. A group may occur twice.</param>
     /// <param name="idOf">Returns a group's id.</param>
-    /// <param name="isAllowed">Whether the client has the right to a group. Coordinators do not hear of the others.</param>
+    /// <param name="isAllowed">Whether the client is authorized for a group. Other groups are not sent to the coordinators.</param>
     /// <param name="ask">Sends the request for some of the groups to their coordinator.</param>
     /// <param name="resultsOf">Returns the results in a response: one for each group, in the same order.</param>
     /// <param name="refuse">Creates the result of a group whose coordinator returned an error.</param>

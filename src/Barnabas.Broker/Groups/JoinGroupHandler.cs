@@ -5,7 +5,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Groups;
 
 /// <summary>
-/// JoinGroup: v1 adds a separate rebalance time-out; v2 throttling; from v4 on, a new member has to join twice, the second time with the member id from the
+/// JoinGroup: v1 adds a separate rebalance timeout; v2 throttling; from v4 on, a new member has to join twice, the second time with the member id from the
 /// first response (KIP-394); v5 adds static members (KIP-345); v7 the protocol type in the response; v8 a reason (KIP-800); v9 lets a returning static leader
 /// skip the assignment (KIP-814). The response is sent when all members have joined. Thread-safe.
 /// </summary>

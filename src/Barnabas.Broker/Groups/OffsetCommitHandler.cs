@@ -10,7 +10,7 @@ namespace Barnabas.Broker.Groups;
 /// <summary>
 /// OffsetCommit: v0 comes from clients without group membership (Kafka kept their offsets in ZooKeeper); v1 adds the member and generation, and a timestamp for
 /// each offset; v2 to v4 have a retention time instead; v3 adds throttling; v6 leader epochs (KIP-320); v7 static members (KIP-345); v9 members of the consumer
-/// protocol (KIP-848); v10 topic ids. This handler itself answers for unknown partitions. Thread-safe.
+/// protocol (KIP-848); v10 topic ids. The handler returns the errors for unknown partitions itself. Thread-safe.
 /// </summary>
 internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<MetadataImage> image) : GroupApiHandler<OffsetCommitRequest, OffsetCommitResponse>
 {

@@ -5,7 +5,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Groups;
 
-/// <summary>OffsetDelete (KIP-496): only v0 exists. This handler itself answers for unknown partitions. Thread-safe.</summary>
+/// <summary>OffsetDelete (KIP-496): only v0 exists. The handler returns the errors for unknown partitions itself. Thread-safe.</summary>
 internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<MetadataImage> image) : GroupApiHandler<OffsetDeleteRequest, OffsetDeleteResponse>
 {
     /// <summary>Also needs READ on each topic, which is checked with the topic.</summary>

@@ -71,7 +71,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
     /// <summary>Commits take their ids from the image too. The coordinator's catalog follows it a moment later.</summary>
     private Guid TopicIdOf(string name) => image().Topics.Find(name)?.Id ?? Guid.Empty;
 
-    /// <summary>Takes the topics that the coordinator need not hear of out of the request.</summary>
+    /// <summary>Removes the topics that the coordinator does not need to see from the request.</summary>
     private Question Screen(RequestContext context, OffsetFetchRequestGroup group)
     {
         bool isAllowed = context.May(Right.DescribeGroup, group.GroupId);

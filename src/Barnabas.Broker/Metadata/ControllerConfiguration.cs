@@ -7,7 +7,7 @@ using Barnabas.Storage.Directories;
 
 namespace Barnabas.Broker.Metadata;
 
-/// <summary>The keys of server.properties that the controller goes by. Stateless.</summary>
+/// <summary>The keys of server.properties that the controller uses. Stateless.</summary>
 internal static class ControllerConfiguration
 {
     public static ControllerOptions Of(BrokerConfiguration configuration, BrokerIdentity identity, LogManager logs) => new()

@@ -31,12 +31,12 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     private readonly Completion _started;
     private readonly Completion _completion;
 
-    // Whoever writes only wakes the loop, so there is no need to do that elsewhere.
+    // Callers only wake the loop, so there is no need to do that on another thread.
     private readonly Channel<Work> _work = Channel.CreateUnbounded<Work>(new UnboundedChannelOptions { SingleReader = true, AllowSynchronousContinuations = true });
     private Task _loop = Task.CompletedTask;
     private ITimer? _timer;
 
-    /// <summary>While this node is the active controller.</summary>
+    /// <summary>Null unless this node is the active controller.</summary>
     private ControllerTerm? _term;
     private long _committedOffset;
 
@@ -61,7 +61,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     public QuorumDescription Quorum => _quorum.Describe();
 
     /// <summary>
-    /// Completes when the loop ends: normally after disposal, or with an exception if the metadata log failed. In that case the node must stop.
+    /// Completes when the loop stops: normally after disposal, or with an exception if the metadata log failed. In that case the node must stop.
     /// </summary>
     public Task Completion => _completion.Task;
 
@@ -99,7 +99,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         return work.Reply;
     }
 
-    /// <summary>Runs something on the loop, unless it has ended.</summary>
+    /// <summary>Runs an action on the loop, unless the loop has stopped.</summary>
     internal void Post(Action action) => _work.Writer.TryWrite(new Work(null, action));
 
     /// <summary>Publishes unchanged partitions again, for subscribers that could not apply them the first time.</summary>
@@ -194,7 +194,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         }
     }
 
-    /// <summary>Does one part of the loop. Returns false if it failed, and the loop with it.</summary>
+    /// <summary>Runs one step of the loop. Returns false if it failed, which also fails the loop.</summary>
     private bool Succeeds(Action part)
     {
         try
@@ -284,7 +284,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
             FailStart));
     }
 
-    /// <summary>The metadata is loaded, and this node is the active controller or follows it.</summary>
+    /// <summary>Called once the metadata is loaded and this node is the active controller or follows it.</summary>
     private void StartPublishing()
     {
         if (!_metadata.IsPublishing)
@@ -305,7 +305,9 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         }
     }
 
-    /// <summary>The first decision of a term has failed. If that is because the term has ended, the start goes on behind another active controller.</summary>
+    /// <summary>
+    /// Called when the first decision of a term fails. If that is because the term has ended, startup continues as a follower of another controller.
+    /// </summary>
     private void FailStart(Exception exception)
     {
         if (_term is not null)
@@ -317,7 +319,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     private void Tick(long due)
     {
         _quorum.Clean();
-        // If a slow disk has held up the loop, the heartbeats of that time may still be waiting. The next tick comes after them.
+        // If a slow disk has held up the loop, heartbeats that arrived meanwhile may still be queued. The next tick comes after them.
         if (_time.GetElapsedTime(due).TotalMilliseconds < _options.TickIntervalMs)
         {
             DecideWhileTrue(static (controller, context) => controller.FenceStaleBroker(context));
@@ -328,7 +330,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         }
     }
 
-    /// <summary>The clients of a silent broker wait until it is fenced, so that must not be up to a tick late.</summary>
+    /// <summary>The clients of an unresponsive broker wait until it is fenced, so fencing must not wait for the next regular tick.</summary>
     private void TickAtEndOfSession()
     {
         long now = _time.MonotonicMs;
@@ -338,7 +340,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         }
     }
 
-    /// <summary>Repeats a decision until its reply is false, or it fails. Each sees the outcome of the one before.</summary>
+    /// <summary>Repeats a decision until its reply is false, or it fails. Each sees the outcome of the previous one.</summary>
     private void DecideWhileTrue(Func<Controller, ControllerContext, ControllerResult<bool>> decide)
     {
         bool again = true;

@@ -25,11 +25,6 @@ internal sealed class ControllerTerm
     private readonly Queue<Pending> _pending = new();
     private Exception? _end;
 
-    /// <param name="quorum">Led by this node.</param>
-    /// <param name="controller">Takes over what is committed.</param>
-    /// <param name="metadata">Everything committed before the term.</param>
-    /// <param name="time">Stamps the records.</param>
-    /// <param name="logger">For decisions that fail.</param>
     public ControllerTerm(IQuorum quorum, Controller controller, MetadataFollower metadata, TimeProvider time, ILogger logger)
     {
         _quorum = quorum;
@@ -41,7 +36,7 @@ internal sealed class ControllerTerm
         controller.Reset(metadata.Replayed);
     }
 
-    /// <summary>Whether the term has begun with the decision that gives every broker a fresh session. Before that, all of them would look dead.</summary>
+    /// <summary>Whether the term has begun with the decision that gives every broker a fresh session. Before that, all brokers would look dead.</summary>
     public bool IsActive { get; set; }
 
     private long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -51,7 +46,7 @@ internal sealed class ControllerTerm
     /// take several batches, so that no node has to fetch and apply them all at once.
     /// </summary>
     /// <returns>Whether all records were appended.</returns>
-    /// <exception cref="RaftStorageException">The disk has refused the records, and another voter could take over.</exception>
+    /// <exception cref="RaftStorageException">The disk failed to write the records, and another voter could take over.</exception>
     public bool Decide(ControllerWork work)
     {
         long now = Now;
@@ -73,7 +68,7 @@ internal sealed class ControllerTerm
                     return false;
                 }
 
-                // The append may be what tells the quorum that its leadership is over, after a long pause for example.
+                // The append may be how the quorum finds out that its leadership is over, after a long pause for example.
                 if (_end is not null)
                 {
                     work.Fail(_end);
@@ -89,7 +84,7 @@ internal sealed class ControllerTerm
         return isDecided;
     }
 
-    /// <summary>Publishes and answers the decisions whose records are all below an offset.</summary>
+    /// <summary>Publishes and completes the decisions whose records are all below an offset.</summary>
     public void Complete(long committedOffset)
     {
         while (_pending.TryPeek(out Pending pending) && pending.Offset + pending.Records.Count <= committedOffset)
@@ -114,7 +109,7 @@ internal sealed class ControllerTerm
         }
     }
 
-    /// <summary>If the controller cannot decide or the records not be appended, the state is as before, and only this request fails.</summary>
+    /// <summary>If the controller cannot decide or the records cannot be appended, the state is unchanged, and only this request fails.</summary>
     private bool Succeeds(ControllerWork work, Action action)
     {
         try
@@ -124,7 +119,7 @@ internal sealed class ControllerTerm
         }
         catch (RaftStorageException e) when (e.IsDiskFailure && _quorum.Describe().Voters.Count > 1)
         {
-            // An active controller that cannot write would keep the whole cluster from electing leaders, also for the partitions on the same full disk.
+            // An active controller that cannot write would keep the whole cluster from electing leaders, even for the partitions on the same full disk.
             work.Fail(e);
             throw;
         }
@@ -143,6 +138,6 @@ internal sealed class ControllerTerm
         return values.Sum(static value => (long)value.Length);
     }
 
-    /// <summary>A batch, and the decision that is made with it. Null if more batches of the same decision follow.</summary>
+    /// <summary>A batch, and the decision that it completes; the decision is null if more of its batches follow.</summary>
     private readonly record struct Pending(long Offset, IReadOnlyList<VersionedRecord> Records, long Timestamp, long Bytes, ControllerWork? Work);
 }

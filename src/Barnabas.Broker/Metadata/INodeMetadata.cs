@@ -22,13 +22,15 @@ internal interface INodeMetadata : IAsyncDisposable
     /// <summary>What this broker has applied. Subscribe it last.</summary>
     MetadataWaitList Applied { get; }
 
-    /// <summary>Whether the metadata is recent enough to judge by its ACLs. The first images of a node that was away may lack a DENY, or have a revoked ALLOW.</summary>
+    /// <summary>
+    /// Whether the metadata is recent enough for its ACLs to be enforced. The first images of a node that was down may lack a DENY, or have a revoked ALLOW.
+    /// </summary>
     bool IsLoaded { get; }
 
     /// <summary>In ZooKeeper mode it has no voters, and the controller is its leader.</summary>
     QuorumDescription Quorum { get; }
 
-    /// <summary>Decides what clients ask for.</summary>
+    /// <summary>Decides on client requests.</summary>
     IClusterController ActiveController { get; }
 
     /// <summary>The controller of this node, which decides only while it is the active one. Null in ZooKeeper mode, which has no controller listeners.</summary>
@@ -52,7 +54,7 @@ internal interface INodeMetadata : IAsyncDisposable
     /// <summary>Null if the metadata alone says which logs to delete.</summary>
     RetainedLogs? RetainedLogs { get; }
 
-    /// <summary>The epoch that a clean stop leaves on the disk; -1 for none.</summary>
+    /// <summary>The epoch that a clean shutdown writes to disk; -1 for none.</summary>
     long BrokerEpoch { get; }
 
     /// <summary>Fails if the node cannot follow the metadata any more, and must stop.</summary>
@@ -66,21 +68,21 @@ internal interface INodeMetadata : IAsyncDisposable
 
     /// <summary>Registers the node. When this returns, its broker leads and follows its partitions.</summary>
     /// <param name="broker">Null for a node that is only a controller.</param>
-    /// <param name="listen">Called when the broker's listeners have to begin answering.</param>
-    /// <param name="cancellation">Ends the wait for other nodes.</param>
+    /// <param name="listen">Called when the broker's listeners have to start serving.</param>
+    /// <param name="cancellation">Cancels the wait for other nodes.</param>
     Task JoinAsync(BrokerRegistrationRequest? broker, Action listen, CancellationToken cancellation);
 
     /// <inheritdoc cref="ControllerLoop.PublishAgainAsync"/>
     Task PublishAgainAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions);
 
-    /// <summary>Tells the controller that a log directory has failed, or that other replicas are withdrawn than before. Thread-safe.</summary>
+    /// <summary>Tells the controller that a log directory has failed, or that the set of withdrawn replicas has changed. Thread-safe.</summary>
     void ReportLostDirectory();
 
-    /// <summary>Hands over what this broker leads.</summary>
-    /// <exception cref="ControllerUnavailableException">The hand-over is incomplete.</exception>
+    /// <summary>Hands over this broker's partition leaderships.</summary>
+    /// <exception cref="ControllerUnavailableException">The handover is incomplete.</exception>
     Task LeaveAsync();
 
-    /// <summary>Leaves the control to another node before this one stops.</summary>
+    /// <summary>Hands the controller role to another node before this one stops.</summary>
     Task ResignAsync();
 
     /// <summary>Makes the disposal look like a crash to the other nodes.</summary>

@@ -14,7 +14,7 @@ namespace Barnabas.Broker.Metadata;
 /// <summary>The active controller of a node that is its own controller: every call becomes a decision on the metadata loop. Thread-safe.</summary>
 internal sealed class LocalController(IDecisionLoop loop) : IClusterController
 {
-    /// <summary>Updates the feature of the quorum, which the controller does not know.</summary>
+    /// <summary>Updates <c>kraft.version</c>, which belongs to the quorum and not to the controller.</summary>
     public QuorumUpgrade? QuorumUpgrade { get; init; }
 
     /// <summary>Limits how fast clients create and delete partitions.</summary>

@@ -11,14 +11,9 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>
-/// What is committed, on every node: replays the metadata log, publishes each new image, and writes snapshots. <see cref="Image"/> is thread-safe; everything else
-/// belongs to the metadata loop.
+/// Follows the committed metadata on every node: replays the metadata log, publishes each new image, and writes snapshots. <see cref="Image"/> is thread-safe;
+/// everything else belongs to the metadata loop.
 /// </summary>
-/// <param name="options">When and where to write snapshots.</param>
-/// <param name="quorum">Writes them.</param>
-/// <param name="post">Runs something on the loop.</param>
-/// <param name="time">For the age of the last snapshot.</param>
-/// <param name="logger">For snapshots.</param>
 internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum quorum, Action<Action> post, TimeProvider time, ILogger logger)
 {
     private readonly MetadataReplay _replay = new();
@@ -33,7 +28,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     /// <summary>The state after everything committed so far, which a new active controller starts from.</summary>
     public MetadataReplay Replayed => _replay;
 
-    /// <summary>Whether subscribers are told of changes. They are from the moment that the metadata was loaded.</summary>
+    /// <summary>Whether subscribers are notified of changes, which starts once the metadata is loaded.</summary>
     public bool IsPublishing { get; private set; }
 
     /// <summary>Completes when no snapshot is being written.</summary>
@@ -56,7 +51,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
         _bytesSinceSnapshot = 0;
         if (IsPublishing)
         {
-            // A snapshot does not name what has gone since the last image: topics, replicas, settings.
+            // A snapshot does not list the topics, replicas and settings that were removed since the last image.
             Publish(ImageDifference.Between(_image, _replay.Image));
         }
         else
@@ -86,7 +81,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
         }
     }
 
-    /// <summary>Tells subscribers of everything that is committed, as one change from the empty image, and from now on of every change.</summary>
+    /// <summary>Publishes everything that is committed as one change from the empty image, and every later change as it happens.</summary>
     public void StartPublishing()
     {
         IsPublishing = true;
@@ -96,7 +91,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     /// <summary>Publishes unchanged partitions again, for subscribers that could not apply them the first time.</summary>
     public void PublishAgain(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions) => Publish(WholeImage.Repeat(_image, partitions));
 
-    /// <summary>Starts to write a snapshot on another thread if enough was replayed since the last one, or if that is too old.</summary>
+    /// <summary>Starts to write a snapshot on another thread if enough was replayed since the last one, or if that one is too old.</summary>
     public void SnapshotIfDue()
     {
         bool isDue = _bytesSinceSnapshot >= options.MaxBytesBetweenSnapshots

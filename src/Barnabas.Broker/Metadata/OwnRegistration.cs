@@ -4,12 +4,10 @@ using Barnabas.Metadata.Images;
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>
-/// The registration of this very process, as opposed to whichever process the metadata has under its node id. A process that was cut off and replaced must not
-/// use its successor's epoch, or its fetches would confirm records that the successor lacks (KIP-903). Subscribe it first; <see cref="Epoch"/> is thread-safe.
+/// The registration of this process, as opposed to whichever process the metadata has under its node id. A process that was cut off and replaced must not use
+/// its successor's epoch, or its fetches would confirm records that the successor lacks (KIP-903). It calls <c>stop</c> if another process takes the id.
+/// Subscribe it first; <see cref="Epoch"/> is thread-safe.
 /// </summary>
-/// <param name="brokerId">This broker.</param>
-/// <param name="incarnation">The incarnation id with which this process registers.</param>
-/// <param name="stop">Stops the node, because another process has taken its id.</param>
 internal sealed class OwnRegistration(int brokerId, Guid incarnation, Action<BrokerStartException> stop) : IMetadataPublisher
 {
     public const long NoEpoch = -1;

@@ -13,7 +13,7 @@ namespace Barnabas.Broker.Metadata;
 /// Thread-safe.
 /// </summary>
 /// <param name="peer">This node's quorum.</param>
-/// <param name="current">The level now.</param>
+/// <param name="current">The current level.</param>
 /// <param name="isReachable">Whether this node has a controller listener, whose address the upgrade writes to the log.</param>
 internal sealed class QuorumUpgrade(IQuorumPeer peer, Func<short> current, bool isReachable)
 {
@@ -29,7 +29,7 @@ internal sealed class QuorumUpgrade(IQuorumPeer peer, Func<short> current, bool 
             return await updateOthers(request).ConfigureAwait(false);
         }
 
-        // All features are updated or none, so the others are tried first.
+        // All features are updated or none, so the others are validated first.
         UpdateFeaturesResponse response = await updateOthers(Without(own, request, isDryRun: true)).ConfigureAwait(false);
         if (response.ErrorCode != ErrorCode.None)
         {
@@ -56,7 +56,7 @@ internal sealed class QuorumUpgrade(IQuorumPeer peer, Func<short> current, bool 
     private static UpdateFeaturesRequest Without(UpdateFeaturesRequest.FeatureUpdateKey own, UpdateFeaturesRequest request, bool isDryRun) =>
         new() { TimeoutMs = request.TimeoutMs, FeatureUpdates = [.. request.FeatureUpdates.Where(update => update != own)], ValidateOnly = isDryRun };
 
-    /// <summary>Upgrades, or returns why not.</summary>
+    /// <summary>Upgrades, or returns the reason why it cannot.</summary>
     private async Task<string?> RefuseAsync(short level, bool isUpgrade, bool isDryRun)
     {
         VersionRange range = SupportedFeatures.All[FeatureName.KRaftVersion];

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Metrics;
 
 /// <summary>
-/// Figures that belong to a coordinator's shards. Instruments cannot wait for those, so they report the last census. Our exporters take a new one before they collect;
-/// other listeners see the one that their previous collection started. Thread-safe.
+/// Metric values that are owned by a coordinator's shards. Instruments cannot wait for a shard, so they report the last sample. Our exporters take a new sample
+/// before they collect; other listeners see the one that their previous collection started. Thread-safe.
 /// </summary>
 internal sealed partial class Census<T>(T empty, Func<Task<T>> take, TimeProvider time, ILogger logger)
 {

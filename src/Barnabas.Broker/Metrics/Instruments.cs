@@ -3,8 +3,8 @@ using System.Diagnostics.Metrics;
 namespace Barnabas.Broker.Metrics;
 
 /// <summary>
-/// Declares the instruments of a node. Observed ones cost nothing until somebody collects them. A name is that of Kafka's MBean, in lower case:
-/// domain, type, name. Filled during the start, and thread-safe afterwards.
+/// Declares the instruments of a node. Observable ones cost nothing until they are collected. A name is that of Kafka's MBean, in lower case: domain, type,
+/// name. Filled during the start, and thread-safe afterwards.
 /// </summary>
 internal sealed class Instruments(Meter meter, int maxSeries)
 {
@@ -43,7 +43,7 @@ internal sealed class Instruments(Meter meter, int maxSeries)
 
     public void BeforeCollecting(Func<Task> refresh) => _refreshes.Add(refresh);
 
-    /// <summary>Brings the figures up to date that instruments cannot read at once.</summary>
+    /// <summary>Refreshes the values that instruments cannot read synchronously.</summary>
     public Task RefreshAsync() => Task.WhenAll(_refreshes.Select(static refresh => refresh()));
 
     public void Gauge(string name, string description, Func<long> observe) => meter.CreateObservableGauge(name, observe, null, description);

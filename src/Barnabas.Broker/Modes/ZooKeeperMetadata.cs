@@ -27,8 +27,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Modes;
 
 /// <summary>
-/// The metadata of a broker in ZooKeeper mode. During a migration the broker also registers with the KRaft quorum and fetches its log, and goes by that for as long
-/// as the quorum holds <c>/controller</c>.
+/// The metadata of a broker in ZooKeeper mode. During a migration the broker also registers with the KRaft quorum and fetches its log, and uses that log for as
+/// long as the quorum holds <c>/controller</c>.
 /// </summary>
 internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 {
@@ -173,7 +173,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 
     private QuorumMetadata FollowQuorum(NodeLinks links, PreparedNode node, LogManager logs, StorageContext storage, Random random)
     {
-        // The copy may be of an earlier quorum, whose migration was rolled back.
+        // The copy may come from an earlier quorum, whose migration was rolled back.
         string copy = MetadataLog.PathIn(LogDirectory.FullPath(_options.Configuration.MetadataLogDir));
         if (storage.Disk.DirectoryExists(copy))
         {
@@ -201,7 +201,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
             var response = await (IsController ? _shutdown.DecideAsync(request) : _channel.AskAsync(ApiKey.ControlledShutdown, _ => request)).ConfigureAwait(false);
             if (response is { ErrorCode: ErrorCode.None, RemainingPartitions: [] })
             {
-                // Clients learn from this broker's answers that it does not lead any more.
+                // Clients learn from this broker's responses that it is no longer the leader.
                 await _loop.RunAsync(static () => Task.FromResult(true)).ConfigureAwait(false);
                 return;
             }

@@ -7,7 +7,7 @@ using Barnabas.Broker.Parts;
 
 namespace Barnabas.Broker.Monitoring;
 
-/// <summary>What can be observed of a node: its metrics, its history and whether it is ready. Thread-safe after the start.</summary>
+/// <summary>Exposes a node's metrics, history and readiness. Thread-safe after the start.</summary>
 internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, params ListenersPart[] listeners) : NodePart
 {
     /// <summary>The configuration with which the node started.</summary>
@@ -17,7 +17,7 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, para
 
     public Instruments Instruments => node.Instruments;
 
-    /// <summary>Why the node should get no traffic now, or null if it is ready. A broker goes on serving without a controller, so it stays ready.</summary>
+    /// <summary>Why the node should get no traffic now, or null if it is ready. A broker keeps serving without a controller, so it stays ready.</summary>
     public string? WhyNotReady => !node.IsRunning ? "the node is stopping"
         : Configuration.IsBroker ? metadata.Image.Cluster.IsActive(node.Id) ? null : "the controller has fenced this broker"
         : metadata.Quorum.Leader.LeaderId < 0 ? "the quorum has no leader"

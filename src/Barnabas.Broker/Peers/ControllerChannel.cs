@@ -9,12 +9,10 @@ using Barnabas.Threading;
 
 namespace Barnabas.Broker.Peers;
 
-/// <summary>The way to the active controller, which this node knows from the metadata quorum or from ZooKeeper. Thread-safe.</summary>
-/// <param name="links">The connections to controllers.</param>
-/// <param name="activeController">Returns its id, or -1 during an election, and its address.</param>
-/// <param name="patience">How long to wait for an election and for the response together.</param>
-/// <param name="threads">For pauses between attempts.</param>
-/// <param name="time">For pauses and patience.</param>
+/// <summary>
+/// Sends requests to the active controller, which this node knows from the metadata quorum or from ZooKeeper. <c>activeController</c> returns its id, or -1
+/// during an election, and its address. <c>timeout</c> covers both the wait for an election and the response. Thread-safe.
+/// </summary>
 internal sealed class ControllerChannel(
     QuorumLinks links, Func<(int Id, NodeAddress? Address)> activeController, TimeSpan patience, Threads threads, TimeProvider time) : IControllerChannel
 {
@@ -31,7 +29,7 @@ internal sealed class ControllerChannel(
             (int controller, NodeAddress? address) = activeController();
             if (controller >= 0)
             {
-                // A controller that is frozen or cut off closes no connection, and the request would wait for it long after another has taken over.
+                // A controller that is frozen or cut off does not close its connections, and the request would wait for it long after another has taken over.
                 CancellationTokenSource replaced = new();
                 using ITimer watch = time.CreateTimer(_ => CancelIfReplaced(controller, replaced), null, WatchInterval, WatchInterval);
                 try
@@ -52,7 +50,7 @@ internal sealed class ControllerChannel(
             : $"No active controller has answered {key} within {patience.TotalSeconds} s: {reason}");
     }
 
-    /// <summary>The content of an envelope is a slice of the connection's buffer, which is about to be used again.</summary>
+    /// <summary>The content of an envelope is a slice of the connection's buffer, which is about to be reused.</summary>
     private static TResponse Detach<TResponse>(TResponse response)
     {
         if (response is EnvelopeResponse { ResponseData: { } content } envelope)

@@ -5,10 +5,9 @@ using Barnabas.Network.Brokers;
 
 namespace Barnabas.Broker.Peers;
 
-/// <summary>The connections on which the coordinators of this broker talk to other brokers, one for each. They are opened on first use. Thread-safe.</summary>
-/// <param name="listenerName">The listener for brokers.</param>
-/// <param name="options">What the connections have in common.</param>
-/// <param name="random">For jitter.</param>
+/// <summary>
+/// The connections on which the coordinators of this broker talk to other brokers, one per broker. They are opened on first use. Thread-safe.
+/// </summary>
 internal sealed class PeerLinks(string listenerName, BrokerLinkOptions options, Random random) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<int, BrokerLink> _links = new();
@@ -41,7 +40,7 @@ internal sealed class PeerLinks(string listenerName, BrokerLinkOptions options, 
                 return known;
             }
 
-            // Whoever still waits for the old address learns that its connection is closed, and asks again.
+            // Callers still waiting on the old address see their connection close, and retry.
             _ = known?.DisposeAsync().AsTask();
             return _links[brokerId] = new(node, options, new Random(random.Next()));
         }

@@ -4,7 +4,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Peers;
 
-/// <summary>Asks other brokers on behalf of an observer, who prefers an incomplete answer to a late one. Thread-safe.</summary>
+/// <summary>Queries other brokers for monitoring, where an incomplete result is better than a late one. Thread-safe.</summary>
 internal sealed class PeerQuestions(int nodeId, PeerLinks links, Func<MetadataImage> image, TimeProvider time)
 {
     /// <summary>Two such waits fit into the ten seconds that Prometheus allows for a scrape.</summary>
@@ -13,7 +13,7 @@ internal sealed class PeerQuestions(int nodeId, PeerLinks links, Func<MetadataIm
     /// <summary>All other registered brokers, running or not.</summary>
     public IEnumerable<int> Others => image().Cluster.Brokers.Keys.Where(id => id != nodeId).Order();
 
-    /// <summary>Returns what <paramref name="read"/> makes of the response, or null if the broker is fenced or does not answer in time.</summary>
+    /// <summary>Returns the result of <paramref name="read"/> for the response, or null if the broker is fenced or does not respond in time.</summary>
     public async Task<T?> AskAsync<TResponse, T>(int brokerId, IRequest<TResponse> request, Func<TResponse, T?> read)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
         where T : class

@@ -9,8 +9,8 @@ using Barnabas.Raft.Consensus;
 namespace Barnabas.Broker.Peers;
 
 /// <summary>
-/// Holds a link to each node of the metadata quorum that was asked. A node that is down or silent costs only its own requests time. Nodes answer in the order of the
-/// requests, so whatever must not wait behind a long poll needs an instance of its own. Thread-safe.
+/// Holds a link to each node of the metadata quorum that has been contacted. A node that is down or unresponsive delays only its own requests. Nodes respond in
+/// request order, so anything that must not wait behind a long poll needs an instance of its own. Thread-safe.
 /// </summary>
 internal sealed class QuorumLinks : IAsyncDisposable
 {
@@ -31,7 +31,7 @@ internal sealed class QuorumLinks : IAsyncDisposable
         _time = options.Time;
         _limit = options.Connection.RequestTimeout;
         _random = random;
-        // Longer attempts would outlast the requests, and notice later that a node is back.
+        // Longer attempts would outlast the requests, and be slower to notice that a node is back.
         _options = options with
         {
             Connection = options.Connection with { ConnectTimeout = _limit },
@@ -55,21 +55,21 @@ internal sealed class QuorumLinks : IAsyncDisposable
 
     /// <summary>Sends a request to a node, and returns what was read from the response.</summary>
     /// <param name="nodeId">The node; negative if only its address is known.</param>
-    /// <param name="address">Where it is reached now; null if nobody knows.</param>
+    /// <param name="address">Its current address; null if unknown.</param>
     /// <param name="key">The API of the request.</param>
-    /// <param name="request">Creates the request for the highest version that both sides know.</param>
-    /// <param name="read">Reads the response. Its bytes belong to a buffer that is used again afterwards.</param>
-    /// <param name="giveUp">Ends the wait before the time is over.</param>
+    /// <param name="request">Creates the request for the highest version that both sides support.</param>
+    /// <param name="read">Reads the response. Its bytes belong to a buffer that is reused afterwards.</param>
+    /// <param name="giveUp">Cancels the wait before the timeout.</param>
     /// <exception cref="BrokerLinkException">
-    /// There is no answer. <see cref="ErrorCode.NetworkException"/>: the node cannot be reached, or failed a moment ago.
-    /// <see cref="ErrorCode.RequestTimedOut"/>: the time is over. <see cref="ErrorCode.UnsupportedVersion"/>: the node is too old for this request.
+    /// There is no response. <see cref="ErrorCode.NetworkException"/>: the node cannot be reached, or failed a moment ago.
+    /// <see cref="ErrorCode.RequestTimedOut"/>: the request timed out. <see cref="ErrorCode.UnsupportedVersion"/>: the node is too old for this request.
     /// <see cref="ErrorCode.BrokerNotAvailable"/>: there is no address.
     /// </exception>
     public async Task<TResult> AskAsync<TResponse, TResult>(
         int nodeId, NodeAddress? address, ApiKey key, Func<short, IRequest<TResponse>> request, Func<TResponse, TResult> read, CancellationToken giveUp = default)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
-        BrokerLink link = LinkTo(nodeId, address ?? throw new BrokerLinkException(ErrorCode.BrokerNotAvailable, $"Nothing says where node {nodeId} is reached."));
+        BrokerLink link = LinkTo(nodeId, address ?? throw new BrokerLinkException(ErrorCode.BrokerNotAvailable, $"The address of node {nodeId} is unknown."));
         using CancellationTokenSource over = _time.Limit(_limit);
         using CancellationTokenRegistration early = giveUp.Register(over.Cancel);
         try
@@ -84,7 +84,7 @@ internal sealed class QuorumLinks : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes all connections. Requests that wait for an answer fail.</summary>
+    /// <summary>Closes all connections. Pending requests fail.</summary>
     public async ValueTask DisposeAsync()
     {
         Task[] closing;

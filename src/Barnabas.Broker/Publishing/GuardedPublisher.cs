@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Publishing;
 
 /// <summary>
-/// Keeps an exception in one subscriber from stopping the metadata loop, and the node with it. The subscriber gets what it has missed again with the next change.
-/// Only the first change has to succeed: a node must not start with defaults in the place of its settings. Runs on the metadata loop.
+/// Keeps an exception in one subscriber from stopping the metadata loop, and the node with it. The subscriber gets the missed changes again with the next
+/// change. Only the first change has to succeed: a node must not start with defaults in place of its settings. Runs on the metadata loop.
 /// </summary>
 internal sealed partial class GuardedPublisher(IMetadataPublisher subscriber, ILogger logger) : IMetadataPublisher
 {
@@ -15,7 +15,7 @@ internal sealed partial class GuardedPublisher(IMetadataPublisher subscriber, IL
     /// <summary>The last image that the subscriber has applied, while it is behind.</summary>
     private volatile MetadataImage? _stuckAt;
 
-    /// <summary>Whether the subscriber waits for the next change. An idle cluster has none, so somebody has to publish an empty one. Thread-safe.</summary>
+    /// <summary>Whether the subscriber waits for the next change. An idle cluster has none, so an empty one has to be published. Thread-safe.</summary>
     public bool IsBehind => _stuckAt is not null;
 
     public void OnMetadataChange(MetadataChange change)
@@ -34,6 +34,6 @@ internal sealed partial class GuardedPublisher(IMetadataPublisher subscriber, IL
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "{Subscriber} could not apply the metadata at offset {Offset}, and tries again. If this repeats, restart the node and please report it")]
+        Message = "{Subscriber} could not apply the metadata at offset {Offset}, and will retry. If this repeats, restart the node and please report it")]
     private partial void LogFailed(Exception failure, string subscriber, long offset);
 }

@@ -5,8 +5,8 @@ using Barnabas.Threading;
 namespace Barnabas.Broker.Publishing;
 
 /// <summary>
-/// Waits until the broker has applied a change of the metadata. Subscribe it after everything else that applies changes: then the partitions of a new topic are
-/// there, for example. Thread-safe.
+/// Waits until the broker has applied a change of the metadata. Subscribe it after everything else that applies changes, so that, for example, the partitions
+/// of a new topic exist by then. Thread-safe.
 /// </summary>
 internal sealed class MetadataWaitList(Threads threads, TimeProvider time) : IMetadataPublisher
 {

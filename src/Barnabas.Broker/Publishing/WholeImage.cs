@@ -2,7 +2,7 @@ using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Publishing;
 
-/// <summary>Turns an image into a change, for subscribers that begin with it or have missed a part. Stateless.</summary>
+/// <summary>Turns an image into a change, for subscribers that start from it or have missed changes. Stateless.</summary>
 internal static class WholeImage
 {
     public static MetadataChange AsChange(MetadataImage image)
@@ -16,7 +16,7 @@ internal static class WholeImage
         return new(delta, image);
     }
 
-    /// <summary>A change that names some partitions as they are.</summary>
+    /// <summary>Returns a change that lists some partitions with their current state.</summary>
     public static MetadataChange Repeat(MetadataImage image, IReadOnlyCollection<(Guid TopicId, int Partition)> partitions)
     {
         var delta = new MetadataDelta(image);

@@ -14,7 +14,7 @@ namespace Barnabas.Broker.Quorum;
 /// <summary>AddRaftVoter: a controller becomes a voter (KIP-853). See <see cref="VoterMessages"/> for the versions. Thread-safe.</summary>
 internal sealed class AddRaftVoterHandler(LocalReplica self, IQuorumPeer peer) : ApiHandler<AddRaftVoterRequest, AddRaftVoterResponse>
 {
-    /// <summary>The way to the leader for a broker, which passes the request on; controllers refuse it unless they lead.</summary>
+    /// <summary>On a broker, the channel that forwards the request to the leader. A controller rejects the request unless it is the leader.</summary>
     public IControllerChannel? Leader { get; init; }
 
     private protected override AddRaftVoterResponse? Authorize(RequestContext context, AddRaftVoterRequest request) =>

@@ -6,7 +6,9 @@ using Barnabas.Raft.Wire;
 
 namespace Barnabas.Broker.Quorum;
 
-/// <summary>BeginQuorumEpoch: a new leader of the metadata quorum introduces itself. See <see cref="BeginEpochMessages"/> for the versions. Thread-safe.</summary>
+/// <summary>
+/// BeginQuorumEpoch: a new leader of the metadata quorum announces itself. See <see cref="BeginEpochMessages"/> for the versions. Thread-safe.
+/// </summary>
 internal sealed class BeginQuorumEpochHandler(LocalReplica self, IQuorumPeer peer) : ApiHandler<BeginQuorumEpochRequest, BeginQuorumEpochResponse>
 {
     private protected override BeginQuorumEpochResponse? Authorize(RequestContext context, BeginQuorumEpochRequest request) =>

@@ -19,7 +19,7 @@ public sealed class DescribeQuorumHandler(Func<QuorumDescription> quorum, Func<M
 {
     private const short FirstVersionWithDirectories = 2;
 
-    /// <summary>The way to the leader if it may be another node; null for none.</summary>
+    /// <summary>The channel to the leader, which may be another node; null if requests are not forwarded.</summary>
     internal IControllerChannel? Leader { get; init; }
 
     private protected override DescribeQuorumResponse? Authorize(RequestContext context, DescribeQuorumRequest request) =>
@@ -35,7 +35,7 @@ public sealed class DescribeQuorumHandler(Func<QuorumDescription> quorum, Func<M
         var status = quorum();
         if (status.Voters.Count == 0)
         {
-            // Only the leader knows how far the voters are.
+            // Only the leader knows the voters' progress.
             return Leader is { } leader ? await AskAsync(leader, context, request).ConfigureAwait(false) : Failed(request, ErrorCode.NotLeaderOrFollower, null);
         }
 

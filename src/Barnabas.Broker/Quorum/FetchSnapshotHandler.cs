@@ -6,7 +6,9 @@ using Barnabas.Raft.Wire;
 
 namespace Barnabas.Broker.Quorum;
 
-/// <summary>FetchSnapshot: another node reads a snapshot of the metadata, part by part. See <see cref="FetchSnapshotMessages"/> for the versions. Thread-safe.</summary>
+/// <summary>
+/// FetchSnapshot: another node reads a snapshot of the metadata, in chunks. See <see cref="FetchSnapshotMessages"/> for the versions. Thread-safe.
+/// </summary>
 internal sealed class FetchSnapshotHandler(LocalReplica self, IQuorumPeer peer) : ApiHandler<FetchSnapshotRequest, FetchSnapshotResponse>
 {
     private protected override FetchSnapshotResponse? Authorize(RequestContext context, FetchSnapshotRequest request) =>

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Quorum;
 
 /// <summary>
-/// The wait of a starting node for the leader of its quorum. It warns once, and a broker gives up after <c>initial.broker.registration.timeout.ms</c>. The time counts only
-/// while no leader answers, so that loading or fetching a large metadata log does not run into the limit.
+/// Makes a starting node wait for the leader of its quorum. It warns once, and a broker gives up after <c>initial.broker.registration.timeout.ms</c>. The time
+/// counts only while no leader responds, so that loading or fetching a large metadata log does not run into the limit.
 /// </summary>
 internal sealed partial class LeaderWait(BrokerConfiguration configuration, QuorumMember member, Action<Action> post, Threads threads, TimeProvider time, ILogger logger)
 {
@@ -20,10 +20,10 @@ internal sealed partial class LeaderWait(BrokerConfiguration configuration, Quor
 
     private string Diagnosis => $"{string.Join("; ", member.Problems.DefaultIfEmpty("the controllers have elected none"))}. " + (configuration.QuorumVoters.Count > 0
         ? "A majority of the nodes in controller.quorum.voters must be running"
-        : "A majority of the controllers must be running, and controller.quorum.bootstrap.servers must name one. To found a new cluster, set controller.quorum.voters "
+        : "A majority of the controllers must be running, and controller.quorum.bootstrap.servers must name one. To create a new cluster, set controller.quorum.voters "
             + "on every node, or format its first controllers with --standalone or --initial-controllers");
 
-    /// <exception cref="BrokerStartException">No leader has answered in time.</exception>
+    /// <exception cref="BrokerStartException">No leader responded in time.</exception>
     public async Task UntilAsync(Task started)
     {
         ITimer? timer = null;

@@ -5,14 +5,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Quorum;
 
-/// <summary>
-/// Tells the log once that another controller is lost, and once that it is back, however often this node tries to reach it in between. Thread-safe.
-/// </summary>
-/// <param name="time">Tells how long a controller was away.</param>
-/// <param name="logger">For what is new.</param>
+/// <summary>Logs once that another controller is unreachable, and once that it is back, however often this node retries in between. Thread-safe.</summary>
 internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
 {
-    /// <summary>If nobody has tried for so long, the controller may have been back in the meantime.</summary>
+    /// <summary>After this long without an attempt, the controller may have been back in the meantime.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<int, Absence> _lost = [];
@@ -22,13 +18,13 @@ internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
     public IEnumerable<string> Problems =>
         _foreign.Values.Select(static name => $"controller {name} belongs to another cluster").Concat(_lost.Values.Select(static lost => $"controller {lost.Name} cannot be reached")).Order();
 
-    /// <summary>This node is about to stop, and nobody has to care any more whom it cannot reach.</summary>
+    /// <summary>Stops logging: this node is about to stop, so unreachable controllers no longer matter.</summary>
     public void Mute() => _isMute = true;
 
-    /// <summary>Hears who asks the quorum.</summary>
+    /// <summary>Wraps the quorum's request processing, to record which controllers send requests.</summary>
     public IQuorumPeer Before(IQuorumPeer quorum) => new Listener(this, quorum);
 
-    /// <summary>A controller has sent something.</summary>
+    /// <summary>Records that a controller has sent a message.</summary>
     public void OnHeard(int nodeId)
     {
         _foreign.TryRemove(nodeId, out _);
@@ -38,7 +34,7 @@ internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
         }
     }
 
-    /// <summary>A controller has answered with INCONSISTENT_CLUSTER_ID.</summary>
+    /// <summary>Records that a controller responded with INCONSISTENT_CLUSTER_ID.</summary>
     public void OnOtherCluster(int nodeId, NodeAddress? address, string ownClusterId)
     {
         _lost.TryRemove(nodeId, out _);
@@ -48,7 +44,7 @@ internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
         }
     }
 
-    /// <summary>A controller has not answered.</summary>
+    /// <summary>Records that a controller did not respond.</summary>
     public void OnFailure(int nodeId, NodeAddress? address, string reason)
     {
         if (_isMute)

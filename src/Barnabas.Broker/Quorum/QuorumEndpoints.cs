@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Quorum;
 /// <summary>The addresses of the quorum in a node's configuration. Stateless.</summary>
 internal static class QuorumEndpoints
 {
-    /// <summary>The servers of controller.quorum.bootstrap.servers get ids from here on downwards, because their own are not known.</summary>
+    /// <summary>The servers in controller.quorum.bootstrap.servers get ids that count down from this one, because their real ids are unknown.</summary>
     private const int FirstContact = -2;
 
     /// <summary>Where other nodes reach this controller, in the order of controller.listener.names; empty for a node that is only a broker.</summary>

@@ -19,7 +19,7 @@ internal sealed class QuorumFetchHandler(LocalReplica self, IQuorumPeer peer) : 
             return new FetchResponse { ErrorCode = refusal };
         }
 
-        // The leader may hold the answer back until there are new records.
+        // The leader may hold the response back until there are new records.
         context.ReleaseBody();
         return FetchMessages.Write(await peer.AskAsync(fetch).ConfigureAwait(false), context.ApiVersion);
     }

@@ -31,14 +31,14 @@ internal sealed class QuorumMember : IAsyncDisposable
     private readonly QuorumNetwork _network;
     private readonly VacancyWatch _vacancy;
 
-    /// <summary>The quorum does all its work through <paramref name="post"/>, which leads to the metadata loop.</summary>
+    /// <summary>The quorum does all its work through <paramref name="post"/>, which runs it on the metadata loop.</summary>
     public QuorumMember(BrokerOptions options, NodeLinks nodes, PreparedNode prepared, MetadataLogOptions log, Action<Action> post, Random random)
     {
         var configuration = options.Configuration;
         var (identity, directoryId, _, voters) = prepared;
         _threads = options.Threads;
         _time = options.Time;
-        // Without a controller for that long the cluster counts on this broker no more, so there is no point in waiting, least of all before it stops.
+        // After that long without a controller, the cluster has given up on this broker, so there is no point in waiting, least of all at shutdown.
         _patience = TimeSpan.FromMilliseconds(Math.Min(configuration.RequestTimeoutMs, configuration.BrokerSessionTimeoutMs));
         IReadOnlyList<VoterEndpoint> endpoints = QuorumEndpoints.OfSelf(configuration);
         IReadOnlyDictionary<int, NodeAddress> contacts = QuorumEndpoints.Contacts(configuration);
@@ -47,7 +47,7 @@ internal sealed class QuorumMember : IAsyncDisposable
         _news = new PeerNews(_time, logger);
         var links = nodes.To(configuration.ControllerListenerNames is [var name, ..] ? name : configuration.InterBrokerListenerName, $"node-{identity.NodeId}", logger) with
         {
-            // PeerNews says whom this node cannot reach, and whoever asks the active controller says what came of it.
+            // PeerNews logs which controllers are unreachable, and callers of the active controller log their own failures.
             FailureLevel = LogLevel.Debug,
             Connection = new KafkaConnectionOptions { RequestTimeout = TimeSpan.FromMilliseconds(configuration.QuorumTimes.RequestTimeout), Threads = options.Threads },
         };
@@ -92,22 +92,22 @@ internal sealed class QuorumMember : IAsyncDisposable
 
     public ReplicatedQuorum Quorum { get; }
 
-    /// <summary>Whether this node leads the quorum and no other could.</summary>
+    /// <summary>Whether this node leads the quorum and is its only voter.</summary>
     public bool IsOnlyVoter => Quorum.Describe() is { Voters: [var only], Leader: var leader } && leader.IsLeader(only.NodeId) && Quorum.AddressesOfOthers().Count == 0;
 
     /// <summary>How many fetches a leader has answered.</summary>
     public long Fetches => _network.Fetches;
 
-    /// <summary>What has gone wrong with the other controllers lately.</summary>
+    /// <summary>Recent problems with the other controllers.</summary>
     public IEnumerable<string> Problems => _news.Problems;
 
     /// <summary>Whether the node has replayed everything that was committed before its start.</summary>
     public bool HasCaughtUp => Quorum.Describe().HighWatermark >= _network.FirstHighWatermark;
 
-    /// <summary>For the controller listeners.</summary>
+    /// <summary>The handlers for the controller listeners.</summary>
     public IReadOnlyList<IApiHandler> Handlers { get; }
 
-    /// <summary>The way to the active controller, wherever it is.</summary>
+    /// <summary>The channel to the active controller, wherever it is.</summary>
     public IControllerChannel Controllers => new ControllerChannel(_controllerLinks, ActiveController, _patience, _threads, _time);
 
     /// <summary>For a node that is about to stop: see <see cref="VacancyWatch.WhenVacantAsync"/>.</summary>
@@ -117,7 +117,7 @@ internal sealed class QuorumMember : IAsyncDisposable
         return _vacancy.WhenVacantAsync(cancellation);
     }
 
-    /// <summary>Leaves the leadership to another voter before this one stops.</summary>
+    /// <summary>Hands the leadership to another voter before this one stops.</summary>
     public async Task ResignAsync()
     {
         _news.Mute();
@@ -133,7 +133,7 @@ internal sealed class QuorumMember : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            // Those that are not there will notice by themselves.
+            // Voters that are unreachable will notice by themselves.
         }
     }
 

@@ -12,7 +12,7 @@ using ApiVersionsResponse = Barnabas.Protocol.Messages.ApiVersionsResponse;
 
 namespace Barnabas.Broker.Quorum;
 
-/// <summary>Sends the requests of this node's quorum machine to the other nodes, as Kafka's messages. Thread-safe.</summary>
+/// <summary>Sends the requests of this node's Raft state machine to the other nodes, as Kafka requests. Thread-safe.</summary>
 internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNews news) : IQuorumNetwork
 {
     private long _firstHighWatermark = -1;
@@ -21,7 +21,7 @@ internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNe
     /// <summary>How many fetches a leader has answered.</summary>
     public long Fetches => Volatile.Read(ref _fetches);
 
-    /// <summary>How much was committed when a leader first told this node; -1 until then.</summary>
+    /// <summary>The first high watermark that this node received from a leader; -1 until then.</summary>
     public long FirstHighWatermark => Volatile.Read(ref _firstHighWatermark);
 
     public async Task<QuorumResponse> SendAsync(int nodeId, NodeAddress? address, QuorumRequest request)
@@ -65,7 +65,7 @@ internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNe
         }
         catch (Exception failure) when (failure is ProtocolException or BrokerLinkException { Code: ErrorCode.UnsupportedVersion })
         {
-            // The other node is older than this request, or than a part of it such as the flag of pre-votes.
+            // The other node is too old for this request, or for a part of it such as the pre-vote flag.
             return QuorumResponse.Failed(ErrorCode.UnsupportedVersion);
         }
         catch (BrokerLinkException failure)
@@ -80,7 +80,7 @@ internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNe
 
     private static ApiVersionsRequest VersionsRequest() => new() { ClientSoftwareName = "barnabas", ClientSoftwareVersion = "1" };
 
-    /// <summary>Copies what lies in the buffer of the response, which is used again.</summary>
+    /// <summary>Copies the data out of the response buffer, which is reused.</summary>
     private static QuorumResponse Own(QuorumResponse response) => response switch
     {
         FetchResponse fetched => fetched with { Batches = [.. fetched.Batches.Select(static batch => batch with { Bytes = batch.Bytes.ToArray() })] },

@@ -11,10 +11,10 @@ using Barnabas.Raft.Wire;
 
 namespace Barnabas.Broker.Quorum;
 
-/// <summary>RemoveRaftVoter: a controller votes no more (KIP-853). Thread-safe.</summary>
+/// <summary>RemoveRaftVoter: removes a controller from the voters (KIP-853). Thread-safe.</summary>
 internal sealed class RemoveRaftVoterHandler(LocalReplica self, IQuorumPeer peer) : ApiHandler<RemoveRaftVoterRequest, RemoveRaftVoterResponse>
 {
-    /// <summary>The way to the leader for a broker, which passes the request on; controllers refuse it unless they lead.</summary>
+    /// <summary>On a broker, the channel that forwards the request to the leader. A controller rejects the request unless it is the leader.</summary>
     public IControllerChannel? Leader { get; init; }
 
     private protected override RemoveRaftVoterResponse? Authorize(RequestContext context, RemoveRaftVoterRequest request) =>

@@ -7,22 +7,19 @@ using Barnabas.Threading;
 namespace Barnabas.Broker.Quorum;
 
 /// <summary>
-/// Notices that all other voters of the metadata quorum have ended, as when a whole cluster is stopped: their machines refuse connections. A node that is about to stop
-/// then has nobody to hand anything over to. One that is only frozen or cut off does not refuse. Stateless.
+/// Detects that all other voters of the metadata quorum have stopped, as when a whole cluster is shut down: their hosts refuse connections. A stopping node
+/// then has no one to hand over to. A voter that is only frozen or cut off does not refuse connections. <c>others</c> returns the voters' addresses, with null
+/// for an unknown one. Stateless.
 /// </summary>
-/// <param name="others">Returns the addresses of the other voters; null for one that is not known.</param>
-/// <param name="dialer">Opens the connections.</param>
-/// <param name="threads">For pauses and connections.</param>
-/// <param name="time">For pauses.</param>
 internal sealed class VacancyWatch(Func<IReadOnlyList<NodeAddress?>> others, IBrokerDialer dialer, Threads threads, TimeProvider time)
 {
-    /// <summary>A node that restarts refuses for a moment, too.</summary>
+    /// <summary>Several rounds, because a restarting node also refuses connections for a moment.</summary>
     private const int Rounds = 2;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Completes when the others have ended; never for a node that is the only voter.</summary>
-    /// <exception cref="OperationCanceledException">The answer is not needed any more.</exception>
+    /// <summary>Completes when the others have stopped; never for a node that is the only voter.</summary>
+    /// <exception cref="OperationCanceledException">The caller no longer needs the result.</exception>
     public async Task WhenVacantAsync(CancellationToken cancellation)
     {
         for (int refused = 0; refused < Rounds;)

@@ -7,14 +7,10 @@ using Barnabas.Threading;
 namespace Barnabas.Broker.Quotas;
 
 /// <summary>
-/// Limits the bytes that clients produce and fetch on this broker, and the time that their requests take. A client above a limit gets its response at once, with
-/// the delay in it, and its connection is not read for that long (KIP-219). Thread-safe.
+/// Limits the bytes that clients produce and fetch on this broker, and the time that their requests take. A client above a limit gets its response at once,
+/// with the delay in it, and its connection is not read for that long (KIP-219). <c>samples</c> and <c>sampleMs</c> come from <c>quota.window.num</c> and
+/// <c>quota.window.size.seconds</c>. Thread-safe.
 /// </summary>
-/// <param name="image">Has the limits.</param>
-/// <param name="samples"><c>quota.window.num</c></param>
-/// <param name="sampleMs"><c>quota.window.size.seconds</c></param>
-/// <param name="threads">For pauses.</param>
-/// <param name="time">The clock.</param>
 internal sealed class ClientQuotas(Func<MetadataImage> image, int samples, long sampleMs, Threads threads, TimeProvider time)
 {
     private const double TicksPerPercent = TimeSpan.TicksPerSecond / 100.0;
@@ -24,7 +20,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, int samples, long 
     private readonly QuotaLedger<SampledRate> _busy = new("request_percentage", () => new(samples, sampleMs));
     private readonly long _windowMs = new SampledRate(samples, sampleMs).WindowMs;
 
-    /// <summary>Returns what counts a request; null if the cluster has no quotas.</summary>
+    /// <summary>Returns the meter for a request; null if the cluster has no quotas.</summary>
     public MeteredRequest? Meter(ConnectionContext connection, ApiKey key, string? clientId)
     {
         ClientQuotasImage limits = image().ClientQuotas;
@@ -51,10 +47,10 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, int samples, long 
     /// <summary>Counts a thread's time, and returns the client's delay. That is at most one sample, because a pause of the broker must not cost a client minutes.</summary>
     public int RecordTime(Quota quota, TimeSpan busy) => (int)Math.Min(Record(_busy, quota, quota.Limit * TicksPerPercent, busy.Ticks), sampleMs);
 
-    /// <summary>The most bytes that pass at once after a rest.</summary>
+    /// <summary>The largest burst of bytes allowed after an idle period.</summary>
     public int BurstOf(Quota quota) => (int)(quota.Limit * _windowMs / 1000);
 
-    /// <summary>Reads no further request of the connection for a while.</summary>
+    /// <summary>Stops reading requests from the connection for a while.</summary>
     public void Pause(ConnectionContext connection, int delayMs)
     {
         Task pause = threads.Delay(TimeSpan.FromMilliseconds(delayMs), time, connection.Closed);

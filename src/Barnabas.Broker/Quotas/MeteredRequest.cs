@@ -21,10 +21,10 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
     /// <summary>The most bytes of records in the response to a fetch.</summary>
     public int MaxFetchBytes => FetchQuota is { } quota && !_isExempt ? quotas.BurstOf(quota) : int.MaxValue;
 
-    /// <summary>How long a consumer stays above its quota; until then it gets no records, on whichever connection it asks.</summary>
+    /// <summary>How long a consumer stays above its quota; until then it gets no records, on any of its connections.</summary>
     public int FetchDelayMs => FetchQuota is { } quota && !_isExempt ? quotas.RecordFetched(quota, 0) : 0;
 
-    /// <summary>For requests of other brokers, once they are authorized.</summary>
+    /// <summary>For requests from other brokers, once they are authorized.</summary>
     public void Exempt() => _isExempt = true;
 
     /// <summary>A producer is paused now and not with the response, because its next requests would be read while this one waits for replicas.</summary>
@@ -37,10 +37,10 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
         }
     }
 
-    /// <summary>The handler has answered or begun to wait. Waiting costs no thread, so it does not count.</summary>
+    /// <summary>The handler has responded or started waiting. Waiting costs no thread, so it does not count.</summary>
     public void OnHandled() => CountSince(_arrivedAt);
 
-    /// <summary>Returns work that counts its time, for another thread to run.</summary>
+    /// <summary>Wraps work for another thread, so that its time is counted too.</summary>
     public Func<T> Timed<T>(Func<T> work) => () =>
     {
         long began = time.GetTimestamp();

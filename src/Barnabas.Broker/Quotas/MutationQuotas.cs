@@ -3,10 +3,10 @@ using Barnabas.Network.Brokers;
 
 namespace Barnabas.Broker.Quotas;
 
-/// <summary>Limits how many partitions a client creates and deletes in a second: <c>controller_mutation_rate</c> (KIP-599). Thread-safe.</summary>
-/// <param name="image">Has the limits.</param>
-/// <param name="windowsMs">After a rest, a client may use at once what the limit allows for this long.</param>
-/// <param name="time">The clock.</param>
+/// <summary>
+/// Limits how many partitions a client creates and deletes in a second: <c>controller_mutation_rate</c> (KIP-599). After an idle period, a client may burst up
+/// to what the limit allows for <c>windowsMs</c>. Thread-safe.
+/// </summary>
 internal sealed class MutationQuotas(Func<MetadataImage> image, long windowsMs, TimeProvider time)
 {
     private readonly QuotaLedger<TokenBucket> _ledger = new("controller_mutation_rate", () => new(windowsMs));

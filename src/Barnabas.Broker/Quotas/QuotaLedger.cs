@@ -4,11 +4,13 @@ namespace Barnabas.Broker.Quotas;
 
 /// <summary>The limits of one quota key, and how much of them each client has used. Thread-safe, but a usage is only touched under <see cref="Gate"/>.</summary>
 /// <param name="key">For example <c>producer_byte_rate</c>.</param>
-/// <param name="create">Makes the usage of a client that has none.</param>
+/// <param name="create">Creates the usage of a client that has none.</param>
 internal sealed class QuotaLedger<TUsage>(string key, Func<TUsage> create)
     where TUsage : IUsage
 {
-    /// <summary>Clients choose their ids, so the memory for them is bounded. Beyond it, a user's new client ids share one quota until others are idle.</summary>
+    /// <summary>
+    /// Clients choose their ids, so the memory for them is bounded. Beyond that limit, a user's new client ids share one quota until others are idle.
+    /// </summary>
     private const int MaxBytes = 32 << 20;
 
     private const int BytesPerUsage = 400;

@@ -25,7 +25,9 @@ internal sealed class QuotaRules
     /// <summary>The metadata that the rules were read from.</summary>
     public ClientQuotasImage Image { get; }
 
-    /// <summary>Finds a client's quota. The user decides before the client id, and a name before the default. A default gives each name a quota of its own.</summary>
+    /// <summary>
+    /// Finds a client's quota. The user takes precedence over the client id, and a name over the default. A default gives each name a quota of its own.
+    /// </summary>
     public Quota? Find(string user, string clientId)
     {
         if (_limits.Count == 0)

@@ -1,11 +1,9 @@
 namespace Barnabas.Broker.Quotas;
 
 /// <summary>
-/// Measures a rate as Apache Kafka does: over some samples of equal length, the last of which has just begun. After a rest, a burst as large as the limit allows
-/// for all samples together passes at once. A pure machine over the given times; its owner guards it.
+/// Measures a rate as Apache Kafka does: over several samples of equal length, the last of which has just begun. After an idle period, it allows a burst as
+/// large as the limit for all samples together. It reads no clock, and its owner synchronizes access.
 /// </summary>
-/// <param name="samples">For example <c>quota.window.num</c>.</param>
-/// <param name="sampleMs">For example <c>quota.window.size.seconds</c>.</param>
 internal sealed class SampledRate(int samples, long sampleMs) : IUsage
 {
     private readonly Queue<(long Begin, long Amount)> _finished = new();
@@ -33,7 +31,7 @@ internal sealed class SampledRate(int samples, long sampleMs) : IUsage
         }
     }
 
-    /// <summary>Returns how long to rest, in whole samples, until the rate is within the limit; 0 if it is now.</summary>
+    /// <summary>Returns how long to pause, in whole samples, until the rate is within the limit; 0 if it is now.</summary>
     public long RestMs(long perSecond, long nowMs)
     {
         long rest = 0;

@@ -1,7 +1,8 @@
 namespace Barnabas.Broker.Quotas;
 
 /// <summary>
-/// A bucket that fills at a rate and may be overdrawn (KIP-599), kept as the time at which it is full again. A pure machine over the given times; its owner guards it.
+/// A bucket that fills at a rate and may be overdrawn (KIP-599), kept as the time at which it is full again. It reads no clock, and its owner synchronizes
+/// access.
 /// </summary>
 /// <param name="fillMs">How long the empty bucket takes to fill.</param>
 internal sealed class TokenBucket(long fillMs) : IUsage

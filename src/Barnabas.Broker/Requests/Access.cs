@@ -4,25 +4,25 @@ using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Broker.Requests;
 
-/// <summary>What handlers ask about the rights of a request's client. Without an authorizer, it has all of them. Stateless.</summary>
+/// <summary>Permission checks for a request's client. Without an authorizer, everything is allowed. Stateless.</summary>
 internal static class Access
 {
-    /// <summary>Checks a right that the request needs. A refusal goes to the audit log.</summary>
+    /// <summary>Checks a permission that the request needs. A denial goes to the audit log.</summary>
     public static bool May(this RequestContext context, Right right, string name = Acl.ClusterName) =>
         context.Authorizer?.Allows(context, right, name, isProbe: false) != false;
 
-    /// <summary>Checks a right that the request can do without: to filter a list, or because another right may do instead.</summary>
+    /// <summary>Checks an optional permission: to filter a list, or because another permission may be enough.</summary>
     public static bool Has(this RequestContext context, Right right, string name = Acl.ClusterName) =>
         context.Authorizer?.Allows(context, right, name, isProbe: true) != false;
 
-    /// <summary>Checks a right to a topic that is given by name or, if that is null, by id. Returns the error for its partitions.</summary>
+    /// <summary>Checks a permission on a topic that is given by name or, if that is null, by id. Returns the error for its partitions.</summary>
     public static ErrorCode RefusalOfTopic(this RequestContext context, Right right, string? name, Guid id) =>
         context.Authorizer is not { } authorizer ? ErrorCode.None
         : (name ?? authorizer.Topics.Find(id)?.Name) is not { } known ? ErrorCode.UnknownTopicId
         : context.May(right, known) ? ErrorCode.None
         : ErrorCode.TopicAuthorizationFailed;
 
-    /// <summary>Removes the parts of a request for which the client lacks a right, and returns them.</summary>
+    /// <summary>Removes the parts of a request for which the client lacks permission, and returns them.</summary>
     public static List<T> TakeRefused<T>(this RequestContext context, List<T> parts, Right right, Func<T, string> nameOf)
     {
         if (context.Authorizer is null)

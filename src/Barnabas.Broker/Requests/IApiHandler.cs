@@ -3,7 +3,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Requests;
 
-/// <summary>Answers the requests of one API. Thread-safe, because many connections send requests at the same time.</summary>
+/// <summary>Handles the requests of one API. Thread-safe, because many connections send requests at the same time.</summary>
 public interface IApiHandler
 {
     ApiKey Key { get; }
@@ -14,8 +14,8 @@ public interface IApiHandler
     short HighestVersion { get; }
 
     /// <summary>
-    /// Answers a request, or returns null if the client expects no response (Produce with acks=0). The body's bytes are valid until the
-    /// returned task completes.
+    /// Handles a request, or returns null if the client expects no response (Produce with acks=0). The body's bytes are valid until the returned task
+    /// completes.
     /// </summary>
     ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body);
 }

@@ -13,8 +13,10 @@ internal interface IAuthorizer
 
     bool IsSuperUser(ClientConnection client);
 
-    /// <summary>A probe is a check after which the request succeeds either way, so that a refusal is not worth an operator's attention.</summary>
-    /// <exception cref="ConnectionRefusedException">The ACLs are not loaded yet. An authorization error would make the client give up instead of trying again.</exception>
+    /// <summary>A probe is a check after which the request succeeds either way, so a denial is not worth an operator's attention.</summary>
+    /// <exception cref="ConnectionRefusedException">
+    /// The ACLs are not loaded yet. An authorization error would make the client give up instead of retrying.
+    /// </exception>
     bool Allows(RequestContext context, Right right, string name, bool isProbe);
 
     /// <summary>Whether there is or could be a topic that the client may write to.</summary>

@@ -24,13 +24,13 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
     /// <summary>Set for ApiVersions requests of an unsupported version, which get an error in version 0.</summary>
     public bool IsUnsupportedVersion { get; init; }
 
-    /// <summary>Whether a broker has passed the request on in an Envelope. The connection then stands for the broker's client.</summary>
+    /// <summary>Whether a broker has forwarded the request in an Envelope. The connection then stands for the broker's client.</summary>
     internal bool IsForwarded { get; init; }
 
     /// <summary>Decides what the client may do; null if it may do everything. Set before the handler sees the request.</summary>
     internal IAuthorizer? Authorizer { get; set; }
 
-    /// <summary>How many rights the authorizer has refused this request.</summary>
+    /// <summary>How many permissions the authorizer has denied for this request.</summary>
     internal int RefusalCount { get; set; }
 
     /// <summary>Whether a fetch of partitions comes from a follower; null for other requests. Set by the handler, for the metrics.</summary>
@@ -59,7 +59,7 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
         return running;
     }
 
-    /// <summary>Makes the next request of this connection wait for work that is not to be overtaken. Call it before the handler first waits.</summary>
+    /// <summary>Makes the next request of this connection wait for work that must not be overtaken. Call it before the handler first waits.</summary>
     internal void HoldNextUntil(Task work) => origin?.HoldNextUntil(work);
 
     /// <summary>Like <see cref="RunAside"/>, but later requests of this connection do not wait for the work.</summary>

@@ -12,7 +12,7 @@ namespace Barnabas.Broker.Requests;
 
 /// <summary>
 /// Passes each request to its handler, and the response to the connection. Thread-safe, because it runs on the receive loops of all connections of a listener.
-/// If a handler answers at once, everything happens on that one thread.
+/// If a handler completes synchronously, everything happens on that one thread.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<RequestDispatcher> logger) : IRequestProcessor

@@ -3,7 +3,7 @@ using Barnabas.Metadata.Security;
 
 namespace Barnabas.Broker.Requests;
 
-/// <summary>An operation on resources of one type, as a handler asks for it. Immutable.</summary>
+/// <summary>An operation on resources of one type, as checked by a handler. Immutable.</summary>
 internal readonly record struct Right(AclOperation Operation, ResourceType Type)
 {
     public static Right ReadTopic => new(AclOperation.Read, ResourceType.Topic);

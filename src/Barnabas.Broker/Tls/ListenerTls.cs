@@ -7,7 +7,9 @@ using Barnabas.Network.Tls;
 
 namespace Barnabas.Broker.Tls;
 
-/// <summary>The stores of one listener as they were read: for its own connections, and for links to the listeners of that name on other nodes. Immutable.</summary>
+/// <summary>
+/// The loaded key and trust stores of one listener, for its own connections and for connections to the same listener on other nodes. Immutable.
+/// </summary>
 internal sealed class ListenerTls
 {
     private const string ClientAuthKey = "ssl.client.auth", RulesKey = "ssl.principal.mapping.rules", EngineKey = "ssl.engine.factory.class";
@@ -62,7 +64,7 @@ internal sealed class ListenerTls
 
     public TlsClient Client { get; }
 
-    /// <summary>Whether brokers connect to each other by this listener.</summary>
+    /// <summary>Whether brokers connect to each other through this listener.</summary>
     public bool IsBetweenBrokers => _configuration.ExpectsOtherNodes && _listener.Name == _configuration.InterBrokerListenerName;
 
     private bool IsBetweenNodes => IsBetweenBrokers || (_configuration.ExpectsOtherNodes && _configuration.ControllerListenerNames.Contains(_listener.Name));
@@ -70,7 +72,9 @@ internal sealed class ListenerTls
     /// <summary>With SASL only the listener's own key counts (KIP-684).</summary>
     private bool IgnoresClientAuth => _listener.Protocol.HasSasl && _listener.NameOf(ClientAuthKey) == ClientAuthKey;
 
-    /// <summary>Whether a dynamic change calls for a reload: a value differs, or a file does whose listener has dynamic TLS keys.</summary>
+    /// <summary>
+    /// Whether a dynamic change requires a reload: a value has changed, or the listener has dynamic TLS keys and one of its files has changed.
+    /// </summary>
     public bool IsOutdatedBy(BrokerConfiguration changed)
     {
         ListenerSettings next = changed.OfListener(_listener.Name);
@@ -78,7 +82,9 @@ internal sealed class ListenerTls
             || (TlsConfigs.All.Any(key => next.IsDynamic(key.Name)) && _settings.FileVersions() != _fileVersions);
     }
 
-    /// <summary>Why a node with the stores of <paramref name="peer"/> would refuse this one; null if it would not, or if no nodes meet here.</summary>
+    /// <summary>
+    /// Why a node with the stores of <paramref name="peer"/> would reject this one; null if it would not, or if nodes do not use this listener.
+    /// </summary>
     public string? FaultBefore(ListenerTls peer)
     {
         string? fault = Identity is null || !IsBetweenNodes ? null
@@ -98,7 +104,7 @@ internal sealed class ListenerTls
 
             if (DistinguishedName.Format(before.SubjectName) != DistinguishedName.Format(after.SubjectName) && _listener.Value("ssl.allow.dn.changes") is false)
             {
-                return $"The certificate {Identity} has another subject than the one in use, {before.Label}: keep the subject, or restart with ssl.allow.dn.changes=true.";
+                return $"The certificate {Identity} has a different subject from the one in use, {before.Label}: keep the subject, or restart with ssl.allow.dn.changes=true.";
             }
 
             if (before.Hosts.Except(after.Hosts, StringComparer.OrdinalIgnoreCase).ToArray() is [_, ..] lost && _listener.Value("ssl.allow.san.changes") is false)
@@ -110,7 +116,7 @@ internal sealed class ListenerTls
         return previous.FaultBefore(previous) is null ? FaultBefore(this) : null;
     }
 
-    /// <summary>What is probably a mistake, but may work for some clients.</summary>
+    /// <summary>Settings that are probably mistakes, but may work for some clients.</summary>
     public IEnumerable<string> Warnings()
     {
         TlsRole role = Server is null ? TlsRole.Client : TlsRole.Server;

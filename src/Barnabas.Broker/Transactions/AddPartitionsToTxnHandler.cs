@@ -12,8 +12,8 @@ using TopicResult = Barnabas.Protocol.Messages.AddPartitionsToTxnResponse.AddPar
 namespace Barnabas.Broker.Transactions;
 
 /// <summary>
-/// AddPartitionsToTxn: v0 to v3 come from clients and add partitions to one transaction; v2 adds the error PRODUCER_FENCED; v4 and v5 come from brokers, for many
-/// transactions at once, and may only ask whether the partitions were added. Thread-safe.
+/// AddPartitionsToTxn: v0 to v3 come from clients and add partitions to one transaction; v2 adds the error PRODUCER_FENCED; v4 and v5 come from brokers, for
+/// many transactions at once, and can also just verify that the partitions were added. Thread-safe.
 /// </summary>
 internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator, Func<MetadataImage> image)
     : GroupApiHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>
@@ -61,7 +61,7 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
         return new() { ResultsByTransaction = [.. answers] };
     }
 
-    /// <summary>One topic that a client must not or cannot write to spoils the whole request.</summary>
+    /// <summary>A single unknown or unauthorized topic fails the whole request.</summary>
     private Task<List<TopicResult>> AddAsync(RequestContext context, AddPartitionsToTxnRequest request)
     {
         var current = image();

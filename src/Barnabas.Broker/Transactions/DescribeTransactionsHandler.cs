@@ -7,7 +7,7 @@ using State = Barnabas.Protocol.Messages.DescribeTransactionsResponse.Transactio
 
 namespace Barnabas.Broker.Transactions;
 
-/// <summary>DescribeTransactions: how far the transactions of some transactional ids are. Thread-safe.</summary>
+/// <summary>DescribeTransactions: the state of the transactions of the given transactional ids. Thread-safe.</summary>
 internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordinator) : GroupApiHandler<DescribeTransactionsRequest, DescribeTransactionsResponse>
 {
     /// <summary>Needs DESCRIBE on each transactional id, which is checked with the id. Topics that the client may not describe are left out.</summary>

@@ -7,8 +7,8 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Transactions;
 
 /// <summary>
-/// EndTxn: commits or aborts. v2 adds the error PRODUCER_FENCED; with v5 (transaction.version 2, KIP-890) each end gives the producer a new epoch. The answer comes when the
-/// decision is safe; the markers follow. Thread-safe.
+/// EndTxn: commits or aborts. v2 adds the error PRODUCER_FENCED; with v5 (transaction.version 2, KIP-890) each commit or abort gives the producer a new epoch.
+/// The response is sent once the decision is replicated; the markers follow. Thread-safe.
 /// </summary>
 internal sealed class EndTxnHandler(TransactionCoordinator coordinator) : GroupApiHandler<EndTxnRequest, EndTxnResponse>
 {

@@ -9,7 +9,8 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Transactions;
 
 /// <summary>
-/// ListTransactions: the transactions that this broker coordinates, by state and producer id; v1 adds a lowest duration, v2 a pattern of the transactional id. Thread-safe.
+/// ListTransactions: the transactions that this broker coordinates, by state and producer id; v1 adds a minimum duration, v2 a pattern for the transactional
+/// id. Thread-safe.
 /// </summary>
 internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator, TimeProvider time) : GroupApiHandler<ListTransactionsRequest, ListTransactionsResponse>
 {
@@ -19,7 +20,7 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
     protected override async Task<ListTransactionsResponse> AnswerAsync(RequestContext context, ListTransactionsRequest request)
     {
         TopicPattern? pattern = null;
-        // The matcher cannot tell characters outside ASCII apart, so a pattern that names one would miss ids in silence.
+        // The matcher cannot distinguish non-ASCII characters, so a pattern that contains one would silently miss ids.
         if (request.TransactionalIdPattern is { Length: > 0 } text && !(Ascii.IsValid(text) && TopicPattern.TryParse(text, out pattern, out _)))
         {
             return new() { ErrorCode = ErrorCode.InvalidRegularExpression };

@@ -11,11 +11,10 @@ using Barnabas.Threading;
 
 namespace Barnabas.Broker.Transactions;
 
-/// <summary>Writes the markers that end transactions into partitions that this broker leads. Thread-safe.</summary>
-/// <param name="partitions">The partitions.</param>
-/// <param name="groups">Have to apply the offsets that were committed in the transaction.</param>
-/// <param name="threads">For appends that wait for the disk.</param>
-/// <param name="time">For the markers' timestamps.</param>
+/// <summary>
+/// Writes the markers that end transactions into partitions that this broker leads. The group coordinators then apply the offsets that were committed in the
+/// transaction. Thread-safe.
+/// </summary>
 internal sealed class MarkerWriter(PartitionTable partitions, GroupCoordinator groups, Threads threads, TimeProvider time)
 {
     /// <summary>The size that is assumed for a marker, with its batch.</summary>

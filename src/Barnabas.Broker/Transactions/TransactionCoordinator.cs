@@ -56,10 +56,10 @@ internal sealed class TransactionCoordinator : HostedCoordinator<TransactionShar
 
     protected override CoordinatorRuntime<TransactionShard> Runtime { get; }
 
-    /// <summary>Adds partitions to a transaction, or only asks whether they were added.</summary>
+    /// <summary>Adds partitions to a transaction, or only verifies that they were added.</summary>
     public async Task<PartitionsAnswer> EnlistAsync(EnlistRequest request, bool adds)
     {
-        // A topic that this broker has not heard of yet would pass for deleted, and get no marker.
+        // A topic that this broker does not know yet would look deleted, and get no marker.
         var topics = _image().Topics;
         if (request.Partitions.Any(partition => topics.Partition(partition.Topic, partition.Index) is null))
         {

@@ -11,8 +11,8 @@ using Barnabas.Threading;
 namespace Barnabas.Broker.Transactions;
 
 /// <summary>
-/// Asks the coordinator of a transaction, here or on another broker, whether partitions belong to it, before this broker writes the first records of it there. Clients with
-/// transaction.version 2 do not announce their partitions, so for them they are added at the same time. Thread-safe.
+/// Verifies with a transaction's coordinator, on this broker or another, that partitions belong to the transaction, before this broker writes its first records
+/// to them. Clients with transaction.version 2 do not add their partitions themselves, so these are added at the same time. Thread-safe.
 /// </summary>
 internal sealed class TransactionGate(
     int brokerId,
@@ -24,9 +24,9 @@ internal sealed class TransactionGate(
     Threads threads,
     TimeProvider time)
 {
-    /// <summary>Asks about partitions of a producer's transaction.</summary>
+    /// <summary>Verifies or adds partitions of a producer's transaction.</summary>
     /// <param name="request">The transaction and the partitions.</param>
-    /// <param name="adds">Whether to add them, instead of asking whether they were added.</param>
+    /// <param name="adds">Whether to add them, instead of verifying that they were added.</param>
     public async Task<PartitionsAnswer> AskAsync(EnlistRequest request, bool adds)
     {
         if (!adds && !settings().Verifies)
@@ -39,7 +39,7 @@ internal sealed class TransactionGate(
         {
             var answer = await AskOnceAsync(request, adds).ConfigureAwait(false);
 
-            // The last transaction of the producer is about to have its markers. Our coordinators wait for that themselves, but Apache Kafka's do not.
+            // The markers of the producer's previous transaction are still being written. Our coordinators wait for that themselves, but Apache Kafka's do not.
             if (!adds || answer.Error != ErrorCode.ConcurrentTransactions || time.GetElapsedTime(began) >= settings().LongestRetry)
             {
                 metrics.OnVerified(time.GetElapsedTime(began), answer.Error == ErrorCode.None ? answer.Missing.Count : request.Partitions.Count);
@@ -92,7 +92,7 @@ internal sealed class TransactionGate(
         }
         catch (BrokerLinkException failure) when (failure.Code == ErrorCode.UnsupportedVersion && !adds)
         {
-            // A coordinator before Kafka 3.6 cannot verify partitions, and brokers of its time took the records without asking.
+            // A coordinator before Kafka 3.6 cannot verify partitions, and brokers of that age accepted the records unverified.
             return PartitionsAnswer.Fine;
         }
         catch (BrokerLinkException)
@@ -101,7 +101,7 @@ internal sealed class TransactionGate(
         }
     }
 
-    /// <summary>Reads the answer of a coordinator on another broker. Only a partition that it names without an error has its consent.</summary>
+    /// <summary>Reads the response of a coordinator on another broker. A partition is verified only if it is listed without an error.</summary>
     internal static PartitionsAnswer Read(EnlistRequest request, AddPartitionsToTxnResponse response)
     {
         if (response.ErrorCode != ErrorCode.None)

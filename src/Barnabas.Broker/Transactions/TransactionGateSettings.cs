@@ -2,7 +2,7 @@ using Barnabas.Broker.Configuration;
 
 namespace Barnabas.Broker.Transactions;
 
-/// <summary>How a broker asks the coordinators of transactions. Immutable.</summary>
+/// <summary>The settings for a broker's requests to transaction coordinators. Immutable.</summary>
 internal readonly record struct TransactionGateSettings(bool Verifies, TimeSpan RetryPause, TimeSpan LongestRetry)
 {
     public static TransactionGateSettings Of(BrokerConfiguration configuration) => new(

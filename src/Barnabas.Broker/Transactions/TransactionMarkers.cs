@@ -13,8 +13,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Transactions;
 
 /// <summary>
-/// Has a marker written into every partition of a transaction whose end is decided, on whatever broker leads it, and then tells the coordinator. Tries again until all are
-/// written or another broker coordinates the transaction. Thread-safe.
+/// Sends a marker to the leader of every partition of a committed or aborted transaction, and then notifies the coordinator. Retries until all are written or
+/// another broker coordinates the transaction. Thread-safe.
 /// </summary>
 internal sealed partial class TransactionMarkers(
     int brokerId, MarkerWriter writer, PeerLinks peers, Func<MetadataImage> image, TransactionMetrics metrics, Threads threads, TimeProvider time, ILogger logger)
@@ -50,7 +50,7 @@ internal sealed partial class TransactionMarkers(
                 }
                 catch (Exception failure) when (failure is not OperationCanceledException || !_stopping.IsCancellationRequested)
                 {
-                    // Readers wait for the markers, so they are not given up for anything.
+                    // Consumers wait for the markers, so no failure stops the retries.
                     LogFailure(logger, failure, duty.Transaction.Id);
                 }
 
@@ -158,6 +158,6 @@ internal sealed partial class TransactionMarkers(
     [LoggerMessage(Level = LogLevel.Information, Message = "{Topic}-{Partition} needs no marker of producer {ProducerId} in epoch {Epoch} any more: {Error}")]
     private static partial void LogOutdated(ILogger logger, string topic, int partition, long producerId, short epoch, ErrorCode error);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The markers of transaction {TransactionalId} could not be written, and are tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The markers of transaction {TransactionalId} could not be written, and will be retried")]
     private static partial void LogFailure(ILogger logger, Exception failure, string transactionalId);
 }

@@ -11,7 +11,7 @@ internal sealed class TransactionMetrics : IDisposable
 {
     public const string MeterName = "Barnabas.Transactions";
 
-    /// <summary>What Kafka adds to the longest time-out before it calls a transaction late.</summary>
+    /// <summary>The padding that Kafka adds to <c>transaction.max.timeout.ms</c> before it counts a transaction as late.</summary>
     private const long GraceMs = 5 * 60_000;
 
     private readonly ConcurrentDictionary<MarkerDuty, (int Leaderless, bool IsWritten)> _retried = new();
@@ -20,11 +20,6 @@ internal sealed class TransactionMetrics : IDisposable
     private readonly Histogram<double> _verificationTime;
     private readonly Counter<long> _verificationFailures;
 
-    /// <param name="clusterId">Tags the meter, because several brokers may run in one process.</param>
-    /// <param name="brokerId">Likewise.</param>
-    /// <param name="partitions">Are looked at only when somebody reads the gauges.</param>
-    /// <param name="longestTimeoutMs"><c>transaction.max.timeout.ms</c>.</param>
-    /// <param name="time">For the age of transactions.</param>
     public TransactionMetrics(string clusterId, int brokerId, PartitionTable partitions, int longestTimeoutMs, TimeProvider time)
     {
         _meter = new(MeterName, version: null, [new("cluster.id", clusterId), new("node.id", brokerId)]);
@@ -51,7 +46,7 @@ internal sealed class TransactionMetrics : IDisposable
         _verificationFailures.Add(refusedPartitions);
     }
 
-    /// <summary>Called when a transaction's end has to be tried again: some markers are missing, or all are written and that is not recorded yet.</summary>
+    /// <summary>Called when completing a transaction has to be retried: some markers are missing, or all are written and that is not recorded yet.</summary>
     public void OnRetry(MarkerDuty duty, int leaderless, bool isWritten) => _retried[duty] = (leaderless, isWritten);
 
     public void OnDone(MarkerDuty duty) => _retried.TryRemove(duty, out _);

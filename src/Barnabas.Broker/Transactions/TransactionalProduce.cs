@@ -11,7 +11,7 @@ internal static class TransactionalProduce
     /// <summary>Whether the client leaves it to the broker to add partitions to its transaction.</summary>
     public static bool Adds(short version) => version >= FirstVersionThatAdds;
 
-    /// <summary>Translates a coordinator's error. Producers know a few errors only, and old ones retry only NOT_ENOUGH_REPLICAS without new metadata.</summary>
+    /// <summary>Translates a coordinator's error. Producers know only a few errors, and old ones retry only NOT_ENOUGH_REPLICAS without new metadata.</summary>
     public static ErrorCode ToClient(short version, ErrorCode error) => error switch
     {
         ErrorCode.ProducerFenced => ErrorCode.InvalidProducerEpoch,

@@ -7,8 +7,8 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Transactions;
 
 /// <summary>
-/// WriteTxnMarkers: writes the markers that another broker's coordinator has decided on. v2 adds the transaction.version, by which a late repetition is recognized.
-/// Thread-safe.
+/// WriteTxnMarkers: writes the markers that another broker's coordinator has decided on. v2 adds the transaction.version, which is used to detect a late
+/// duplicate. Thread-safe.
 /// </summary>
 internal sealed class WriteTxnMarkersHandler(MarkerWriter writer) : GroupApiHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>
 {

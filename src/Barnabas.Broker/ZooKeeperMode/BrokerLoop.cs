@@ -14,7 +14,8 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// The metadata loop of a broker in ZooKeeper mode. Each step reads what has changed, keeps the broker registered, does the controller's work if it is the
-/// controller, publishes the image, and then serves one waiting caller. <see cref="RunAsync{T}"/>, <see cref="Wake"/> and the tasks are thread-safe.
+/// controller, publishes the image, and then serves one waiting caller. During a migration, <c>quorumImage</c> returns the metadata of the KRaft quorum.
+/// <see cref="RunAsync{T}"/>, <see cref="Wake"/> and the tasks are thread-safe.
 /// </summary>
 internal sealed class BrokerLoop
 {
@@ -31,15 +32,9 @@ internal sealed class BrokerLoop
     private int _attempts;
     private object? _published;
 
-    /// <summary>Whether the quorum has registered this process. From then on the broker also has to see it if another process takes its place.</summary>
+    /// <summary>Whether the quorum has registered this process. From then on, the broker must also notice if another process takes its id.</summary>
     private bool _isKnownToQuorum;
 
-    /// <param name="options">Those of the node.</param>
-    /// <param name="identity">This broker.</param>
-    /// <param name="logs">Know whether the file system ignores case.</param>
-    /// <param name="couriers">Creates the controller's way to the brokers.</param>
-    /// <param name="quorumImage">During a migration, returns the metadata of the KRaft quorum.</param>
-    /// <param name="random">For the controller.</param>
     public BrokerLoop(BrokerOptions options, BrokerIdentity identity, LogManager logs, Func<Couriers> couriers, Func<MetadataImage>? quorumImage, Random random)
     {
         var logger = options.Logging.CreateLogger<BrokerLoop>();
@@ -61,7 +56,8 @@ internal sealed class BrokerLoop
     public ZnodeController Control { get; }
 
     /// <summary>
-    /// Whether a controller has addressed this life of the broker. Until then, ZooKeeper may still name it as the leader of partitions whose end it has lost.
+    /// Whether a controller has contacted this incarnation of the broker. Until then, ZooKeeper may still name it as the leader of partitions whose latest
+    /// records it has lost.
     /// </summary>
     public bool IsAdmitted { get; set; }
 
@@ -79,7 +75,9 @@ internal sealed class BrokerLoop
 
     public void Wake() => _steps.Wake();
 
-    /// <summary>Runs work on the loop, with everything read that was written before this call; again, if one of its writes meets a conflict.</summary>
+    /// <summary>
+    /// Runs work on the loop, after reading everything that was written before this call. The work is retried if one of its writes hits a conflict.
+    /// </summary>
     /// <exception cref="ControllerUnavailableException">ZooKeeper cannot be used, or the broker is stopping.</exception>
     public Task<T> RunAsync<T>(Func<Task<T>> work)
     {
@@ -115,7 +113,7 @@ internal sealed class BrokerLoop
         }
     }
 
-    /// <param name="closesSession">Whether the other nodes learn of it at once.</param>
+    /// <param name="closesSession">Whether to close the session, so that the other nodes notice at once.</param>
     public async Task StopAsync(bool closesSession)
     {
         _steps.Stop();
@@ -154,7 +152,7 @@ internal sealed class BrokerLoop
             await ReadAsync(syncs: caller is not null).ConfigureAwait(false);
             await Presence.StepAsync().ConfigureAwait(false);
 
-            // While a migration stands, the quorum goes on deciding even if somebody deletes its claim.
+            // During a migration, the quorum stays in control even if its claim is deleted.
             await Control.StepAsync(isCandidate: Presence.IsRegistered && !IsQuorumInCharge).ConfigureAwait(false);
             await PublishAsync().ConfigureAwait(false);
             _loaded.Complete();
@@ -183,7 +181,7 @@ internal sealed class BrokerLoop
         RequireOwnCluster();
         if (_published is null && Store.Faults is [var fault, ..])
         {
-            // Defaults in place of a topic's settings could delete records, and missing ACLs open them to everybody.
+            // Falling back to the defaults for a topic's settings could delete records, and missing ACLs would expose them to everyone.
             throw new BrokerStartException($"{fault} Correct it with zookeeper-shell.");
         }
 
@@ -219,7 +217,7 @@ internal sealed class BrokerLoop
             return IsNews(image) ? Feed.PublishAsync(image, image.Provenance.LastOffset) : Task.CompletedTask;
         }
 
-        // The quorum may have written more to ZooKeeper than this broker has fetched from it, and a partition must never go back.
+        // The quorum may have written more to ZooKeeper than this broker has fetched from it, and a partition must never revert to an older state.
         bool awaitsQuorum = IsQuorumInCharge && _published is not null;
         return !awaitsQuorum && IsNews((reader.Image, reader.Controller, reader.Topics.Deleting, IsAdmitted))
             ? Feed.PublishAsync(AsSeenHere(reader.Image), Store.Znodes.Zxid)
@@ -232,7 +230,9 @@ internal sealed class BrokerLoop
         return !state.Equals(before);
     }
 
-    /// <summary>Adds what no record says: the controller, and the incarnation that opens the <see cref="Broker.Metadata.RegistrationGate"/>.</summary>
+    /// <summary>
+    /// Adds what the records do not contain: the controller, and the incarnation that opens the <see cref="Broker.Metadata.RegistrationGate"/>.
+    /// </summary>
     private MetadataImage AsSeenHere(MetadataImage image)
     {
         var brokers = image.Cluster.Brokers;

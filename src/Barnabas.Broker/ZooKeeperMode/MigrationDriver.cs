@@ -18,8 +18,9 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// The active KRaft controller's part in a migration from ZooKeeper (KIP-866). When all brokers have registered, it takes <c>/controller</c> and copies the znodes into
-/// the metadata log. From then on it copies every committed change back, and tells the brokers that are still in ZooKeeper mode. Runs a loop of its own.
+/// The active KRaft controller's part in a migration from ZooKeeper (KIP-866). When all brokers have registered, it takes <c>/controller</c> and copies the
+/// znodes into the metadata log. From then on it copies every committed change back, and updates the brokers that are still in ZooKeeper mode. Runs a loop of
+/// its own.
 /// </summary>
 internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
 {
@@ -38,7 +39,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
     private bool _wasInCharge;
     private string? _status;
 
-    /// <summary>What ZooKeeper has; null if that has to be found out by comparing everything.</summary>
+    /// <summary>The metadata that ZooKeeper has; null if it takes a full comparison to find out.</summary>
     private MetadataImage? _written;
 
     public MigrationDriver(BrokerOptions options, NodeLinks links, BrokerIdentity identity, ControllerLoop loop)
@@ -51,7 +52,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
         _purge = new(_store.Session);
     }
 
-    /// <summary>Fails if the driver cannot go on.</summary>
+    /// <summary>Fails if the driver cannot continue.</summary>
     public Task Completion => _completion.Task;
 
     /// <summary>On the active controller, how many records of the metadata log ZooKeeper lacks; otherwise 0. Thread-safe.</summary>
@@ -125,7 +126,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
         (_couriers, _written, _claim, _wasInCharge) = (null, null, ControllerClaim.Nobody, false);
         if (claim.IsOfQuorum)
         {
-            // When a decision is answered, the image has everything that earlier controllers have committed.
+            // Once a decision completes, the image has everything that earlier controllers committed.
             await _loop.SubmitAsync(static (_, _) => ControllerResults.Reply(true)).ConfigureAwait(false);
             (_couriers, _claim) = (new(_options, _links, static () => { }), claim);
         }
@@ -176,7 +177,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
         _logger.Elected(_claim.NodeId, _store.Reader.ControllerEpoch);
     }
 
-    /// <summary>Apache Kafka's brokers read the settings of a new topic from ZooKeeper, so they are told of it only afterwards.</summary>
+    /// <summary>Apache Kafka's brokers read the settings of a new topic from ZooKeeper, so it is written there before they are notified.</summary>
     private async Task WriteBackAsync(MetadataImage image)
     {
         ZnodeReader reader = _store.Reader;
@@ -200,7 +201,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
         }
         catch (ZooKeeperException failure) when (failure is { IsConflict: false, IsDisconnection: false })
         {
-            // This lasts until somebody corrects it, and partitions need leaders in the meantime.
+            // This lasts until an operator fixes it, and partitions need leaders in the meantime.
             Brief();
             throw;
         }

@@ -9,10 +9,10 @@ using Barnabas.Raft.Quorum;
 
 namespace Barnabas.Broker.ZooKeeperMode;
 
-/// <summary>What keeps a KRaft quorum from taking over a cluster on ZooKeeper, in words for its operator. Stateless.</summary>
+/// <summary>Finds what prevents a KRaft quorum from taking over a cluster on ZooKeeper, and describes it for the operator. Stateless.</summary>
 internal static class MigrationObstacles
 {
-    /// <summary>Why going on would lose metadata; null if it would not. A controller that was in charge until a moment ago takes its claim back.</summary>
+    /// <summary>Returns why continuing would lose metadata, or null. A controller that was active until a moment ago may take its claim back.</summary>
     public static string? Find(ZnodeStore store, MetadataImage quorum, string clusterId, ControllerClaim claim, bool wasInCharge)
     {
         ZnodeReader zooKeeper = store.Reader;
@@ -39,7 +39,7 @@ internal static class MigrationObstacles
             : null;
     }
 
-    /// <summary>Who is not ready for the migration yet; null if all are.</summary>
+    /// <summary>Describes what the migration is still waiting for; null if everything is ready.</summary>
     public static string? FindAwaited(ZnodeStore store, MetadataImage quorum, QuorumDescription voters)
     {
         int[] controllers = [.. voters.Voters.Select(static voter => voter.NodeId)

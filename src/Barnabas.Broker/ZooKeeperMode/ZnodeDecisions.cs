@@ -7,13 +7,13 @@ using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Broker.ZooKeeperMode;
 
-/// <summary>The way of a request to the <see cref="Controlling.ZnodeController"/>. Thread-safe.</summary>
-/// <param name="loop">Runs it.</param>
-/// <param name="applied">What this broker has applied.</param>
+/// <summary>Passes requests to the <see cref="Controlling.ZnodeController"/>. Thread-safe.</summary>
+/// <param name="loop">The loop that runs the controller.</param>
+/// <param name="applied">The metadata that this broker has applied.</param>
 /// <param name="needsControl">Whether only the elected controller may answer, even if nothing changes.</param>
 internal sealed class ZnodeDecisions(BrokerLoop loop, MetadataWaitList applied, bool needsControl) : IDecisionLoop
 {
-    /// <summary>The change is stored by then, so a controller or a replica that is away delays the reply but does not fail it.</summary>
+    /// <summary>The change is stored by then, so a controller or a replica that is down delays the response but does not fail it.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     public MetadataImage Image => loop.Feed.Image;
@@ -25,7 +25,7 @@ internal sealed class ZnodeDecisions(BrokerLoop loop, MetadataWaitList applied, 
         return result.Reply;
     }
 
-    /// <summary>A client expects to use a new partition at once, and the name of a deleted topic.</summary>
+    /// <summary>A client expects to use a new partition at once, and to reuse the name of a deleted topic.</summary>
     private bool IsCarriedOut(MetadataImage image, IMetadataRecord record) => record switch
     {
         PartitionRecord created => image.Topics.Partition(created.TopicId, created.PartitionId)?.PartitionEpoch != TopicZnodes.NoEpoch,

@@ -12,8 +12,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Offers the metadata as read-only znodes (<c>barnabas.zookeeper.listener</c>), for tools that still look there. Its clients do not log in, so it has brokers, topics
-/// and their settings, and nothing about users. Runs on the metadata loop.
+/// Offers the metadata as read-only znodes (<c>barnabas.zookeeper.listener</c>), for tools that still look there. Its clients do not log in, so it exposes
+/// brokers, topics and their settings, and nothing about users. Runs on the metadata loop.
 /// </summary>
 internal sealed class ZnodeEndpoint(BrokerOptions options, ListenerEndpoint address, BrokerIdentity identity) : NodePart, IMetadataPublisher
 {
@@ -48,7 +48,7 @@ internal sealed class ZnodeEndpoint(BrokerOptions options, ListenerEndpoint addr
 
     public override ValueTask DisposeAsync() => _endpoint.DisposeAsync();
 
-    /// <summary>Tools look the controller up among the brokers, and any broker passes their requests on.</summary>
+    /// <summary>Tools look the controller up among the brokers, and any broker forwards their requests.</summary>
     private static int ControllerOf(MetadataImage image) => image.Cluster.ControllingBroker ?? image.Cluster.Brokers.Values.FirstOrDefault(static broker => !broker.Fenced)?.Id ?? -1;
 
     private IEnumerable<ZnodeChange> ClusterChanges(MetadataImage image)

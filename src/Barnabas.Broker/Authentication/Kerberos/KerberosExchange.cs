@@ -8,11 +8,10 @@ using Barnabas.Threading;
 
 namespace Barnabas.Broker.Authentication.Kerberos;
 
-/// <summary>The broker's side of a GSSAPI login (RFC 4752): it accepts the client's ticket, then both agree on having no security layer. Used once.</summary>
-/// <param name="ownPrincipal">The listener's principal, for whose service the ticket has to be.</param>
-/// <param name="names">Maps Kerberos principals to users.</param>
-/// <param name="threads">The broker's threads.</param>
-/// <param name="pool">Runs the steps, which read the keytab and write the replay cache.</param>
+/// <summary>
+/// The broker's side of a GSSAPI login (RFC 4752): it accepts the client's ticket, then both agree to use no security layer. The ticket must be for the service
+/// of <c>ownPrincipal</c>. The steps run on <c>pool</c>, because they read the keytab and write the replay cache. Used once.
+/// </summary>
 internal sealed class KerberosExchange(string ownPrincipal, KerberosNames names, Threads threads, Action<Action> pool) : ILoginExchange, IDisposable
 {
     private const string Package = "Kerberos";
@@ -53,7 +52,7 @@ internal sealed class KerberosExchange(string ownPrincipal, KerberosNames names,
         }
 
         byte[]? reply = context.GetOutgoingBlob(message, out NegotiateAuthenticationStatusCode status);
-        // Kerberos needs one message. Whatever needs more is an error token, or another mechanism such as NTLM.
+        // Kerberos needs one message. Anything that needs more is an error token, or another mechanism such as NTLM.
         if (status != NegotiateAuthenticationStatusCode.Completed)
         {
             return RefuseTicket(status.ToString());

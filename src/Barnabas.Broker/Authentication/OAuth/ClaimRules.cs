@@ -35,7 +35,7 @@ internal sealed record ClaimRules(string SubjectClaim, TimeSpan Skew, string Ske
             return OutOfTime($"is valid from {start:u}", now);
         }
 
-        // A token that only the skew lets in gets the rest of the skew, because a session without any time would be useless.
+        // A token that is valid only thanks to the allowed skew gets the rest of the skew as its lifetime, because a session of zero length would be useless.
         return new LoginStep.Accepted([], KafkaPrincipal.User(TrimsSubject ? JavaText.Trim(subject) : subject), end > now ? end : end + Skew);
     }
 

@@ -4,7 +4,7 @@ using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Authentication.OAuth;
 
-/// <summary>The broker's side of an OAUTHBEARER login (RFC 7628). Extensions are ignored, as by Kafka's own validators. Used once.</summary>
+/// <summary>The broker's side of an OAUTHBEARER login (RFC 7628). Extensions are ignored, as Kafka's own validators do. Used once.</summary>
 /// <param name="validate">Accepts or refuses a token.</param>
 internal sealed class OAuthExchange(Func<string, ValueTask<LoginStep>> validate) : ILoginExchange
 {

@@ -14,7 +14,7 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
 
     private const string SkewKey = "sasl.oauthbearer.clock.skew.seconds";
 
-    /// <summary>Only public-key signatures: with any other kind, whoever can read the key set could sign.</summary>
+    /// <summary>Only public-key signatures: with any other kind, anyone who can read the key set could sign.</summary>
     private static readonly string[] Algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512"];
 
     /// <summary><c>sasl.server.max.receive.size</c> limits a token's size.</summary>

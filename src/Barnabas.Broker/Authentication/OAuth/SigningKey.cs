@@ -25,7 +25,7 @@ internal sealed class SigningKey
 
     public string? Id => _description.Kid;
 
-    /// <summary>The key from its numbers and from its certificate, as far as it has them.</summary>
+    /// <summary>The key as built from its parameters and from its certificate, whichever of the two it has.</summary>
     public SecurityKey[] Forms { get; }
 
     private string? Fault { get; }

@@ -9,7 +9,7 @@ using Microsoft.IdentityModel.Tokens;
 namespace Barnabas.Broker.Authentication.OAuth;
 
 /// <summary>
-/// The public keys of an identity provider (JWKS). They are fetched at the start, and again when a login finds them old or names an unknown key. While the
+/// The public keys of an identity provider (JWKS). They are fetched at the start, and again when a login finds them stale or names an unknown key. While the
 /// provider is down, the last keys stay in use. Thread-safe.
 /// </summary>
 internal sealed class SigningKeys

@@ -22,7 +22,7 @@ internal static class TokenForm
         : !claims.HasOnlyStrings("aud") ? "the token's aud claim is neither a string nor a list of strings"
         : null;
 
-    /// <summary>A part of a token, for a message. Strangers choose it, so it must neither forge lines of the log nor fill it.</summary>
+    /// <summary>Quotes part of a token in a message. The text is untrusted, so it must not be able to forge log lines or flood the log.</summary>
     public static string Quote(string? text) =>
         $"'{string.Concat((text ?? "").Take(LongestQuote).Select(static letter => letter is >= ' ' and <= '~' ? letter : '?'))}'";
 

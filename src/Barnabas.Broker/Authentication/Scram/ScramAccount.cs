@@ -9,6 +9,6 @@ namespace Barnabas.Broker.Authentication.Scram;
 /// <param name="Keys">The keys of each password that is accepted.</param>
 internal sealed record ScramAccount(KafkaPrincipal? Principal, ReadOnlyMemory<byte> Salt, int Iterations, params (ReadOnlyMemory<byte> Stored, ReadOnlyMemory<byte> Server)[] Keys)
 {
-    /// <summary>The end of a delegation token.</summary>
+    /// <summary>When a delegation token expires.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 }

@@ -11,7 +11,7 @@ namespace Barnabas.Broker.Authentication.Scram;
 /// <summary>Finds the users and delegation tokens of one SCRAM mechanism in the metadata. Thread-safe.</summary>
 internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, TimeProvider time)
 {
-    /// <summary>Salts that are made up here look like those of Kafka's tools.</summary>
+    /// <summary>Salts that are generated here look like those of Kafka's tools.</summary>
     private const string SaltAlphabet = "0123456789abcdefghijklmnopqrstuvwxyz";
     private const int SaltLength = 25;
 
@@ -32,7 +32,7 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     /// </summary>
     public (string User, string Password)? Own { private get; init; }
 
-    /// <summary>How an unknown user gets in, for the log.</summary>
+    /// <summary>Advice for the log on how to add an unknown user.</summary>
     public string Advice => Own is var (user, _)
         ? $"controllers must all log in as one user ({user} here), because others are unknown until a leader is elected"
         : "kafka-configs.sh --entity-type users adds one";
@@ -48,7 +48,7 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
 
     public ScramAccount OfToken(string id)
     {
-        // A token must not share its salt with a user of the same name: comparing the two would tell whether that user exists.
+        // A token must not share its salt with a user of the same name: comparing the two would reveal whether that user exists.
         ScramAccount decoy = Decoy(id, "token");
         if (Tokens is not { IsEnabled: true }
             || !image().DelegationTokens.Tokens.TryGetValue(id, out DelegationTokenRecord? token)
@@ -66,7 +66,7 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
         });
     }
 
-    /// <summary>An unknown name gets a challenge like any other, always with the same salt, so that the login does not end sooner for it.</summary>
+    /// <summary>An unknown name gets a challenge like any other, always with the same salt, so that the login does not fail any sooner.</summary>
     private ScramAccount Decoy(string name, string kind = "user")
     {
         byte[] salt = [.. hash.Sign(_saltKey.Value, $"{kind} {name}").Take(SaltLength).Select(static value => (byte)SaltAlphabet[value % SaltAlphabet.Length])];

@@ -10,13 +10,13 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.ZooKeeperMode.Controlling;
 
 /// <summary>
-/// Brings one life of a broker up to date with the controller. It keeps only what the broker has acknowledged and the latest briefing, so a slow broker costs no
-/// memory. Thread-safe.
+/// Keeps one incarnation of a broker up to date with the controller. It stores only the last acknowledged state and the latest one, so a slow broker does not
+/// use up memory. Thread-safe.
 /// </summary>
 internal sealed class Courier(
     BrokerRegistration broker, Func<BrokerRegistration, IRequest, CancellationToken, Task<IResponse>> send, Action delivered, BrokerOptions options, ILogger logger) : IDisposable
 {
-    /// <summary>A broker that is starting or stopping is worth no warning.</summary>
+    /// <summary>Failed attempts that are not logged, because the broker may just be starting or stopping.</summary>
     private const int SilentAttempts = 20;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
@@ -32,7 +32,7 @@ internal sealed class Courier(
 
     public BrokerRegistration Broker => broker;
 
-    /// <summary>What the broker has acknowledged.</summary>
+    /// <summary>The state that the broker has acknowledged.</summary>
     public MetadataUpdate? Told => _told;
 
     /// <summary>The replicas that the broker cannot serve, because their disk has failed.</summary>
@@ -138,7 +138,7 @@ internal sealed class Courier(
 
     private ErrorCode NoteLost(LeaderAndIsrResponse response)
     {
-        // A replica is back if it was moved away, and then to a good disk of this broker.
+        // A replica recovers if it is moved away and then back to a healthy disk of this broker.
         _lost = _lost.Except(Answered(ErrorCode.None)).Union(Answered(ErrorCode.KafkaStorageError));
         return response.ErrorCode;
 

@@ -10,7 +10,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.ZooKeeperMode.Controlling;
 
-/// <summary>A controller's <see cref="Courier"/> to each broker in ZooKeeper mode. Owned by the controller's loop, for one term.</summary>
+/// <summary>
+/// A controller's <see cref="Courier"/> for each broker in ZooKeeper mode. Owned by the controller's loop, for one term. <c>delivered</c> is called on any
+/// thread when a broker has responded.
+/// </summary>
 internal sealed class Couriers : IAsyncDisposable
 {
     private readonly BrokerOptions _options;
@@ -19,19 +22,16 @@ internal sealed class Couriers : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly SortedDictionary<int, Courier> _couriers = [];
 
-    /// <param name="options">Those of the node.</param>
-    /// <param name="nodes">Lead to the brokers.</param>
-    /// <param name="delivered">Called on any thread when a broker has answered.</param>
     public Couriers(BrokerOptions options, NodeLinks nodes, Action delivered)
     {
         (_options, _delivered, _logger) = (options, delivered, options.Logging.CreateLogger<Couriers>());
         _links = nodes.ToBrokers($"controller-{options.Configuration.NodeId}", _logger);
     }
 
-    /// <summary>Answers for the broker of this node, which may be unable to reach its own advertised address.</summary>
+    /// <summary>Handles the requests for this node's own broker, which may be unable to reach its advertised address.</summary>
     public ControlReceiver? Local { get; init; }
 
-    /// <summary>Has these brokers brought up to date, and no others any more. Never waits.</summary>
+    /// <summary>Starts updating these brokers, and stops updating all others. Never waits.</summary>
     public void Brief(MetadataUpdate briefing, IEnumerable<BrokerRegistration> brokers)
     {
         var wanted = brokers.ToDictionary(static broker => broker.Id);
@@ -52,10 +52,10 @@ internal sealed class Couriers : IAsyncDisposable
         }
     }
 
-    /// <summary>Tells a broker of all its replicas once more, with the next briefing.</summary>
+    /// <summary>Resends all of a broker's replicas with the next update.</summary>
     public void Repeat(int brokerId) => _couriers.GetValueOrDefault(brokerId)?.Repeat();
 
-    /// <summary>Whether every living broker has forgotten a topic, and no replica of it is on a dead one.</summary>
+    /// <summary>Whether every live broker has deleted a topic, and none of its replicas is on a dead broker.</summary>
     public bool HaveDeleted(TopicImage topic) =>
         _couriers.Values.All(courier => courier.Told?.IsDeleting(topic) == true) && topic.Partitions.All(partition => partition.Replicas.All(_couriers.ContainsKey));
 

@@ -12,7 +12,7 @@ internal sealed class NotificationPurge(ZooKeeperSession session)
     private List<string> _listed = [];
     private long _dueMs;
 
-    /// <summary>Deletes what was there one interval ago. Whatever fails is listed again.</summary>
+    /// <summary>Deletes the notifications that already existed one interval ago. Those that cannot be deleted are listed again next time.</summary>
     public async Task RunWhenDueAsync(long nowMs)
     {
         if (nowMs < _dueMs)

@@ -8,18 +8,24 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.ZooKeeperMode.Controlling;
 
-/// <summary>Serves what tools and other brokers ask of the controller by creating a znode, and deletes the znode when that is done. Owned by a <see cref="ZnodeTerm"/>.</summary>
+/// <summary>
+/// Serves the requests that tools and other brokers make by creating a znode, and deletes the znode when the controller is done. Owned by a
+/// <see cref="ZnodeTerm"/>.
+/// </summary>
 internal sealed class ToolRequests(ZnodeController control, ZnodeStore store, int election, ILogger logger)
 {
     private const long RetryMs = 10_000;
 
-    /// <summary>The requests that have failed, and when to try each again.</summary>
+    /// <summary>The failed requests, and when to retry each.</summary>
     private readonly Dictionary<string, long> _postponed = new(StringComparer.Ordinal);
 
-    /// <summary>The content of <c>/admin/reassign_partitions</c> that has been started.</summary>
+    /// <summary>The content of <c>/admin/reassign_partitions</c> whose reassignments have been started.</summary>
     private (KnownZnode Node, AlterPartitionReassignmentsRequest Request)? _moving;
 
-    /// <summary>Serves the first request that can be served, and returns whether there was one. Each write may bring news that the partitions have to follow first.</summary>
+    /// <summary>
+    /// Serves the first request that can be served, and returns whether there was one. Only one, because reading a write back may reveal changes that must be
+    /// applied to the partitions first.
+    /// </summary>
     public async Task<bool> ServeAsync(Couriers couriers, long nowMs)
     {
         if (Pending(couriers).FirstOrDefault(request => _postponed.GetValueOrDefault(request.Path) <= nowMs) is not ({ } path, var serve))
@@ -110,7 +116,7 @@ internal sealed class ToolRequests(ZnodeController control, ZnodeStore store, in
     private Task GiveIdAsync(TopicImage topic) =>
         store.WriteAsync(election, [new(KafkaPaths.Topic(topic.Name), TopicZnodes.WriteAssignment(topic.Id == Guid.Empty ? topic with { Id = control.NewTopicId() } : topic))]);
 
-    /// <summary>A broker says only that a disk has failed. Its reply to a LeaderAndIsr of all its replicas says which of them are affected.</summary>
+    /// <summary>A broker reports only that a disk has failed. Its response to a full LeaderAndIsr request shows which replicas are affected.</summary>
     private Task AskForLostReplicasAsync(string path, Couriers couriers)
     {
         couriers.Repeat(Read(path, ClusterZnodes.ReadDirectoryFailure, -1));

@@ -14,8 +14,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.ZooKeeperMode.Controlling;
 
 /// <summary>
-/// Lets the <see cref="Controller"/> of KRaft decide, and stores its records as znodes. As in Apache Kafka, every broker may write topics, settings and ACLs, but only
-/// the one that holds <c>/controller</c> may change a partition. Owned by the <see cref="BrokerLoop"/>.
+/// Runs KRaft's <see cref="Controller"/>, and stores its records as znodes. As in Apache Kafka, every broker may write topics, settings and ACLs, but only the
+/// one that holds <c>/controller</c> may change a partition. Owned by the <see cref="BrokerLoop"/>.
 /// </summary>
 internal sealed class ZnodeController
 {
@@ -40,12 +40,12 @@ internal sealed class ZnodeController
             random);
     }
 
-    /// <summary>While this broker is the controller.</summary>
+    /// <summary>Null unless this broker is the controller.</summary>
     public ZnodeTerm? Term { get; private set; }
 
     private ControllerContext Context => new(_time.GetUtcNow().ToUnixTimeMilliseconds(), 0) { MonotonicMs = _time.MonotonicMs };
 
-    /// <summary>Stands for election if there is no controller, and does what the controller has to.</summary>
+    /// <summary>Runs for election if there is no controller, and does the controller's pending work.</summary>
     public async Task StepAsync(bool isCandidate)
     {
         if (isCandidate && _store.Znodes[KafkaPaths.Controller] is null)
@@ -53,7 +53,7 @@ internal sealed class ZnodeController
             await _store.ClaimAsync(new(_brokerId), Context.NowMs).ConfigureAwait(false);
         }
 
-        // The reply to a claim may be lost, so only the znode tells who has won.
+        // The reply to a claim may be lost, so only the znode shows who has won.
         int? election = _store.Znodes[KafkaPaths.Controller]?.Owner == _store.Session.Id ? _store.Election : null;
         if (Term?.Election != election)
         {
@@ -76,8 +76,8 @@ internal sealed class ZnodeController
         }
     }
 
-    /// <summary>Decides on the present image, and stores the records.</summary>
-    /// <exception cref="ControllerUnavailableException">The decision is not this broker's to make.</exception>
+    /// <summary>Decides on the current image, and stores the records.</summary>
+    /// <exception cref="ControllerUnavailableException">Only the controller may make this decision, and this broker is not the controller.</exception>
     public async Task<ControllerResult<TReply>> DecideAsync<TReply>(Func<Controller, ControllerContext, ControllerResult<TReply>> decide, bool needsControl = true)
     {
         // A term that has just been superseded finds that out when ZooKeeper refuses its write.

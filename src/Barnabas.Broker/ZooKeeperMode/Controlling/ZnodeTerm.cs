@@ -10,12 +10,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.ZooKeeperMode.Controlling;
 
-/// <summary>One term of this broker as the controller: keeps partitions led, serves what tools ask for by znodes, and tells the brokers. Owned by the <see cref="BrokerLoop"/>.</summary>
-/// <param name="control">Decides and writes.</param>
-/// <param name="store">The metadata.</param>
-/// <param name="election">The one that this broker has won.</param>
-/// <param name="couriers">Lead to the brokers; disposed with the term.</param>
-/// <param name="logger">For requests that cannot be served.</param>
+/// <summary>
+/// One term of this broker as the controller: elects partition leaders, serves the requests that tools make through znodes, and updates the brokers. Owned by
+/// the <see cref="BrokerLoop"/>.
+/// </summary>
 internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int election, Couriers couriers, ILogger logger) : IAsyncDisposable
 {
     private readonly ControllerClaim _claim = store.Reader.Controller;
@@ -26,7 +24,7 @@ internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int e
     /// <summary>The epochs of the brokers that have announced their shutdown.</summary>
     private readonly Dictionary<int, long> _leaving = [];
 
-    /// <summary>The image whose partitions were last brought in line with its brokers.</summary>
+    /// <summary>The last image whose partitions were reconciled with its brokers.</summary>
     private MetadataImage? _repaired;
 
     public int Election => election;
@@ -75,7 +73,10 @@ internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int e
 
     public ValueTask DisposeAsync() => couriers.DisposeAsync();
 
-    /// <summary>Reading a write back may bring news, so this goes on until nothing is left. A broker must not hear of partitions as they were before its restart.</summary>
+    /// <summary>
+    /// Reading a write back may reveal more changes, so this repeats until there are none. A broker must not be sent the partition states from before its
+    /// restart.
+    /// </summary>
     private async Task SettleAsync()
     {
         ControllerResult<MetadataImage> repair;

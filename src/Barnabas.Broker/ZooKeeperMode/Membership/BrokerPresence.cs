@@ -40,7 +40,7 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, BrokerOptio
     /// <summary>Thread-safe.</summary>
     public void ReportLostDirectory() => Interlocked.Increment(ref _lostDirectories);
 
-    /// <summary>Two processes must never both act on what the metadata says about one broker.</summary>
+    /// <summary>Two processes must never act as the same broker.</summary>
     public void RequireOwnId()
     {
         if (Epoch >= 0 && store.Znodes[_path] is { } node && !_ownSessions.Contains(node.Owner))
@@ -89,8 +89,8 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, BrokerOptio
     }
 
     /// <summary>
-    /// A broker that has crashed may have lost records, so it has to leave its ISRs before it is back. A newly elected controller of Apache Kafka would not notice
-    /// that it was ever gone.
+    /// A broker that has crashed may have lost records, so it has to leave its ISRs before it registers again. A newly elected controller of Apache Kafka would
+    /// not notice that it was ever gone.
     /// </summary>
     private bool AwaitsFailover()
     {

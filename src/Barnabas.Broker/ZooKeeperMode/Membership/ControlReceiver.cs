@@ -7,8 +7,8 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.ZooKeeperMode.Membership;
 
 /// <summary>
-/// Answers LeaderAndIsr, UpdateMetadata and StopReplica. A controller writes to ZooKeeper before it sends them, so the broker takes its roles from there, and replies
-/// when it has. Thread-safe.
+/// Handles LeaderAndIsr, UpdateMetadata and StopReplica. A controller writes to ZooKeeper before it sends them, so the broker takes its roles from there, and
+/// responds when it has done so. Thread-safe.
 /// </summary>
 internal sealed class ControlReceiver(int brokerId, BrokerLoop loop, LogManager logs, RetainedLogs retained, WithdrawnReplicas withdrawn)
 {
@@ -68,7 +68,7 @@ internal sealed class ControlReceiver(int brokerId, BrokerLoop loop, LogManager 
             return ErrorCode.StaleControllerEpoch;
         }
 
-        // A KRaft controller names the epoch that it has given the broker itself, and admits the broker through its log.
+        // A KRaft controller sends the broker epoch that it assigned itself, and admits the broker through its log.
         if (!isOfQuorum && brokerEpoch >= 0 && brokerEpoch < loop.Presence.Epoch)
         {
             return ErrorCode.StaleBrokerEpoch;

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.ZooKeeperMode.Membership;
 
 /// <summary>
-/// What a broker in ZooKeeper mode does before it opens a log: it founds the cluster or learns its id, gets an id of its own if it has none, and notes both in its
+/// Prepares a broker in ZooKeeper mode before it opens any log: creates or reads the cluster id, generates a broker id if there is none, and writes both to the
 /// log directories. Used once.
 /// </summary>
 internal sealed class Enrollment(BrokerOptions options)
@@ -21,7 +21,7 @@ internal sealed class Enrollment(BrokerOptions options)
     private readonly BrokerConfiguration _configuration = options.Configuration;
     private readonly Random _random = new(~options.Seed);
 
-    /// <exception cref="BrokerStartException">ZooKeeper cannot be reached, or does not go with the log directories.</exception>
+    /// <exception cref="BrokerStartException">ZooKeeper cannot be reached, or does not match the log directories.</exception>
     public async Task<PreparedNode> RunAsync(CancellationToken cancellation)
     {
         try
@@ -42,7 +42,7 @@ internal sealed class Enrollment(BrokerOptions options)
         }
     }
 
-    /// <summary>Looks first, because creating needs a right on the parent even if the znode exists.</summary>
+    /// <summary>Checks first, because creating a znode needs permission on its parent even if the znode already exists.</summary>
     private static async Task<Reply> EnsureAsync(ZooKeeperSession session, string path, byte[]? data = null)
     {
         Reply found = await session.RequireAsync(Operation.GetData(path), KeeperError.NoNode).ConfigureAwait(false);

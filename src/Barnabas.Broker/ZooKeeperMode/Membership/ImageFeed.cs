@@ -6,7 +6,10 @@ using Barnabas.Threading;
 
 namespace Barnabas.Broker.ZooKeeperMode.Membership;
 
-/// <summary>Tells the parts of a broker what has changed from one image to the next, on a thread that may wait for a disk. One call at a time; <see cref="Image"/> is thread-safe.</summary>
+/// <summary>
+/// Publishes the changes from one image to the next to the parts of a broker, on a thread that may wait for a disk. Subscribers see a position that rises with
+/// each image, even when its source changes from a zxid to an offset. One call at a time; <see cref="Image"/> is thread-safe.
+/// </summary>
 internal sealed class ImageFeed(Threads threads, TimeProvider time)
 {
     private readonly DiskThreads _thread = new(threads, "metadata", static () => 1);
@@ -17,8 +20,6 @@ internal sealed class ImageFeed(Threads threads, TimeProvider time)
 
     public void Subscribe(IMetadataPublisher publisher) => _publishers.Add(publisher);
 
-    /// <param name="image">The metadata.</param>
-    /// <param name="position">Its zxid or offset. Subscribers see a number that rises with each image, also when the source changes.</param>
     public Task PublishAsync(MetadataImage image, long position) => RunAsync(() => Publish(ImageDifference.Between(
         _image, image with { Provenance = new(Math.Max(position, _image.Provenance.LastOffset + 1), 0, time.GetUtcNow().ToUnixTimeMilliseconds()) })));
 

@@ -4,12 +4,12 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.ZooKeeperMode.Store;
 
 /// <summary>
-/// Repeats a step whenever something may have changed, and once a second. A step looks at the present state and does what is missing, so one that ZooKeeper
+/// Repeats a step whenever something may have changed, and once a second. A step looks at the current state and does what is missing, so one that ZooKeeper
 /// interrupts is simply repeated. Thread-safe.
 /// </summary>
 internal sealed class StepLoop(Threads threads, TimeProvider time, ILogger logger)
 {
-    /// <summary>Conflicts are ordinary, unless they keep coming.</summary>
+    /// <summary>Conflicts are normal, unless they keep happening.</summary>
     private const int QuickRetries = 5;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
@@ -29,7 +29,7 @@ internal sealed class StepLoop(Threads threads, TimeProvider time, ILogger logge
         }
     }
 
-    /// <summary>Ends the loop after its present step.</summary>
+    /// <summary>Stops the loop after its current step.</summary>
     public void Stop()
     {
         _isStopped = true;

@@ -4,8 +4,8 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.Broker.ZooKeeperMode.Store;
 
 /// <summary>
-/// Keeps a copy of the znodes that concern Kafka, by watching each and reading it again when it has changed. ZooKeeper announces a change before it shows anything
-/// newer, so when nothing is left to read, the copy is the tree as it was at one moment. Owned by one loop; <see cref="Invalidate"/> is thread-safe.
+/// Keeps a copy of the znodes that concern Kafka, by watching each and reading it again when it has changed. ZooKeeper sends a watch event before it returns
+/// any newer data, so when nothing is left to read, the copy is a consistent snapshot of the tree. Owned by one loop; <see cref="Invalidate"/> is thread-safe.
 /// </summary>
 internal sealed class ZnodeMirror
 {
@@ -17,7 +17,7 @@ internal sealed class ZnodeMirror
 
     public KnownZnodes Znodes { get; } = new();
 
-    /// <summary>What ZooKeeper's ACLs do not let this node read.</summary>
+    /// <summary>The znodes that ZooKeeper's ACLs do not let this node read.</summary>
     public IEnumerable<string> Refusals => _refusals.Values;
 
     public void Invalidate(params IEnumerable<string> paths)
@@ -28,7 +28,7 @@ internal sealed class ZnodeMirror
         }
     }
 
-    /// <exception cref="ZooKeeperException">The copy is incomplete. The next call goes on with it.</exception>
+    /// <exception cref="ZooKeeperException">The copy is incomplete. The next call continues it.</exception>
     public async Task RefreshAsync(ZooKeeperSession session, bool syncs)
     {
         if (session.Open())
@@ -99,7 +99,7 @@ internal sealed class ZnodeMirror
     {
         string path = read.Path;
 
-        // If the parent is new too, its list of children brings this znode up again.
+        // If the parent is new too, its list of children will lead to this znode again.
         if (!reply.IsOk || (KafkaPaths.ParentOf(path) is { } parent && Znodes[parent] is null))
         {
             Znodes.Remove(path);
@@ -111,7 +111,7 @@ internal sealed class ZnodeMirror
             Znodes.Set(path, new(reply.Data ?? [], reply.Stat.Version, reply.Stat.Czxid, reply.Stat.Mzxid, reply.Stat.EphemeralOwner));
         }
 
-        // A child that has gone says so by its own watch.
+        // A deleted child is reported by its own watch.
         Invalidate(reply.Children.Except(Znodes.Children(path)).Select(name => KafkaPaths.Join(path, name)));
     }
 }

@@ -9,7 +9,7 @@ internal sealed class ZnodeOperations(KnownZnodes known, ZooKeeperSession sessio
     /// <summary>ZooKeeper drops the connection for a request of 1 MiB (<c>jute.maxbuffer</c>).</summary>
     private const int MaxZnodeBytes = 1_000_000, TransactionBytes = 500_000;
 
-    /// <summary>For its header, its ACLs and the chroot.</summary>
+    /// <summary>An allowance for the header, the ACLs and the chroot.</summary>
     private const int BytesPerOperation = 200;
 
     /// <summary>The versions after the operations so far; null for a deleted znode.</summary>
@@ -17,7 +17,7 @@ internal sealed class ZnodeOperations(KnownZnodes known, ZooKeeperSession sessio
     private readonly List<List<Operation>> _transactions = [];
     private int _bytes;
 
-    /// <summary>Returns as few transactions as fit. A change and its notification are in the same one.</summary>
+    /// <summary>Packs the operations into as few transactions as possible. A change and its notification are in the same one.</summary>
     /// <exception cref="ZooKeeperException">A znode would be too large.</exception>
     public List<List<Operation>> Plan(IEnumerable<ZnodeChange> changes)
     {

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.ZooKeeperMode.Store;
 
 /// <summary>
-/// A cluster's metadata in ZooKeeper. Even this node's own changes reach the image only by being read back, so the two cannot drift apart. Owned by one loop. Every
-/// call may throw a <see cref="ZooKeeperException"/>.
+/// A cluster's metadata in ZooKeeper. Even this node's own changes reach the image only by being read back, so the two cannot drift apart. Owned by one loop;
+/// <c>changed</c> is called on any thread when there is something to read. Every call may throw a <see cref="ZooKeeperException"/>.
 /// </summary>
 internal sealed class ZnodeStore
 {
@@ -18,8 +18,6 @@ internal sealed class ZnodeStore
     private readonly ILogger _logger;
     private string[] _faults = [];
 
-    /// <param name="options">Those of the node.</param>
-    /// <param name="changed">Called on any thread when there is something to read.</param>
     public ZnodeStore(BrokerOptions options, Action changed)
     {
         _logger = options.Logging.CreateLogger<ZnodeStore>();
@@ -42,10 +40,10 @@ internal sealed class ZnodeStore
 
     public KnownZnodes Znodes => _mirror.Znodes;
 
-    /// <summary>What the znodes mean, as of the last complete refresh.</summary>
+    /// <summary>The parsed znodes, as of the last complete refresh.</summary>
     public ZnodeReader Reader { get; }
 
-    /// <summary>What cannot be read at present, and why.</summary>
+    /// <summary>The znodes that currently cannot be read, and why.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
     /// <summary>The version of <c>/controller_epoch</c>, which changes with each election; null before the first.</summary>
@@ -55,7 +53,7 @@ internal sealed class ZnodeStore
     public bool HasElectedSinceMigration => !Reader.Controller.IsOfQuorum && Znodes[KafkaPaths.ControllerEpoch]?.Modified > Znodes[KafkaPaths.Migration]?.Modified;
 
     /// <summary>Reads the changes that ZooKeeper has announced.</summary>
-    /// <param name="syncs">Whether to include everything that was written before this call, through whichever server.</param>
+    /// <param name="syncs">Whether to include everything that was written before this call, through any server.</param>
     public async Task RefreshAsync(bool syncs = false)
     {
         await _mirror.RefreshAsync(Session, syncs).ConfigureAwait(false);
@@ -82,7 +80,7 @@ internal sealed class ZnodeStore
         }
     }
 
-    /// <summary>Carries out one transaction, and reads it back.</summary>
+    /// <summary>Executes one transaction, and reads it back.</summary>
     public async Task TransactAsync(params IReadOnlyList<Operation> operations)
     {
         await SendAsync(operations).ConfigureAwait(false);

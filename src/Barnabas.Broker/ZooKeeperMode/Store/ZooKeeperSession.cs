@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.ZooKeeperMode.Store;
 
-/// <summary>A node's session with ZooKeeper, and a new one when that has expired. Owned by one loop, but any thread may end it.</summary>
+/// <summary>A node's ZooKeeper session, which is replaced when it expires. Owned by one loop, but any thread may close it.</summary>
 internal sealed class ZooKeeperSession : IAsyncDisposable
 {
     private readonly ZooKeeperClientOptions _options;
@@ -18,9 +18,6 @@ internal sealed class ZooKeeperSession : IAsyncDisposable
     private ZooKeeperClient? _client;
     private bool _isOver;
 
-    /// <param name="options">Those of the node.</param>
-    /// <param name="connect">The servers and the root.</param>
-    /// <param name="onEvent">See <see cref="ZooKeeperClientOptions.OnEvent"/>.</param>
     /// <exception cref="BrokerStartException">The settings cannot be used.</exception>
     public ZooKeeperSession(BrokerOptions options, ConnectString connect, Action<WatchedEvent>? onEvent = null)
     {
@@ -45,7 +42,7 @@ internal sealed class ZooKeeperSession : IAsyncDisposable
     /// <summary>0 until the first connection.</summary>
     public long Id => _client?.Session.Id ?? 0;
 
-    /// <summary>What the server has granted.</summary>
+    /// <summary>The session timeout that the server has granted.</summary>
     public TimeSpan Timeout => TimeSpan.FromMilliseconds(_client?.Session.TimeoutMs ?? 0);
 
     /// <exception cref="BrokerStartException"><c>zookeeper.connect</c> is malformed.</exception>
@@ -81,7 +78,7 @@ internal sealed class ZooKeeperSession : IAsyncDisposable
         }
     }
 
-    /// <summary>The creation of a znode with the ACLs that Kafka gives it.</summary>
+    /// <summary>Returns the operation that creates a znode with the ACLs that Kafka gives it.</summary>
     public Operation Create(string path, byte[]? data = null, CreateMode mode = CreateMode.Persistent) => Operation.Create(
         path, data, mode, !_setsAcls || path == "/consumers" ? Acl.Open : KafkaPaths.IsSecret(path) ? Acl.CreatorOnly : [.. Acl.CreatorOnly, .. Acl.WorldReadable]);
 
