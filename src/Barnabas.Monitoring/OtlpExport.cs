@@ -42,12 +42,12 @@ internal sealed partial class OtlpExport : IAsyncDisposable
     {
         _timer.Dispose();
         await _pushing.ConfigureAwait(false);
-        await Task.WhenAll(_providers.Select(static provider => Aside(() => provider.Shutdown(TimeoutMs)))).ConfigureAwait(false);
+        await Task.WhenAll(_providers.Select(static provider => OnOwnThread(() => provider.Shutdown(TimeoutMs)))).ConfigureAwait(false);
         Array.ForEach(_providers, static provider => provider.Dispose());
     }
 
     /// <summary>The library blocks while it sends, which must not take a thread from the broker.</summary>
-    private static Task<bool> Aside(Func<bool> send) => Task.Factory.StartNew(send, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    private static Task<bool> OnOwnThread(Func<bool> send) => Task.Factory.StartNew(send, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private MeterProvider Provider(MetricReaderTemporalityPreference temporality, Func<Instrument, bool> wanted)
     {
@@ -75,7 +75,7 @@ internal sealed partial class OtlpExport : IAsyncDisposable
             try
             {
                 await Node.Instruments.RefreshAsync().ConfigureAwait(false);
-                bool works = await Aside(() => _providers.All(static provider => provider.ForceFlush())).ConfigureAwait(false);
+                bool works = await OnOwnThread(() => _providers.All(static provider => provider.ForceFlush())).ConfigureAwait(false);
                 if (worked && !works)
                 {
                     LogRefused(_endpoint.Authority);

@@ -26,7 +26,7 @@ internal sealed class TransactionCoordinator : HostedCoordinator<TransactionShar
         PartitionTable partitions,
         CurrentConfiguration configuration,
         ProducerIdAllocator ids,
-        Action<MarkerDuty> sendMarkers,
+        Action<PendingMarkers> sendMarkers,
         Action<Transaction?, Transaction> recorded,
         Func<MetadataImage> image,
         TransactionMetrics metrics,

@@ -26,24 +26,24 @@ internal sealed partial class TransactionMarkers(
     private readonly CancellationTokenSource _stopping = new();
 
     /// <summary>Starts to write the markers and returns at once.</summary>
-    public void Send(MarkerDuty duty) => _ = DeliverAsync(duty);
+    public void Send(PendingMarkers pending) => _ = DeliverAsync(pending);
 
     public void Dispose() => _stopping.Cancel();
 
-    private async Task DeliverAsync(MarkerDuty duty)
+    private async Task DeliverAsync(PendingMarkers pending)
     {
         // The caller is whichever thread has seen the decision committed, perhaps one that serves connections.
         await threads.Yield().ConfigureAwait(false);
         try
         {
             var pause = FirstPause;
-            var left = duty.Transaction.Partitions;
-            while (duty.Marker is { } marker)
+            var left = pending.Transaction.Partitions;
+            while (pending.Marker is { } marker)
             {
                 try
                 {
-                    left = await WriteAsync(left, marker, duty.Transaction.Version).ConfigureAwait(false);
-                    if (left.IsEmpty && await duty.TryCompleteAsync().ConfigureAwait(false))
+                    left = await WriteAsync(left, marker, pending.Transaction.Version).ConfigureAwait(false);
+                    if (left.IsEmpty && await pending.TryCompleteAsync().ConfigureAwait(false))
                     {
                         return;
                     }
@@ -51,10 +51,10 @@ internal sealed partial class TransactionMarkers(
                 catch (Exception failure) when (failure is not OperationCanceledException || !_stopping.IsCancellationRequested)
                 {
                     // Consumers wait for the markers, so no failure stops the retries.
-                    LogFailure(logger, failure, duty.Transaction.Id);
+                    LogFailure(logger, failure, pending.Transaction.Id);
                 }
 
-                metrics.OnRetry(duty, left.Count(to => image().Topics.Partition(to.Topic, to.Index)?.Leader < 0), isWritten: left.IsEmpty);
+                metrics.OnRetry(pending, left.Count(to => image().Topics.Partition(to.Topic, to.Index)?.Leader < 0), isWritten: left.IsEmpty);
                 await threads.Delay(pause, time, _stopping.Token).ConfigureAwait(false);
                 pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
             }
@@ -65,7 +65,7 @@ internal sealed partial class TransactionMarkers(
         }
         finally
         {
-            metrics.OnDone(duty);
+            metrics.OnDone(pending);
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed class TransactionMetrics : IDisposable
     /// <summary>The padding that Kafka adds to <c>transaction.max.timeout.ms</c> before it counts a transaction as late.</summary>
     private const long GraceMs = 5 * 60_000;
 
-    private readonly ConcurrentDictionary<MarkerDuty, (int Leaderless, bool IsWritten)> _retried = new();
+    private readonly ConcurrentDictionary<PendingMarkers, (int Leaderless, bool IsWritten)> _retried = new();
     private readonly Meter _meter;
     private readonly Histogram<long> _loadTime;
     private readonly Histogram<double> _verificationTime;
@@ -26,8 +26,8 @@ internal sealed class TransactionMetrics : IDisposable
         _loadTime = _meter.CreateHistogram<long>("partition-load-time", "ms");
         _verificationTime = _meter.CreateHistogram<double>("VerificationTimeMs", "ms");
         _verificationFailures = _meter.CreateCounter<long>("VerificationFailureRate", "{partition}");
-        _meter.CreateObservableGauge("UnknownDestinationQueueSize", () => _retried.Values.Sum(static duty => duty.Leaderless), "{marker}");
-        _meter.CreateObservableGauge("LogAppendRetryQueueSize", () => _retried.Values.Count(static duty => duty.IsWritten), "{transaction}");
+        _meter.CreateObservableGauge("UnknownDestinationQueueSize", () => _retried.Values.Sum(static pending => pending.Leaderless), "{marker}");
+        _meter.CreateObservableGauge("LogAppendRetryQueueSize", () => _retried.Values.Count(static pending => pending.IsWritten), "{transaction}");
         _meter.CreateObservableGauge("ProducerIdCount", () => Hosted().Sum(static partition => partition.ActiveProducers().Count), "{producer}");
         _meter.CreateObservableGauge(
             "PartitionsWithLateTransactionsCount", () => Hosted().Count(partition => partition.Role.IsLeader && partition.ActiveProducers().Any(IsLate)), "{partition}");
@@ -47,9 +47,9 @@ internal sealed class TransactionMetrics : IDisposable
     }
 
     /// <summary>Called when completing a transaction has to be retried: some markers are missing, or all are written and that is not recorded yet.</summary>
-    public void OnRetry(MarkerDuty duty, int leaderless, bool isWritten) => _retried[duty] = (leaderless, isWritten);
+    public void OnRetry(PendingMarkers pending, int leaderless, bool isWritten) => _retried[pending] = (leaderless, isWritten);
 
-    public void OnDone(MarkerDuty duty) => _retried.TryRemove(duty, out _);
+    public void OnDone(PendingMarkers pending) => _retried.TryRemove(pending, out _);
 
     public void Dispose() => _meter.Dispose();
 }

@@ -25,9 +25,9 @@ internal sealed class KillNodeTool(ClusterTool cluster) : LocalClusterTool(clust
         }
 
         var node = NodesOf(run, Find(run))[0];
-        var killed = await NodeEnd.AwaitAsync([node], StopSignal.Kill, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        var killed = await NodeShutdown.AwaitAsync([node], StopSignal.Kill, run.Context.Time, run.Cancellation).ConfigureAwait(false);
         run.Results.Show(
-            NodeEnd.Listing("Killed", killed),
+            NodeShutdown.Listing("Killed", killed),
             writer => writer.WriteLine(killed.Count == 0
                 ? $"Node {node.Id} was not running."
                 : $"Node {node.Id} is dead. '{Command("status", run)}' shows what the others do, and '{Command($"start {node.Id}", run)}' brings it back."));

@@ -19,9 +19,9 @@ internal sealed class StopClusterTool(ClusterTool cluster) : LocalClusterTool(cl
     protected override async Task<int> RunHereAsync(Invocation run)
     {
         var nodes = NodesOf(run, Find(run));
-        var stopped = await NodeEnd.AwaitAsync(nodes, StopSignal.Terminate, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        var stopped = await NodeShutdown.AwaitAsync(nodes, StopSignal.Terminate, run.Context.Time, run.Cancellation).ConfigureAwait(false);
         run.Results.Show(
-            NodeEnd.Listing("Stopped", stopped),
+            NodeShutdown.Listing("Stopped", stopped),
             writer => writer.WriteLine(stopped.Count == 0 ? $"{Names(nodes)}: not running." : $"{Names(stopped)} stopped."));
         return 0;
     }

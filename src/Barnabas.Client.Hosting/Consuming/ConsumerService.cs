@@ -187,13 +187,13 @@ internal sealed class ConsumerService<THandler, TKey, TValue>(
                     consumer.CommitInBackground(callback: OnCommitted);
                     break;
                 default:
-                    throw new KafkaException(unreadable.Code, WayOut(unreadable), unreadable);
+                    throw new KafkaException(unreadable.Code, SkipInstructions(unreadable), unreadable);
             }
         }
     }
 
     /// <summary>Tells the operator how to get past the record, which will still be there at the next start.</summary>
-    private string WayOut(RecordDeserializationException unreadable)
+    private string SkipInstructions(RecordDeserializationException unreadable)
     {
         TopicPartition partition = unreadable.TopicPartition;
         return $"{unreadable.Message} The hosted consumer stops here, and will stop here again at every start. To skip the record, return {nameof(AfterFailure)}.{nameof(AfterFailure.Skip)} from "

@@ -16,7 +16,7 @@ namespace Barnabas.WebConsole.Cluster;
 /// <summary>The API calls of the cluster page. Stateless.</summary>
 internal static class ClusterApi
 {
-    private static readonly CallOptions Impatient = new() { Timeout = BrokerCalls.Patience };
+    private static readonly CallOptions ShortTimeout = new() { Timeout = BrokerCalls.RequestTimeout };
 
     public static async Task<object> DescribeAsync(ApiCall call)
     {
@@ -26,9 +26,9 @@ internal static class ClusterApi
         ImmutableArray<BrokerNode> fenced = [];
         var moving = ImmutableDictionary<TopicPartition, PartitionReassignment>.Empty;
         string?[] gaps = await Task.WhenAll(
-            GapAsync("Controllers", async () => quorum = hasQuorum ? await call.Admin.DescribeMetadataQuorumAsync(Impatient, call.Aborted) : null),
-            GapAsync("Reassignments", async () => moving = await call.Admin.ListPartitionReassignmentsAsync(null, Impatient, call.Aborted)),
-            GapAsync("Stopped brokers", async () => fenced = (await call.Admin.DescribeClusterAsync(new() { IncludeFencedBrokers = hasQuorum, Timeout = Impatient.Timeout }, call.Aborted)).FencedNodes));
+            GapAsync("Controllers", async () => quorum = hasQuorum ? await call.Admin.DescribeMetadataQuorumAsync(ShortTimeout, call.Aborted) : null),
+            GapAsync("Reassignments", async () => moving = await call.Admin.ListPartitionReassignmentsAsync(null, ShortTimeout, call.Aborted)),
+            GapAsync("Stopped brokers", async () => fenced = (await call.Admin.DescribeClusterAsync(new() { IncludeFencedBrokers = hasQuorum, Timeout = ShortTimeout.Timeout }, call.Aborted)).FencedNodes));
         var survey = await surveying;
         var replicas = survey.Partitions.SelectMany(static partition => partition.Replicas).CountBy(static broker => broker).ToDictionary();
         var leaders = survey.Partitions.CountBy(static partition => partition.Leader).ToDictionary();

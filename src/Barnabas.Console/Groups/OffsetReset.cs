@@ -21,18 +21,20 @@ internal static class OffsetReset
 
     public static async Task<object> PreviewAsync(ApiCall call)
     {
-        var wish = await call.ReadAsync<Wish>();
+        var request = await call.ReadAsync<ResetRequest>();
         var committed = await GroupApi.CommittedAsync(call);
-        var all = await call.Session.Brokers.PartitionsAsync(wish.Topic);
-        var partitions = wish.Partition is { } only ? [all.ElementAtOrDefault(only) ?? throw new Refusal($"Topic {wish.Topic} has no partition {only}.")] : all;
+        var all = await call.Session.Brokers.PartitionsAsync(request.Topic);
+        var partitions = request.Partition is { } only
+            ? [all.ElementAtOrDefault(only) ?? throw new Refusal($"Topic {request.Topic} has no partition {only}.")]
+            : all;
         await call.Session.Brokers.FindBoundsAsync(partitions);
         var atTime = new long?[all.Length];
-        if (wish.To == Target.Time)
+        if (request.To == Target.Time)
         {
-            await call.Session.Brokers.ListOffsetsAsync(partitions, Math.Max(wish.Value, 0), (partition, offset) => atTime[partition.Index] = offset < 0 ? partition.End : offset);
+            await call.Session.Brokers.ListOffsetsAsync(partitions, Math.Max(request.Value, 0), (partition, offset) => atTime[partition.Index] = offset < 0 ? partition.End : offset);
         }
 
-        return Array.ConvertAll(partitions, partition => Plan(wish, partition, committed.GetValueOrDefault(new(wish.Topic, partition.Index)), atTime[partition.Index]));
+        return Array.ConvertAll(partitions, partition => Plan(request, partition, committed.GetValueOrDefault(new(request.Topic, partition.Index)), atTime[partition.Index]));
     }
 
     public static async Task ApplyAsync(ApiCall call)
@@ -53,15 +55,15 @@ internal static class OffsetReset
         outcomes.EnsureSuccess();
     }
 
-    private static Step Plan(Wish wish, PartitionFacts partition, long? committed, long? atTime)
+    private static Step Plan(ResetRequest request, PartitionFacts partition, long? committed, long? atTime)
     {
-        long? wanted = wish.To switch
+        long? wanted = request.To switch
         {
             Target.Earliest => partition.Start,
             Target.Latest => partition.End,
             Target.Time => atTime,
-            Target.Offset => wish.Value,
-            _ => long.CreateSaturating((Int128)wish.Value + (committed ?? throw new Refusal($"The group has no offset to shift in partition {partition.Index}."))),
+            Target.Offset => request.Value,
+            _ => long.CreateSaturating((Int128)request.Value + (committed ?? throw new Refusal($"The group has no offset to shift in partition {partition.Index}."))),
         };
         if (wanted is null || partition is not { Start: { } start, End: { } end })
         {
@@ -69,10 +71,10 @@ internal static class OffsetReset
         }
 
         long Within(long offset) => Math.Max(start, Math.Min(offset, end));
-        return new(wish.Topic, partition.Index, Within(wanted.Value), committed, committed is { } from ? Within(wanted.Value) - Within(from) : null);
+        return new(request.Topic, partition.Index, Within(wanted.Value), committed, committed is { } from ? Within(wanted.Value) - Within(from) : null);
     }
 
-    private sealed record Wish(string Topic, Target To, long Value = 0, int? Partition = null);
+    private sealed record ResetRequest(string Topic, Target To, long Value = 0, int? Partition = null);
 
     /// <summary>A positive change skips records, and a negative one reads them again. Records that retention has deleted do not count.</summary>
     private sealed record Step(string Topic, int Partition, long To, long? From = null, long? Change = null);

@@ -64,7 +64,7 @@ internal static class RecordApi
         var request = new ProduceRequest
         {
             Acks = -1,
-            TimeoutMs = (int)BrokerCalls.Patience.TotalMilliseconds,
+            TimeoutMs = (int)BrokerCalls.RequestTimeout.TotalMilliseconds,
             TopicData = [new() { Name = partition.Topic, PartitionData = [new() { Index = partition.Index, Records = new(batch.ToArray()) }] }],
         };
         var result = (await call.Session.Brokers.SendAsync(partition.Leader, request, PartitionReader.VersionWithNames)).Responses[0].PartitionResponses[0];

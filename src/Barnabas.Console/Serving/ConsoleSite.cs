@@ -31,13 +31,13 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
         try
         {
             SiteRules.CheckHost(http.Request, host => host.Equals(address.Host, StringComparison.OrdinalIgnoreCase) || tls?.Covers(host) == true);
-            var entrance = EntranceFor(http);
+            var listener = ListenerFor(http);
             if (!http.Request.Path.StartsWithSegments("/api", out var path))
             {
                 await ServeFileAsync(http);
                 if (http.Request.Headers["Sec-Fetch-Dest"] == "document" && SiteRules.IsOwn(http.Request))
                 {
-                    _sessions.Anticipate(http, entrance);
+                    _sessions.Prefetch(http, listener);
                 }
 
                 return;
@@ -46,7 +46,7 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
             SiteRules.CheckCaller(http.Request);
             if (path == "/session")
             {
-                await WriteAsync(http, await _sessions.ServeAsync(http, entrance));
+                await WriteAsync(http, await _sessions.ServeAsync(http, listener));
                 return;
             }
 
@@ -69,12 +69,12 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
 
     public ValueTask DisposeAsync() => _sessions.DisposeAsync();
 
-    private Entrance EntranceFor(HttpContext http)
+    private ConsoleListener ListenerFor(HttpContext http)
     {
         // Only the running node knows an id that ZooKeeper has generated.
-        var entrance = Entrance.Choose(Node.Monitor.Configuration, Node.Image.Cluster);
-        SiteRules.CheckPeer(http, entrance.HasLogin, address.HasTls);
-        return entrance;
+        var listener = ConsoleListener.Choose(Node.Monitor.Configuration, Node.Image.Cluster);
+        SiteRules.CheckPeer(http, listener.HasLogin, address.HasTls);
+        return listener;
     }
 
     private async Task ServeCallAsync(HttpContext http, string route)
@@ -89,7 +89,7 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
         // Checks the user for each event, so that a stream does not outlive a session or a permission.
         async Task<object> AskAsync()
         {
-            var call = new ApiCall(http, _sessions.Require(http, EntranceFor(http)), Node);
+            var call = new ApiCall(http, _sessions.Require(http, ListenerFor(http)), Node);
             HostAcls.Check(Node.Image.Acls, call.Session.User, SiteRules.PeerOf(http));
             try
             {

@@ -23,14 +23,14 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     public const int ItemsPerRequest = 250;
 
     /// <summary>How long a broker may take before its part counts as unknown.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(8);
 
     private readonly ClusterClient _cluster = new(options, Chance.New());
 
     /// <summary>Its connections have threads of their own, so records are not received on the threads that serve this node's producers.</summary>
     private readonly ClusterClient _fetching = new(options with { FetchesRecords = true }, Chance.New());
 
-    public Task ConnectAsync() => WithinPatienceAsync(cancellation => _cluster.RequireBrokersAsync(cancellation).AsTask());
+    public Task ConnectAsync() => WithTimeoutAsync(cancellation => _cluster.RequireBrokersAsync(cancellation).AsTask());
 
     /// <summary>The caller disposes the response.</summary>
     public Task<BrokerAnswer<T>> AskAsync<T>(int broker, IRequest<T> request, short highestVersion)
@@ -46,7 +46,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     {
         if (broker == nodeId && own?.Answers(request.ApiKey) == true)
         {
-            return (T)await WithinPatienceAsync(cancellation => own.AskAsync(request, highestVersion, cancellation));
+            return (T)await WithTimeoutAsync(cancellation => own.AskAsync(request, highestVersion, cancellation));
         }
 
         using var answer = await AskAsync(broker, request, highestVersion);
@@ -60,7 +60,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         return _cluster.View.Brokers.ContainsKey(nodeId) ? nodeId : _cluster.LeastLoaded();
     }
 
-    public Task<bool> OffersAsync(ApiKey api) => WithinPatienceAsync(async cancellation => (await _cluster.VersionsAsync(await NearestAsync(), cancellation)).Find(api) is not null);
+    public Task<bool> OffersAsync(ApiKey api) => WithTimeoutAsync(async cancellation => (await _cluster.VersionsAsync(await NearestAsync(), cancellation)).Find(api) is not null);
 
     /// <summary>Describes these topics, or, if null, all topics that the user may see.</summary>
     public async Task<MetadataResponse> MetadataAsync(string[]? topics) =>
@@ -138,7 +138,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         return request;
     }
 
-    private Task<T> ReachAsync<T>(ClusterClient cluster, int broker, Func<CancellationToken, Task<T>> call) => WithinPatienceAsync(async cancellation =>
+    private Task<T> ReachAsync<T>(ClusterClient cluster, int broker, Func<CancellationToken, Task<T>> call) => WithTimeoutAsync(async cancellation =>
     {
         if (broker < 0)
         {
@@ -153,16 +153,16 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         return await call(cancellation);
     });
 
-    private async Task<T> WithinPatienceAsync<T>(Func<CancellationToken, Task<T>> call)
+    private async Task<T> WithTimeoutAsync<T>(Func<CancellationToken, Task<T>> call)
     {
-        using var timeout = new CancellationTokenSource(Patience, options.Time);
+        using var timeout = new CancellationTokenSource(RequestTimeout, options.Time);
         try
         {
             return await call(timeout.Token);
         }
         catch (OperationCanceledException e)
         {
-            throw new KafkaTimeoutException($"The broker did not answer within {Patience.TotalSeconds} s. {_cluster.Trouble ?? _fetching.Trouble}".TrimEnd(), e);
+            throw new KafkaTimeoutException($"The broker did not answer within {RequestTimeout.TotalSeconds} s. {_cluster.Trouble ?? _fetching.Trouble}".TrimEnd(), e);
         }
     }
 }

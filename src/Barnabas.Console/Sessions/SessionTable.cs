@@ -35,22 +35,23 @@ internal sealed partial class SessionTable : IAsyncDisposable
     }
 
     /// <summary>POST signs in and DELETE signs out. Every method returns the current user.</summary>
-    public async Task<object> ServeAsync(HttpContext http, Entrance entrance)
+    public async Task<object> ServeAsync(HttpContext http, ConsoleListener listener)
     {
-        var session = Find(http, entrance);
-        if (entrance.HasLogin && http.Request.Method is "POST" or "DELETE")
+        var session = Find(http, listener);
+        if (listener.HasLogin && http.Request.Method is "POST" or "DELETE")
         {
             await CloseAsync(other => other == session);
-            session = http.Request.Method == "POST" ? await SignInAsync(http, entrance) : null;
+            session = http.Request.Method == "POST" ? await SignInAsync(http, listener) : null;
         }
 
-        return new Status { User = session?.User, NeedsLogin = session is null, Node = entrance.NodeId };
+        return new Status { User = session?.User, NeedsLogin = session is null, Node = listener.NodeId };
     }
 
-    public Session Require(HttpContext http, Entrance entrance) => Find(http, entrance) ?? throw new Refusal("Sign in first.", HttpStatusCode.Unauthorized);
+    public Session Require(HttpContext http, ConsoleListener listener) =>
+        Find(http, listener) ?? throw new Refusal("Sign in first.", HttpStatusCode.Unauthorized);
 
     /// <summary>Starts the user's survey while the browser loads the app. If it fails, the page's own call tries again and reports why.</summary>
-    public void Anticipate(HttpContext http, Entrance entrance) => _ = Find(http, entrance)?.Surveys.CurrentAsync();
+    public void Prefetch(HttpContext http, ConsoleListener listener) => _ = Find(http, listener)?.Surveys.CurrentAsync();
 
     public async ValueTask DisposeAsync()
     {
@@ -59,27 +60,27 @@ internal sealed partial class SessionTable : IAsyncDisposable
     }
 
     /// <summary>Browsers share cookies between ports, and one machine may run several nodes, or tunnels to several clusters.</summary>
-    private static string CookieOf(HttpContext http, Entrance entrance) => $"barnabas-{entrance.NodeId}-{http.Request.Host.Port}";
+    private static string CookieOf(HttpContext http, ConsoleListener listener) => $"barnabas-{listener.NodeId}-{http.Request.Host.Port}";
 
     private bool IsExpired(Session session) => _time.GetElapsedTime(session.LastUsed) > LongestIdle || (session.User is not null && _time.GetElapsedTime(session.Began) > LongestLife);
 
-    private Session? Find(HttpContext http, Entrance entrance)
+    private Session? Find(HttpContext http, ConsoleListener listener)
     {
         lock (_gate)
         {
-            var session = !entrance.HasLogin
-                ? _sessions.GetValueOrDefault(AnonymousToken) ?? (_sessions[AnonymousToken] = new(null, entrance.NodeId, entrance.OptionsOf(null, _time), new(_node, entrance.ListenerName)))
-                : http.Request.Cookies[CookieOf(http, entrance)] is { Length: > 0 } token ? _sessions.GetValueOrDefault(token) : null;
+            var session = !listener.HasLogin
+                ? _sessions.GetValueOrDefault(AnonymousToken) ?? (_sessions[AnonymousToken] = new(null, listener.NodeId, listener.OptionsOf(null, _time), new(_node, listener.ListenerName)))
+                : http.Request.Cookies[CookieOf(http, listener)] is { Length: > 0 } token ? _sessions.GetValueOrDefault(token) : null;
             session = session is { User: not null } && IsExpired(session) ? null : session;
             session?.LastUsed = _time.GetTimestamp();
             return session;
         }
     }
 
-    private async Task<Session> SignInAsync(HttpContext http, Entrance entrance)
+    private async Task<Session> SignInAsync(HttpContext http, ConsoleListener listener)
     {
         http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize = LongestLoginBytes;
-        var session = await OpenAsync(await ApiCall.ReadAsync<Credentials>(http), entrance, http.RequestAborted);
+        var session = await OpenAsync(await ApiCall.ReadAsync<Credentials>(http), listener, http.RequestAborted);
         string token = RandomNumberGenerator.GetHexString(64);
         Session? evicted;
         lock (_gate)
@@ -91,21 +92,21 @@ internal sealed partial class SessionTable : IAsyncDisposable
         }
 
         await CloseAsync(other => other == evicted);
-        http.Response.Cookies.Append(CookieOf(http, entrance), token, _cookie);
+        http.Response.Cookies.Append(CookieOf(http, listener), token, _cookie);
         // The page that follows needs it.
         _ = session.Surveys.CurrentAsync();
         return session;
     }
 
     /// <summary>A broker checks the password. Few logins run at once, because each costs this node a SCRAM hash.</summary>
-    private async Task<Session> OpenAsync(Credentials credentials, Entrance entrance, CancellationToken cancellation)
+    private async Task<Session> OpenAsync(Credentials credentials, ConsoleListener listener, CancellationToken cancellation)
     {
         await _logins.WaitAsync(cancellation);
         try
         {
-            foreach (var login in entrance.LoginsOf(credentials.User, credentials.Password))
+            foreach (var login in listener.LoginsOf(credentials.User, credentials.Password))
             {
-                var session = new Session(credentials.User, entrance.NodeId, entrance.OptionsOf(login, _time));
+                var session = new Session(credentials.User, listener.NodeId, listener.OptionsOf(login, _time));
                 try
                 {
                     await session.Brokers.ConnectAsync();

@@ -13,7 +13,7 @@ public sealed record CoordinatorRuntimeOptions
     public int CommitTimeoutMs { get; init; } = 5000;
 
     /// <summary>How long a request may wait for the end of a load, in milliseconds. Nothing that comes after it on its connection is answered meanwhile.</summary>
-    internal int LoadPatienceMs { get; init; } = 1000;
+    internal int LoadWaitMs { get; init; } = 1000;
 
     /// <summary>The compression of the batches that are written (<c>offsets.topic.compression.codec</c>).</summary>
     public CompressionCodec Compression { get; init; } = CompressionCodec.None;

@@ -1,7 +1,7 @@
 namespace Barnabas.Coordination.Runtime;
 
 /// <summary>Requests that wait a moment for their shard to load, in their order. Owned by the shard's loop.</summary>
-internal sealed class EarlyRequests(ShardClock clock, int patienceMs)
+internal sealed class EarlyRequests(ShardClock clock, int maxWaitMs)
 {
     private readonly Queue<Action> _requests = new();
     private long _untilMs;
@@ -17,7 +17,7 @@ internal sealed class EarlyRequests(ShardClock clock, int patienceMs)
         }
         else if (_requests.Count == 1)
         {
-            _untilMs = clock.ElapsedMs + patienceMs;
+            _untilMs = clock.ElapsedMs + maxWaitMs;
             clock.Arm(_untilMs);
         }
     }

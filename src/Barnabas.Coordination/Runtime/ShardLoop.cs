@@ -58,7 +58,7 @@ internal sealed class ShardLoop<TShard>
         _appender = new(log, new(codec, options.Compression), logger);
         _clock = new(time, () => _mailbox.Post(Tick));
         _replies = new(CommittedOffset, next => Run(next));
-        _early = new(_clock, options.LoadPatienceMs);
+        _early = new(_clock, options.LoadWaitMs);
     }
 
     /// <summary>The leader epoch with which the shard appends.</summary>

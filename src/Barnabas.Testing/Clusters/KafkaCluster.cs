@@ -115,7 +115,7 @@ public sealed class KafkaCluster : IAsyncDisposable
             await cluster.StartAgainAsync(cancellation).ConfigureAwait(false);
             if (cluster._security is { } security)
             {
-                await new StillClock(options.Time, cluster.Time).PassAsync(security.InstallAsync(cluster, cancellation)).ConfigureAwait(false);
+                await new FrozenClockDriver(options.Time, cluster.Time).PassAsync(security.InstallAsync(cluster, cancellation)).ConfigureAwait(false);
             }
 
             return cluster;

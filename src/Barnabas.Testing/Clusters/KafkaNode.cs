@@ -18,7 +18,7 @@ public sealed class KafkaNode
 {
     private readonly KafkaClusterOptions _options;
     private readonly RunningTime _time;
-    private readonly StillClock _clock;
+    private readonly FrozenClockDriver _clock;
     private readonly MemoryNetwork _network;
     private readonly string? _clusterId;
     private readonly RequestTap _tap;

@@ -11,7 +11,7 @@ namespace Barnabas.Tools.Consuming;
 /// Reads and prints records until it is stopped, reaches the record limit, or times out. Then it commits exactly what was printed and leaves the group. Owned
 /// by one run.
 /// </summary>
-internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatter, int most, TimeSpan? patience, bool skipOnError)
+internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatter, int most, TimeSpan? idleTimeout, bool skipOnError)
 {
     private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CloseBound = TimeSpan.FromSeconds(30);
@@ -46,7 +46,7 @@ internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatt
         long lastRecord = context.Time.GetTimestamp();
         while (most < 0 || _printed < most)
         {
-            var left = patience - context.Time.GetElapsedTime(lastRecord);
+            var left = idleTimeout - context.Time.GetElapsedTime(lastRecord);
             if (left <= TimeSpan.Zero)
             {
                 return 0;

@@ -19,11 +19,11 @@ internal sealed class Dump(Invocation run)
     public void Begin(string file)
     {
         _file = file;
-        Say($"Dumping {file}");
+        WriteLine($"Dumping {file}");
     }
 
     /// <summary>Writes a line that does not belong to an entry. JSON leaves it out.</summary>
-    public void Say(string line)
+    public void WriteLine(string line)
     {
         if (!IsJson)
         {
@@ -52,7 +52,7 @@ internal sealed class Dump(Invocation run)
     /// <param name="heading">Printed once, above all problems of this kind.</param>
     /// <param name="line">Describes the problem.</param>
     /// <param name="isFault">Whether it affects the exit code.</param>
-    public void Complain(string heading, string line, bool isFault = true)
+    public void ReportProblem(string heading, string line, bool isFault = true)
     {
         if (!_problems.TryGetValue(heading, out var lines))
         {

@@ -8,7 +8,7 @@ internal sealed class OffsetIndexDump(Dump dump, DumpOptions options)
         var index = new IndexFile(path, IndexFile.OffsetEntrySize);
         if (index.Count == 0)
         {
-            dump.Say($"{path} is empty.");
+            dump.WriteLine($"{path} is empty.");
             return;
         }
 
@@ -43,7 +43,7 @@ internal sealed class OffsetIndexDump(Dump dump, DumpOptions options)
         long found = isBatch ? segment.LastOffset : -1;
         if (found != offset)
         {
-            dump.Complain($"Mismatches in :{Path.GetFullPath(index.Path)}", $"Index offset: {offset}, log offset: {found}");
+            dump.ReportProblem($"Mismatches in :{Path.GetFullPath(index.Path)}", $"Index offset: {offset}, log offset: {found}");
         }
     }
 
@@ -53,10 +53,10 @@ internal sealed class OffsetIndexDump(Dump dump, DumpOptions options)
             ?? (index.OffsetEntry(index.Count - 1).Offset < index.BaseOffset ? $"Corrupt index found, index file ({index.Path}) has a last offset less than the base offset {index.BaseOffset}." : null);
         if (fault is null)
         {
-            dump.Say($"{index.Path} passed sanity check.");
+            dump.WriteLine($"{index.Path} passed sanity check.");
             return;
         }
 
-        dump.Complain("Index sanity check failed:", fault);
+        dump.ReportProblem("Index sanity check failed:", fault);
     }
 }

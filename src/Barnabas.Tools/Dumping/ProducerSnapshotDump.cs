@@ -14,7 +14,7 @@ internal static class ProducerSnapshotDump
         byte[] bytes = LiveFile.ReadAllBytes(path);
         if (FaultOf(bytes) is { } fault)
         {
-            dump.Complain($"Corrupt snapshot {Path.GetFullPath(path)}", fault);
+            dump.ReportProblem($"Corrupt snapshot {Path.GetFullPath(path)}", fault);
             return;
         }
 

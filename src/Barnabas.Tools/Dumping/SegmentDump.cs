@@ -13,7 +13,7 @@ internal sealed class SegmentDump(Dump dump, DumpOptions options, CancellationTo
 
     public void Run(string path)
     {
-        dump.Say(Heading(path));
+        dump.WriteLine(Heading(path));
         using var segment = new SegmentFile(path);
         long end = Math.Min(segment.Length, options.MaxBytes);
         while (segment.MoveNext(end))
@@ -29,8 +29,8 @@ internal sealed class SegmentDump(Dump dump, DumpOptions options, CancellationTo
         long rest = segment.Length - segment.Next;
         if (rest > 0 && options.MaxBytes == int.MaxValue)
         {
-            dump.Say($"Found {rest} invalid bytes at the end of {Path.GetFileName(path)}");
-            dump.Complain($"Invalid bytes in {Path.GetFullPath(path)}", $"{rest} bytes from position {segment.Next} on are not a complete batch");
+            dump.WriteLine($"Found {rest} invalid bytes at the end of {Path.GetFileName(path)}");
+            dump.ReportProblem($"Invalid bytes in {Path.GetFullPath(path)}", $"{rest} bytes from position {segment.Next} on are not a complete batch");
         }
     }
 
@@ -111,7 +111,7 @@ internal sealed class SegmentDump(Dump dump, DumpOptions options, CancellationTo
         }
         catch (Exception e) when (e is InvalidRecordsException or DecompressionLimitException)
         {
-            dump.Complain($"Unreadable batches in {Path.GetFullPath(path)}", $"position {segment.Position}: {e.Message}");
+            dump.ReportProblem($"Unreadable batches in {Path.GetFullPath(path)}", $"position {segment.Position}: {e.Message}");
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class SegmentDump(Dump dump, DumpOptions options, CancellationTo
         if (_lastOffset is { } last && record.Offset != last + 1)
         {
             // Compaction leaves such gaps.
-            dump.Complain($"Non-consecutive offsets in {Path.GetFullPath(path)}", $"{last} is followed by {record.Offset}", isFault: false);
+            dump.ReportProblem($"Non-consecutive offsets in {Path.GetFullPath(path)}", $"{last} is followed by {record.Offset}", isFault: false);
         }
 
         _lastOffset = record.Offset;

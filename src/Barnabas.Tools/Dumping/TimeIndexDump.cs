@@ -48,19 +48,19 @@ internal sealed class TimeIndexDump(Dump dump, DumpOptions options)
         while (isFound && segment.LastOffset < offset);
         if (!isFound || segment.LastOffset != offset)
         {
-            dump.Complain("The following indexed offsets are not found in the log.", $"Indexed offset: {offset}, found log offset: {(isFound ? segment.LastOffset : -1)}");
+            dump.ReportProblem("The following indexed offsets are not found in the log.", $"Indexed offset: {offset}, found log offset: {(isFound ? segment.LastOffset : -1)}");
             return;
         }
 
         long latest = LatestTimestamp(segment);
         if (latest != timestamp)
         {
-            dump.Complain($"Found timestamp mismatch in :{Path.GetFullPath(index.Path)}", $"Index timestamp: {timestamp}, log timestamp: {latest}");
+            dump.ReportProblem($"Found timestamp mismatch in :{Path.GetFullPath(index.Path)}", $"Index timestamp: {timestamp}, log timestamp: {latest}");
         }
 
         if (previous >= timestamp)
         {
-            dump.Complain($"Found out of order timestamp in :{Path.GetFullPath(index.Path)}", $"Index timestamp: {timestamp}, Previously indexed timestamp: {previous}");
+            dump.ReportProblem($"Found out of order timestamp in :{Path.GetFullPath(index.Path)}", $"Index timestamp: {timestamp}, Previously indexed timestamp: {previous}");
         }
     }
 
@@ -94,10 +94,10 @@ internal sealed class TimeIndexDump(Dump dump, DumpOptions options)
 
         if (fault is null)
         {
-            dump.Say($"{index.Path} passed sanity check.");
+            dump.WriteLine($"{index.Path} passed sanity check.");
             return;
         }
 
-        dump.Complain("Index sanity check failed:", fault);
+        dump.ReportProblem("Index sanity check failed:", fault);
     }
 }

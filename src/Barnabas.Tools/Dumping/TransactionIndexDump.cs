@@ -22,7 +22,7 @@ internal static class TransactionIndexDump
 
         if (bytes.Length % EntrySize != 0)
         {
-            dump.Complain($"Invalid bytes in {Path.GetFullPath(path)}", $"{bytes.Length % EntrySize} bytes at the end are not a complete entry");
+            dump.ReportProblem($"Invalid bytes in {Path.GetFullPath(path)}", $"{bytes.Length % EntrySize} bytes at the end are not a complete entry");
         }
     }
 }

@@ -65,9 +65,9 @@ internal sealed class WhyTool : Tool
     {
         var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         await using var cluster = new ClusterClient(options, run.Context.Random);
-        using var patience = new CancellationTokenSource(TimeSpan.FromMilliseconds(options.DefaultApiTimeoutMs), options.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, run.Cancellation);
-        string? trouble = null;
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(options.DefaultApiTimeoutMs), options.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, run.Cancellation);
+        string? problem = null;
         try
         {
             foreach (int broker in (await cluster.RequireBrokersAsync(either.Token).ConfigureAwait(false)).Brokers.Keys)
@@ -82,16 +82,16 @@ internal sealed class WhyTool : Tool
                 }
                 catch (KafkaException failure)
                 {
-                    trouble = failure.Message;
+                    problem = failure.Message;
                 }
             }
         }
-        catch (OperationCanceledException) when (patience.IsCancellationRequested)
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            trouble = $"No broker answered within {options.DefaultApiTimeoutMs} ms (default.api.timeout.ms).";
+            problem = $"No broker answered within {options.DefaultApiTimeoutMs} ms (default.api.timeout.ms).";
         }
 
-        throw new ToolException(trouble ?? "This cluster keeps no events: its brokers run Apache Kafka or an older Barnabas.");
+        throw new ToolException(problem ?? "This cluster keeps no events: its brokers run Apache Kafka or an older Barnabas.");
     }
 
     private static HistoryQuery QueryOf(string? kind, string name) => kind switch

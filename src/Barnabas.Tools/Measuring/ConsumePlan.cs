@@ -9,7 +9,7 @@ namespace Barnabas.Tools.Measuring;
 internal sealed record ConsumePlan(string? Topic, Regex? Pattern, long Records)
 {
     /// <summary>How long to wait for a record before giving up.</summary>
-    public required TimeSpan Patience { get; init; }
+    public required TimeSpan IdleTimeout { get; init; }
 
     /// <summary>The interval between the reports of a detailed run.</summary>
     public required long IntervalMs { get; init; }

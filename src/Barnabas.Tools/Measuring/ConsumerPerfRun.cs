@@ -94,9 +94,9 @@ internal sealed class ConsumerPerfRun : IConsumerRebalanceListener
         long lastRecord = _time.GetTimestamp();
         while (_statistics.Records < _plan.Records)
         {
-            if (_time.GetElapsedTime(lastRecord) > _plan.Patience)
+            if (_time.GetElapsedTime(lastRecord) > _plan.IdleTimeout)
             {
-                Tell($"WARNING: Exiting before consuming the expected number of records: timeout ({_plan.Patience.TotalMilliseconds:F0} ms) exceeded. You can use the --timeout option to increase the timeout.", isWarning: true);
+                Tell($"WARNING: Exiting before consuming the expected number of records: timeout ({_plan.IdleTimeout.TotalMilliseconds:F0} ms) exceeded. You can use the --timeout option to increase the timeout.", isWarning: true);
                 return;
             }
 

@@ -67,7 +67,7 @@ internal sealed class ConsumerPerfTool : Tool
         DeprecatedFlags.Warn(run, (Messages, NumRecords), (OldConfig, Connection.CommandConfig));
         var plan = new ConsumePlan(run.Get(Topic), run.Get(Include) is { } include ? TopicSelection.Expression(Include.Name, include) : null, run.Get(Messages) ?? run.Require(NumRecords))
         {
-            Patience = TimeSpan.FromMilliseconds(PatienceOf(run)),
+            IdleTimeout = TimeSpan.FromMilliseconds(IdleTimeoutOf(run)),
             IntervalMs = run.Get(ReportingInterval) ?? 5000,
             Dates = new JavaDateFormat(DateFormat.Name, run.Get(DateFormat) ?? "yyyy-MM-dd HH:mm:ss:SSS"),
             IsDetailed = run.Has(ShowDetailedStats),
@@ -82,7 +82,7 @@ internal sealed class ConsumerPerfTool : Tool
         return await new ConsumerPerfRun(run, plan).RunAsync(options, run.Has(PrintMetrics)).ConfigureAwait(false);
     }
 
-    private long PatienceOf(Invocation run) => run.Get(TimeoutMs) switch
+    private long IdleTimeoutOf(Invocation run) => run.Get(TimeoutMs) switch
     {
         null or "" => 10_000,
         var text when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long ms) => ms,

@@ -17,7 +17,7 @@ namespace Barnabas.Tools.Measuring;
 internal sealed class LatencyRun(Invocation run, LatencyPlan plan)
 {
     private const int ProgressEvery = 1000;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan CloseBound = TimeSpan.FromSeconds(30);
 
     private readonly Letters _letters = new();
@@ -65,7 +65,7 @@ internal sealed class LatencyRun(Invocation run, LatencyPlan plan)
             var record = MakeRecord();
             long began = run.Context.Time.GetTimestamp();
             _ = await producer.SendAsync(record, run.Cancellation).ConfigureAwait(false);
-            var read = await consumer.PollAsync(Patience, run.Cancellation).ConfigureAwait(false);
+            var read = await consumer.PollAsync(ReadTimeout, run.Cancellation).ConfigureAwait(false);
             double elapsed = run.Context.Time.GetElapsedTime(began).TotalMilliseconds;
             Check(record, read);
             if (i % ProgressEvery == 0 && run.Results.Form != OutputForm.Json)
@@ -100,7 +100,7 @@ internal sealed class LatencyRun(Invocation run, LatencyPlan plan)
     {
         if (read.Count == 0)
         {
-            throw new ToolException($"The record that was sent to {plan.Topic} was not read within {Patience.TotalSeconds} s.");
+            throw new ToolException($"The record that was sent to {plan.Topic} was not read within {ReadTimeout.TotalSeconds} s.");
         }
 
         if (read.Count > 1 || !Same(sent.Value, read[0].Value) || !Same(sent.Key, read[0].Key) || read[0].Headers.Count != plan.Headers)

@@ -14,7 +14,7 @@ internal sealed class ProducerPerfRun(Invocation run, ProducePlan plan, Payloads
 {
     private readonly TimeProvider _time = run.Context.Time;
     private readonly long _began = run.Context.Time.GetTimestamp();
-    private readonly DeliveryTrouble _trouble = new(run.Context.Error);
+    private readonly FailedDeliveries _failures = new(run.Context.Error);
     private readonly ProduceStatistics _all = new(plan.Records, 0, plan.IntervalMs, isSteadyState: false);
 
     private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
@@ -50,14 +50,14 @@ internal sealed class ProducerPerfRun(Invocation run, ProducePlan plan, Payloads
             metrics?.Print(run.Out);
         }
 
-        _trouble.SumUp();
-        return _trouble.Count == 0 ? 0 : ToolRunner.Failure;
+        _failures.SumUp();
+        return _failures.Count == 0 ? 0 : ToolRunner.Failure;
     }
 
     private async Task SendAsync(KafkaProducer<byte[]?, byte[]> producer, MeasuredTransactions? transactions)
     {
         var pace = new Pace(plan.PerSecond, _time);
-        for (long i = 0; i < plan.Records && !_ended.IsCancellationRequested && !_trouble.IsLockedOut; i++)
+        for (long i = 0; i < plan.Records && !_ended.IsCancellationRequested && !_failures.IsLockedOut; i++)
         {
             if (i == plan.WarmupRecords && i > 0)
             {
@@ -77,7 +77,7 @@ internal sealed class ProducerPerfRun(Invocation run, ProducePlan plan, Payloads
             }
             catch (KafkaException e)
             {
-                _trouble.Report(e);
+                _failures.Report(e);
             }
 
             if (pace.Ahead(i + 1) > TimeSpan.Zero)
@@ -143,7 +143,7 @@ internal sealed class ProducerPerfRun(Invocation run, ProducePlan plan, Payloads
         {
             if (error is not null)
             {
-                owner._trouble.Report(error);
+                owner._failures.Report(error);
                 return;
             }
 

@@ -8,7 +8,7 @@ namespace Barnabas.Tools.Presenting;
 internal static class TableListing
 {
     /// <summary>Texts up to this length are not wrapped.</summary>
-    private const int NarrowestFold = 20;
+    private const int MinWrapWidth = 20;
 
     public static void Draw(IAnsiConsole console, Listing listing)
     {
@@ -61,7 +61,7 @@ internal static class TableListing
             shown = [.. shown.Where(i => rows.Any(row => row[i] is not null))];
             if (WidthOf(shown.Select(i => Math.Max(listing.Columns[i].Split(' ').Max(static word => word.Length), LeastWidthOf(rows, i)))) > console.Profile.Width)
             {
-                DrawOnTheirSides(console, listing, title, shown, rows);
+                DrawVertically(console, listing, title, shown, rows);
                 return;
             }
         }
@@ -83,7 +83,7 @@ internal static class TableListing
     }
 
     /// <summary>Draws a listing that is too wide for the terminal: one line for each value, and an empty line between rows.</summary>
-    private static void DrawOnTheirSides(IAnsiConsole console, Listing listing, string title, int[] shown, IReadOnlyList<object?[]> rows)
+    private static void DrawVertically(IAnsiConsole console, Listing listing, string title, int[] shown, IReadOnlyList<object?[]> rows)
     {
         var table = NewTable(title).HideHeaders().AddColumn(new TableColumn("").NoWrap()).AddColumn("");
         foreach (object?[] row in rows)
@@ -116,7 +116,7 @@ internal static class TableListing
 
     /// <summary>The smallest width of a column in which numbers and short strings are not wrapped, because half a number looks like another number.</summary>
     private static int LeastWidthOf(IReadOnlyList<object?[]> rows, int column) =>
-        rows.Any(row => row[column] is string or IEnumerable) ? Math.Min(NarrowestFold, WidthOf(rows, column)) : WidthOf(rows, column);
+        rows.Any(row => row[column] is string or IEnumerable) ? Math.Min(MinWrapWidth, WidthOf(rows, column)) : WidthOf(rows, column);
 
     private static string TextOf(object? cell) => cell switch
     {

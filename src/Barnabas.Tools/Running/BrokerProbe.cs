@@ -16,17 +16,17 @@ internal static class BrokerProbe
     private const byte TlsAlert = 0x15;
 
     private static readonly byte[] CorrelationId = "tool"u8.ToArray();
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How long to wait for a response once connected: a starting broker may accept connections long before it responds.</summary>
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>
     /// An ApiVersions request of version 0, which every broker and controller answers without authentication: size, key, version, correlation id, no
     /// client id.
     /// </summary>
-    private static readonly byte[] Question = [0, 0, 0, 10, 0, 18, 0, 0, .. CorrelationId, 0xFF, 0xFF];
+    private static readonly byte[] ApiVersionsRequestBytes = [0, 0, 0, 10, 0, 18, 0, 0, .. CorrelationId, 0xFF, 0xFF];
 
     /// <summary>Checks the addresses of a client: its controllers if there are any, else its brokers.</summary>
     /// <exception cref="ToolException">No node responds at any of the addresses.</exception>
@@ -82,8 +82,8 @@ internal static class BrokerProbe
 
     private static async Task<string?> ReasonOfSilenceAsync(BrokerNode address, bool hasTls, TimeProvider time, CancellationToken cancellation)
     {
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
+        using var timeout = new CancellationTokenSource(ConnectTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         string reason = "no answer within 3 s";
         try
         {
@@ -125,12 +125,12 @@ internal static class BrokerProbe
     /// <summary>Reads the start of the response, which is size and correlation id if a broker responds. Returns null if the connection is closed.</summary>
     private static async Task<byte[]?> AskAsync(Socket socket, TimeProvider time, CancellationToken cancellation)
     {
-        using var patience = new CancellationTokenSource(AnswerPatience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
+        using var timeout = new CancellationTokenSource(ResponseTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         byte[] answer = new byte[sizeof(int) + CorrelationId.Length];
         try
         {
-            await socket.SendAsync(Question, either.Token).ConfigureAwait(false);
+            await socket.SendAsync(ApiVersionsRequestBytes, either.Token).ConfigureAwait(false);
             using var stream = new NetworkStream(socket);
             await stream.ReadExactlyAsync(answer, either.Token).ConfigureAwait(false);
         }

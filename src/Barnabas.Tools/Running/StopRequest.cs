@@ -11,7 +11,7 @@ internal sealed class StopRequest(TimeProvider time)
     private const int SignalBase = 128;
 
     /// <summary>Signals within this time belong to the same request.</summary>
-    private static readonly TimeSpan Echo = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan DuplicateWindow = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _gate = new();
     private int _number;
@@ -28,7 +28,7 @@ internal sealed class StopRequest(TimeProvider time)
         {
             if (_number != 0)
             {
-                return time.GetElapsedTime(_since) < Echo;
+                return time.GetElapsedTime(_since) < DuplicateWindow;
             }
 
             _since = time.GetTimestamp();

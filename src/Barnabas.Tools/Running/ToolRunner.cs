@@ -27,7 +27,7 @@ internal static class ToolRunner
         string called = string.Join(' ', NamesOf(parsed.CommandResult));
         if (parsed.Errors.Count > 0 && !parsed.GetValue<bool>("--help") && parsed.Tokens.FirstOrDefault()?.Type != TokenType.Directive)
         {
-            Complain(context, called, ParseFailure.Sentence(parsed));
+            PrintError(context, called, ParseFailure.Sentence(parsed));
             return Failure;
         }
 
@@ -45,7 +45,7 @@ internal static class ToolRunner
         }
         catch (UsageException e)
         {
-            Complain(context, called, e.Message);
+            PrintError(context, called, e.Message);
             return Failure;
         }
         catch (Exception e) when (e is BrokenOutputException || (e is OperationCanceledException && cancellation.IsCancellationRequested))
@@ -59,7 +59,7 @@ internal static class ToolRunner
         }
     }
 
-    private static void Complain(ToolContext context, string called, string sentence)
+    private static void PrintError(ToolContext context, string called, string sentence)
     {
         context.Error.WriteLine(sentence);
         context.Error.WriteLine($"Try 'barnabas {called} --help'.".Replace("barnabas  ", "barnabas ", StringComparison.Ordinal));

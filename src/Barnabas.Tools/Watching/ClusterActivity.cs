@@ -32,19 +32,19 @@ internal sealed record ClusterActivity
 
     public double? Out => Sum(Topics.Select(static topic => topic.Out));
 
-    /// <param name="looks">At least one sample, in chronological order.</param>
+    /// <param name="samples">At least one sample, in chronological order.</param>
     /// <param name="withInternal">Whether to include internal topics.</param>
-    public static ClusterActivity Of(IReadOnlyList<ClusterSample> looks, bool withInternal)
+    public static ClusterActivity Of(IReadOnlyList<ClusterSample> samples, bool withInternal)
     {
-        var last = looks[^1];
+        var last = samples[^1];
         var shown = last.Partitions.Where(pair => withInternal || !pair.Value.IsInternal).ToArray();
-        ReadPartition[] read = [.. last.Groups.Values.SelectMany(group => group.Committed.Keys.Select(partition => new ReadPartition(group.Name, partition, Leaving(group.Name, partition, looks))))];
+        ReadPartition[] read = [.. last.Groups.Values.SelectMany(group => group.Committed.Keys.Select(partition => new ReadPartition(group.Name, partition, Leaving(group.Name, partition, samples))))];
         return new()
         {
             Last = last,
             Topics =
             [
-                .. TopicsOf(shown, read.ToLookup(static one => one.Partition.Topic), looks)
+                .. TopicsOf(shown, read.ToLookup(static one => one.Partition.Topic), samples)
                     .OrderByDescending(static topic => topic.In ?? 0).ThenByDescending(static topic => topic.Out ?? 0).ThenBy(static topic => topic.Name, StringComparer.Ordinal),
             ],
             Groups = [.. GroupsOf(last, read.ToLookup(static one => one.Group)).OrderByDescending(static group => group.Lag).ThenBy(static group => group.Name, StringComparer.Ordinal)],
@@ -59,9 +59,9 @@ internal sealed record ClusterActivity
         };
     }
 
-    private static IEnumerable<TopicActivity> TopicsOf(KeyValuePair<TopicPartition, PartitionSample>[] shown, ILookup<string, ReadPartition> read, IReadOnlyList<ClusterSample> looks) =>
+    private static IEnumerable<TopicActivity> TopicsOf(KeyValuePair<TopicPartition, PartitionSample>[] shown, ILookup<string, ReadPartition> read, IReadOnlyList<ClusterSample> samples) =>
         shown.GroupBy(static pair => pair.Key.Topic).Select(topic => new TopicActivity(
-            topic.Key, topic.Count(), Sum(topic.Select(pair => Arriving(pair.Key, looks))), Sum(read[topic.Key].Select(static one => one.PerSecond)),
+            topic.Key, topic.Count(), Sum(topic.Select(pair => Arriving(pair.Key, samples))), Sum(read[topic.Key].Select(static one => one.PerSecond)),
             topic.All(static pair => pair.Value.Bytes is null) ? null : topic.Sum(static pair => pair.Value.Bytes ?? 0)));
 
     private static IEnumerable<GroupActivity> GroupsOf(ClusterSample last, ILookup<string, ReadPartition> read) => last.Groups.Values.Select(group => new GroupActivity(
@@ -69,36 +69,37 @@ internal sealed record ClusterActivity
         group.Committed.Sum(pair => Math.Max(0, (last.Partitions.GetValueOrDefault(pair.Key)?.End ?? pair.Value) - pair.Value)),
         Sum(read[group.Name].Select(static one => one.PerSecond))));
 
-    private static double? Arriving(TopicPartition partition, IReadOnlyList<ClusterSample> looks)
+    private static double? Arriving(TopicPartition partition, IReadOnlyList<ClusterSample> samples)
     {
-        if (looks.Count < 2 || looks[^1].Partitions[partition].End is not { } now || looks[^2].Partitions.GetValueOrDefault(partition)?.End is not { } before)
+        if (samples.Count < 2 || samples[^1].Partitions[partition].End is not { } now
+            || samples[^2].Partitions.GetValueOrDefault(partition)?.End is not { } before)
         {
             return null;
         }
 
-        return PerSecond(now - before, looks[^1].At - looks[^2].At);
+        return PerSecond(now - before, samples[^1].At - samples[^2].At);
     }
 
-    private static double? Leaving(string group, TopicPartition partition, IReadOnlyList<ClusterSample> looks)
+    private static double? Leaving(string group, TopicPartition partition, IReadOnlyList<ClusterSample> samples)
     {
-        if (Committed(looks[^1], group, partition) is not { } now)
+        if (Committed(samples[^1], group, partition) is not { } now)
         {
             return null;
         }
 
-        foreach (var look in looks.Take(looks.Count - 1))
+        foreach (var sample in samples.Take(samples.Count - 1))
         {
-            if (Committed(look, group, partition) is { } before)
+            if (Committed(sample, group, partition) is { } before)
             {
-                return PerSecond(now - before, looks[^1].At - look.At);
+                return PerSecond(now - before, samples[^1].At - sample.At);
             }
         }
 
         return null;
     }
 
-    private static long? Committed(ClusterSample look, string group, TopicPartition partition) =>
-        look.Groups.TryGetValue(group, out var one) && one.Committed.TryGetValue(partition, out long offset) ? offset : null;
+    private static long? Committed(ClusterSample sample, string group, TopicPartition partition) =>
+        sample.Groups.TryGetValue(group, out var one) && one.Committed.TryGetValue(partition, out long offset) ? offset : null;
 
     private static BrokerActivity Activity(BrokerNode broker, ClusterSample last)
     {

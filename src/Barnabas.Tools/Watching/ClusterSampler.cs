@@ -19,7 +19,7 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
     private readonly MachineConnections _connections = new();
 
     /// <exception cref="KafkaException">The cluster does not respond or does not describe its topics.</exception>
-    public async Task<ClusterSample> LookAsync(CancellationToken cancellation)
+    public async Task<ClusterSample> SampleAsync(CancellationToken cancellation)
     {
         List<string> notes = [];
         var cluster = await admin.DescribeClusterAsync(new DescribeClusterOptions { Timeout = timeout }, cancellation).ConfigureAwait(false);

@@ -15,7 +15,7 @@ internal sealed class TopTool : Tool
     /// <summary>
     /// The period over which reading rates are averaged. Groups commit only every few seconds, so shorter periods would make the rates jump.
     /// </summary>
-    private static readonly TimeSpan Memory = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RateWindow = TimeSpan.FromSeconds(15);
 
     internal override string Name => "top";
 
@@ -58,23 +58,23 @@ internal sealed class TopTool : Tool
 
         var interval = TimeSpan.FromSeconds(seconds);
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
-        var looks = new Looks(new ClusterSampler(admin, run.Context.Time, CallBound), run.Has(IncludeInternal));
+        var samples = new SampleHistory(new ClusterSampler(admin, run.Context.Time, CallBound), run.Has(IncludeInternal));
         return run.Has(Once) || !run.Context.IsTerminal || run.Results.Form == OutputForm.Json || run.Results.Form == OutputForm.Plain
-            ? await ShowOnceAsync(run, looks, interval).ConfigureAwait(false)
-            : await WatchAsync(run, looks, interval).ConfigureAwait(false);
+            ? await ShowOnceAsync(run, samples, interval).ConfigureAwait(false)
+            : await WatchAsync(run, samples, interval).ConfigureAwait(false);
     }
 
-    private async Task<int> ShowOnceAsync(Invocation run, Looks looks, TimeSpan interval)
+    private async Task<int> ShowOnceAsync(Invocation run, SampleHistory samples, TimeSpan interval)
     {
-        _ = await looks.LookAsync(run.Cancellation).ConfigureAwait(false);
+        _ = await samples.SampleAsync(run.Cancellation).ConfigureAwait(false);
         await Task.Delay(interval, run.Context.Time, run.Cancellation).ConfigureAwait(false);
-        var activity = await looks.LookAsync(run.Cancellation).ConfigureAwait(false);
+        var activity = await samples.SampleAsync(run.Cancellation).ConfigureAwait(false);
         int rows = run.Get(Rows) ?? DefaultRows;
         run.Results.Show(TopReport.ListingOf(activity, rows), writer => TopReport.Write(writer, activity, rows));
         return 0;
     }
 
-    private static async Task<int> WatchAsync(Invocation run, Looks looks, TimeSpan interval)
+    private static async Task<int> WatchAsync(Invocation run, SampleHistory samples, TimeSpan interval)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
         run.Context.OnKey?.Invoke(key =>
@@ -94,7 +94,7 @@ internal sealed class TopTool : Tool
                 string remark = "q quits";
                 try
                 {
-                    last = await looks.LookAsync(ended.Token).ConfigureAwait(false);
+                    last = await samples.SampleAsync(ended.Token).ConfigureAwait(false);
                 }
                 catch (KafkaException e) when (!ended.IsCancellationRequested)
                 {
@@ -112,21 +112,21 @@ internal sealed class TopTool : Tool
     }
 
     /// <summary>The latest samples of the cluster. Owned by one run.</summary>
-    private sealed class Looks(ClusterSampler sampler, bool withInternal)
+    private sealed class SampleHistory(ClusterSampler sampler, bool withInternal)
     {
-        private readonly List<ClusterSample> _looks = [];
+        private readonly List<ClusterSample> _samples = [];
 
-        public async Task<ClusterActivity> LookAsync(CancellationToken cancellation)
+        public async Task<ClusterActivity> SampleAsync(CancellationToken cancellation)
         {
-            var look = await sampler.LookAsync(cancellation).ConfigureAwait(false);
-            _looks.Add(look);
+            var sample = await sampler.SampleAsync(cancellation).ConfigureAwait(false);
+            _samples.Add(sample);
             // Two samples are always kept: the last one and one to compare it with.
-            while (_looks.Count > 2 && look.At - _looks[0].At > Memory)
+            while (_samples.Count > 2 && sample.At - _samples[0].At > RateWindow)
             {
-                _looks.RemoveAt(0);
+                _samples.RemoveAt(0);
             }
 
-            return ClusterActivity.Of(_looks, withInternal);
+            return ClusterActivity.Of(_samples, withInternal);
         }
     }
 }

@@ -3,7 +3,7 @@ using Barnabas.Client.Errors;
 namespace Barnabas.Tools.Measuring;
 
 /// <summary>Reports each reason for failed deliveries once, and the number of failures at the end. Thread-safe.</summary>
-internal sealed class DeliveryTrouble(TextWriter error)
+internal sealed class FailedDeliveries(TextWriter error)
 {
     private readonly Lock _gate = new();
     private readonly HashSet<string> _told = new(StringComparer.Ordinal);

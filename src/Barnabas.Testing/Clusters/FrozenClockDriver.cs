@@ -5,7 +5,7 @@ namespace Barnabas.Testing.Clusters;
 /// <summary>Lets brokers reach agreement while the test's clock is frozen, because elections and retries need time to pass. Thread-safe.</summary>
 /// <param name="source">The test's clock, which need not be frozen.</param>
 /// <param name="time">The cluster's clock, which it drives.</param>
-internal sealed class StillClock(TimeProvider source, RunningTime time)
+internal sealed class FrozenClockDriver(TimeProvider source, RunningTime time)
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(10);
 

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Barnabas.WebConsole.Sessions;
 
 /// <summary>The Kafka listener through which the console's users reach the brokers, like any other client. Immutable.</summary>
-internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage cluster, Endpoint listener)
+internal sealed class ConsoleListener(BrokerConfiguration configuration, ClusterImage cluster, Endpoint listener)
 {
     private const int CallTimeoutMs = 15_000;
     private const string ClientAuthKey = "ssl.client.auth";
@@ -56,23 +56,23 @@ internal sealed class Entrance(BrokerConfiguration configuration, ClusterImage c
     /// Prefers a listener with passwords: one for clients, and then one with TLS. If clients authenticate in other ways only, an open listener is not used
     /// instead: it is usually the brokers' own, where ANONYMOUS is a super user.
     /// </summary>
-    public static Entrance Choose(BrokerConfiguration configuration, ClusterImage cluster)
+    public static ConsoleListener Choose(BrokerConfiguration configuration, ClusterImage cluster)
     {
         var broker = cluster.Broker(configuration.NodeId) ?? cluster.Brokers.Values.MinBy(static other => other.Fenced)
             ?? throw new Refusal("No broker has joined the cluster yet.", HttpStatusCode.ServiceUnavailable);
-        Entrance[] all = [.. broker.Endpoints.Select(endpoint => new Entrance(configuration, cluster, endpoint))];
-        var allowed = all.Where(static entrance => entrance.IsAllowed).ToArray() is [_, ..] named
+        ConsoleListener[] all = [.. broker.Endpoints.Select(endpoint => new ConsoleListener(configuration, cluster, endpoint))];
+        var allowed = all.Where(static candidate => candidate.IsAllowed).ToArray() is [_, ..] named
             ? named
             : throw new Refusal($"Broker {broker.Id} has no listener {configuration.ConsoleListenerName}. Correct barnabas.console.listener.name.", HttpStatusCode.ServiceUnavailable);
-        if (allowed.Where(static entrance => entrance.TakesPasswords).MinBy(static entrance => entrance.Rank) is { } withPasswords)
+        if (allowed.Where(static candidate => candidate.TakesPasswords).MinBy(static candidate => candidate.Rank) is { } withPasswords)
         {
             return withPasswords;
         }
 
         // A controller also cannot tell whether the brokers' TLS listeners require certificates.
-        return all.Any(entrance => entrance.Authenticates || (!configuration.IsBroker && entrance.Protocol.HasTls))
+        return all.Any(candidate => candidate.Authenticates || (!configuration.IsBroker && candidate.Protocol.HasTls))
             ? throw new Refusal("The console signs users in by password. Enable SCRAM-SHA-512, SCRAM-SHA-256 or PLAIN on a listener that it may use.", HttpStatusCode.Forbidden)
-            : allowed.MinBy(static entrance => (entrance.Protocol.HasTls, entrance.IsBetweenBrokers))!;
+            : allowed.MinBy(static candidate => (candidate.Protocol.HasTls, candidate.IsBetweenBrokers))!;
     }
 
     /// <summary>The mechanisms to try with a password, strongest first.</summary>

@@ -6,49 +6,49 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Coordination.Tests.Transactions;
 
-public sealed class MarkerDutyTests
+public sealed class PendingMarkersTests
 {
     private const string Id = "payments";
     private const long ProducerId = 7;
 
     private readonly ScriptedLog _log = new();
-    private readonly List<MarkerDuty> _duties = [];
+    private readonly List<PendingMarkers> _pending = [];
     private readonly CoordinatorRuntime<TransactionShard> _runtime;
 
-    public MarkerDutyTests() => _runtime = new(
-        partition => new(static () => new(), static () => ProducerId, (shard, prepared) => _duties.Add(new(_runtime!, partition, shard, prepared))),
+    public PendingMarkersTests() => _runtime = new(
+        partition => new(static () => new(), static () => ProducerId, (shard, prepared) => _pending.Add(new(_runtime!, partition, shard, prepared))),
         TransactionRecordTypes.Codec,
         new() { RunElsewhere = static work => work() },
         new FakeTimeProvider(),
         NullLogger.Instance);
 
     [Fact]
-    public async Task A_duty_does_not_come_back_with_the_leadership()
+    public async Task Pending_markers_do_not_come_back_with_the_leadership()
     {
-        MarkerDuty old = await CommitAsync();
+        PendingMarkers old = await CommitAsync();
         _runtime.Unload(0, 2);
         _runtime.Load(0, _log.LeaderEpoch = 3, _log);
         Assert.Null(old.Marker);
-        Assert.Equal(3, _duties[1].Marker?.CoordinatorEpoch);
+        Assert.Equal(3, _pending[1].Marker?.CoordinatorEpoch);
     }
 
     [Fact]
-    public async Task A_duty_outlasts_a_new_epoch_of_the_same_leader()
+    public async Task Pending_markers_outlast_a_new_epoch_of_the_same_leader()
     {
-        MarkerDuty duty = await CommitAsync();
+        PendingMarkers pending = await CommitAsync();
         _log.LeaderEpoch = 2;
-        Assert.False(await duty.TryCompleteAsync());
+        Assert.False(await pending.TryCompleteAsync());
         _runtime.Load(0, 2, _log);
-        Assert.Equal(2, duty.Marker?.CoordinatorEpoch);
-        Assert.True(await duty.TryCompleteAsync());
+        Assert.Equal(2, pending.Marker?.CoordinatorEpoch);
+        Assert.True(await pending.TryCompleteAsync());
     }
 
-    private async Task<MarkerDuty> CommitAsync()
+    private async Task<PendingMarkers> CommitAsync()
     {
         _runtime.Load(0, 1, _log);
         await _runtime.AskAsync<ProducerAnswer>(0, static (shard, decision, reply) => shard.Start(decision, new(Id, 1000, -1, -1), reply));
         await _runtime.AskAsync<PartitionsAnswer>(0, static (shard, decision, reply) => shard.Enlist(decision, new(Id, ProducerId, 0, [new("t", 0)], 0), reply));
         await _runtime.AskAsync<ProducerAnswer>(0, static (shard, decision, reply) => shard.Endings.End(decision, new(Id, ProducerId, 0, IsCommit: true, EndsEpoch: false), reply));
-        return Assert.Single(_duties);
+        return Assert.Single(_pending);
     }
 }

@@ -6,7 +6,7 @@ using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Api;
 
-public sealed class EntranceTests(Shop shop)
+public sealed class ConsoleListenerTests(Shop shop)
 {
     private const short Plaintext = 0, SaslPlaintext = 2, SaslSsl = 3;
 
@@ -27,11 +27,11 @@ public sealed class EntranceTests(Shop shop)
     public void A_listener_that_requires_a_certificate_comes_last(string key, string address) =>
         Assert.Equal(address, Choose("required", key).OptionsOf(null, TimeProvider.System).BootstrapServers);
 
-    private Entrance Choose(string value, string key = "barnabas.console.listener.name")
+    private ConsoleListener Choose(string value, string key = "barnabas.console.listener.name")
     {
         var cluster = shop.Site.Cluster.Broker.Image.Cluster;
         Endpoint[] endpoints = [new("OPEN", "127.0.0.1", 1, Plaintext), new("CLEAR", "127.0.0.1", 2, SaslPlaintext), new("SAFE", "127.0.0.1", 3, SaslSsl)];
-        return Entrance.Choose(
+        return ConsoleListener.Choose(
             BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1", ["sasl.enabled.mechanisms"] = "PLAIN", [key] = value }),
             cluster with { Brokers = cluster.Brokers.SetItem(1, cluster.Brokers[1] with { Endpoints = [.. endpoints] }) });
     }

@@ -5,7 +5,7 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Cli.LocalClusters;
 
 /// <summary>Stops nodes and waits until they have exited. Stateless.</summary>
-internal static class NodeEnd
+internal static class NodeShutdown
 {
     /// <summary>Sends the signal to those of the nodes that are running, and returns them.</summary>
     /// <exception cref="ToolException">A node keeps running.</exception>

@@ -7,7 +7,7 @@ namespace Barnabas.Coordination.Transactions;
 /// A shard's duty to have the markers of one transaction written. It ends with the shard, even if this broker coordinates the partition again later: by then the producer
 /// may be in its next transaction, which a marker with the new coordinator epoch would end. Thread-safe.
 /// </summary>
-internal sealed class MarkerDuty(CoordinatorRuntime<TransactionShard> runtime, int partition, TransactionShard shard, Transaction prepared)
+internal sealed class PendingMarkers(CoordinatorRuntime<TransactionShard> runtime, int partition, TransactionShard shard, Transaction prepared)
 {
     /// <summary>The transaction, whose outcome is decided and committed.</summary>
     public Transaction Transaction => prepared;
