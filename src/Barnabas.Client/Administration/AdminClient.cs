@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Administration;
 
-/// <summary>Administers a cluster. Connects with the first call. Disposing it ends the calls that are in progress. Thread-safe.</summary>
+/// <summary>Administers a cluster. Connects on the first call. Disposing it aborts the calls in progress. Thread-safe.</summary>
 public sealed class AdminClient : IAdminClient
 {
     private readonly ClusterClient _cluster;
@@ -247,7 +247,7 @@ public sealed class AdminClient : IAdminClient
 
         if (options.BootstrapServers.Length > 0)
         {
-            throw new ClientConfigurationException("bootstrap.servers and bootstrap.controllers are both set: a client talks to brokers, or to controllers.");
+            throw new ClientConfigurationException("bootstrap.servers and bootstrap.controllers are both set: a client talks either to brokers or to controllers.");
         }
 
         _ = BootstrapAddresses.Parse(options.BootstrapControllers, "bootstrap.controllers");

@@ -16,10 +16,10 @@ public sealed record AdminOptions : ClientOptions
     /// </summary>
     public string BootstrapControllers { get; init; } = "";
 
-    /// <summary><c>default.api.timeout.ms</c>: the time limit for a call with all its attempts, unless the call sets its own.</summary>
+    /// <summary><c>default.api.timeout.ms</c>: the timeout for a call with all its attempts, unless the call sets its own.</summary>
     public int DefaultApiTimeoutMs { get; init; } = 60_000;
 
-    /// <summary><c>retries</c>: how often a request is repeated. By default only <see cref="DefaultApiTimeoutMs"/> limits this.</summary>
+    /// <summary><c>retries</c>: how many times a request is retried. By default only <see cref="DefaultApiTimeoutMs"/> limits this.</summary>
     public int Retries { get; init; } = int.MaxValue;
 
     /// <summary>

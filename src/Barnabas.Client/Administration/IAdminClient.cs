@@ -13,9 +13,9 @@ using Barnabas.Client.Errors;
 namespace Barnabas.Client.Administration;
 
 /// <summary>
-/// Administers a cluster: topics, configurations, groups, offsets and more. A call about several things returns an outcome for each; a call about a
-/// single thing throws <see cref="KafkaException"/> if it fails. Failures that may be temporary (a leader, coordinator or controller that moved, a
-/// lost connection) are retried until <c>default.api.timeout.ms</c> or the call's own time limit has passed. Thread-safe.
+/// Administers a cluster: topics, configurations, groups, offsets and more. A call for several resources returns an outcome for each; a call for a single one
+/// throws <see cref="KafkaException"/> if it fails. Transient failures (a leader, coordinator or controller that moved, a lost connection) are retried until
+/// <c>default.api.timeout.ms</c> or the call's own timeout has passed. Thread-safe.
 /// </summary>
 public interface IAdminClient : IAsyncDisposable, IDisposable
 {
@@ -34,7 +34,7 @@ public interface IAdminClient : IAsyncDisposable, IDisposable
     /// <inheritdoc cref="DescribeTopicsAsync(IEnumerable{string}, DescribeTopicsOptions?, CancellationToken)"/>
     Task<Outcomes<Guid, TopicDescription>> DescribeTopicsAsync(IEnumerable<Guid> ids, DescribeTopicsOptions? options = null, CancellationToken cancellation = default);
 
-    /// <summary>Creates topics. Each succeeds or fails by itself.</summary>
+    /// <summary>Creates topics. Each succeeds or fails independently.</summary>
     Task<Outcomes<string, CreatedTopic>> CreateTopicsAsync(IEnumerable<NewTopic> topics, AlterationOptions? options = null, CancellationToken cancellation = default);
 
     /// <summary>Deletes topics with all their records.</summary>
@@ -98,8 +98,8 @@ public interface IAdminClient : IAsyncDisposable, IDisposable
     /// <param name="voter">The controller's node id.</param>
     /// <param name="directory">The id of its metadata directory, from its <c>meta.properties</c>.</param>
     /// <param name="endpoints">The addresses at which the other controllers reach it.</param>
-    /// <param name="options">The time limit, and the id of the expected cluster.</param>
-    /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="options">The timeout, and the id of the expected cluster.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     Task AddRaftVoterAsync(int voter, Guid directory, IReadOnlyCollection<QuorumEndpoint> endpoints, RaftVoterOptions? options = null, CancellationToken cancellation = default);
 
     /// <summary>Removes a voter from the metadata quorum (KIP-853).</summary>
@@ -190,7 +190,7 @@ public interface IAdminClient : IAsyncDisposable, IDisposable
     Task<long> RenewDelegationTokenAsync(ReadOnlyMemory<byte> hmac, TimeSpan? period = null, CallOptions? options = null, CancellationToken cancellation = default) =>
         throw Lacks();
 
-    /// <summary>Lets a token expire after a period, by default at once. Returns its expiry in milliseconds since the epoch.</summary>
+    /// <summary>Expires a token after a period, by default immediately. Returns its expiry in milliseconds since the epoch.</summary>
     Task<long> ExpireDelegationTokenAsync(ReadOnlyMemory<byte> hmac, TimeSpan? after = null, CallOptions? options = null, CancellationToken cancellation = default) =>
         throw Lacks();
 
@@ -221,6 +221,6 @@ public interface IAdminClient : IAsyncDisposable, IDisposable
     Task ForceTerminateTransactionAsync(string transactionalId, CallOptions? options = null, CancellationToken cancellation = default) =>
         throw Lacks();
 
-    /// <summary>For implementations that were written before the interface had a call.</summary>
+    /// <summary>The default for implementations that predate a method of this interface.</summary>
     private NotSupportedException Lacks([CallerMemberName] string call = "") => new($"{GetType().Name} does not implement {call}.");
 }

@@ -3,7 +3,7 @@ using Barnabas.Client.Errors;
 
 namespace Barnabas.Client.Administration;
 
-/// <summary>The outcome for one of the things that a call was about: a value or an error. Immutable.</summary>
+/// <summary>The outcome for one key of a call: a value or an error. Immutable.</summary>
 public sealed class Outcome<T>
 {
     private readonly T? _value;

@@ -4,7 +4,7 @@ using Barnabas.Client.Errors;
 
 namespace Barnabas.Client.Administration;
 
-/// <summary>The outcomes of a call about several things, in the order in which these were given. Immutable.</summary>
+/// <summary>The outcomes of a call for several keys, in the order in which the keys were given. Immutable.</summary>
 public sealed class Outcomes<TKey, TValue>(IEnumerable<KeyValuePair<TKey, Outcome<TValue>>> outcomes) : IReadOnlyDictionary<TKey, Outcome<TValue>>
     where TKey : notnull
 {
@@ -25,7 +25,7 @@ public sealed class Outcomes<TKey, TValue>(IEnumerable<KeyValuePair<TKey, Outcom
     public Outcome<TValue> this[TKey key] => _outcomes[key];
 
     /// <summary>Returns all values.</summary>
-    /// <exception cref="KafkaException">At least one failed. The exception describes the first failure and names what it was about.</exception>
+    /// <exception cref="KafkaException">At least one failed. The exception describes the first failure and names its key.</exception>
     public IReadOnlyDictionary<TKey, TValue> EnsureSuccess()
     {
         foreach (var (key, error) in Failures)

@@ -20,7 +20,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
         Dialer = options.CreateDialer(),
         Login = ClientLogin.Of(options),
         Logger = logger,
-        // The application gets a refusal as an exception.
+        // The application gets an authentication failure as an exception.
         RefusalLevel = LogLevel.Information,
         Connection = new()
         {
@@ -43,7 +43,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     private readonly Lock _gate = new();
     private bool _closed;
 
-    /// <summary>Creates the exception that a failure of a link is to the client's callers.</summary>
+    /// <summary>Converts a link's failure into the exception that the client's callers get.</summary>
     public static Func<ErrorCode, string, Exception?, Exception> Failure { get; } = static (code, message, cause) =>
         AuthenticationFailure.In(cause) is { } refusal ? KafkaAuthenticationException.Of(refusal) : new KafkaException(code, message, cause);
 

@@ -67,19 +67,19 @@ public sealed class ClusterClient : IAsyncDisposable
     /// <summary>Requests a metadata refresh soon, because the caller found the metadata to be out of date.</summary>
     public void RequestUpdate() => _metadata.RequestUpdate();
 
-    /// <summary>Has the next metadata request go to another broker than this one, which may no longer lead what it led.</summary>
+    /// <summary>Sends the next metadata request to a different broker, because this one may have lost the leadership of its partitions.</summary>
     internal void Suspect(int broker) => _metadata.Suspect(broker);
 
     /// <inheritdoc cref="FencingWatch.CheckIfDue"/>
     internal Task? CheckFencingIfDue(CancellationToken cancellation) => _fencing.CheckIfDue(cancellation);
 
-    /// <summary>Closes the connection to a broker that does not answer. Requests that wait for it fail.</summary>
+    /// <summary>Closes the connection to a broker that does not respond. Requests that wait for it fail.</summary>
     internal void Abandon(int broker) => _links.Abandon(broker);
 
     /// <summary>Adds topics to those that the metadata covers.</summary>
     public void AddTopics(IEnumerable<string> topics) => _metadata.AddTopics(topics);
 
-    /// <summary>Switches between metadata for all topics of the cluster, as subscriptions by pattern need it, and for the added topics only.</summary>
+    /// <summary>Switches between metadata for all topics of the cluster, which pattern subscriptions need, and for the added topics only.</summary>
     public void WantAllTopics(bool all) => _metadata.WantAllTopics(all);
 
     /// <summary>
@@ -99,19 +99,16 @@ public sealed class ClusterClient : IAsyncDisposable
     /// <summary>Returns a view that names at least one broker; waits for it if necessary.</summary>
     public ValueTask<ClusterView> RequireBrokersAsync(CancellationToken cancellation) => _metadata.RequireBrokersAsync(cancellation);
 
-    /// <summary>Sends a request to one broker. The byte fields of the answer are valid until it is disposed.</summary>
+    /// <summary>Sends a request to one broker. The byte fields of the response are valid until it is disposed.</summary>
     /// <param name="broker">The broker's id.</param>
     /// <param name="key">The API of the request.</param>
     /// <param name="request">Builds the request for the highest version that the broker and this client share.</param>
-    /// <param name="cancellation">Ends the wait; the request may have been sent all the same.</param>
+    /// <param name="cancellation">Cancels the wait; the request may still have been sent.</param>
     /// <param name="highestVersion">The highest version that the caller can handle.</param>
-    /// <param name="timeout">
-    /// For a request whose answer the broker may hold back. If the answer takes longer, the connection is closed. Null for <c>request.timeout.ms</c>.
-    /// </param>
-    /// <param name="isCoordination">
-    /// Whether to use a connection separate from that for fetches and metadata. A broker answers in the order of the requests, so a JoinGroup would hold up
-    /// fetches, and a fetch would delay a heartbeat.
-    /// </param>
+    /// <param name="timeout">For a request whose response the broker may hold back. If the response takes longer, the connection is closed. Null for
+    /// <c>request.timeout.ms</c>.</param>
+    /// <param name="isCoordination">Whether to use a connection separate from that for fetches and metadata. A broker responds in the order of the requests, so
+    /// a JoinGroup would hold up fetches, and a fetch would delay a heartbeat.</param>
     /// <exception cref="KafkaException">
     /// The broker is unknown or cannot be reached, the connection was lost, or the broker and this client share no version.
     /// </exception>
@@ -128,13 +125,13 @@ public sealed class ClusterClient : IAsyncDisposable
         OrRefreshAsync(() => LinkFor(broker, isCoordination, isHeld: timeout is not null).AskAsync(key, request, cancellation, highestVersion, timeout), broker);
 
     /// <summary>
-    /// Like <see cref="AskAsync"/>, but the caller continues on the thread that receives the answer, so it must be quick and must not block.
+    /// Like <see cref="AskAsync"/>, but the caller continues on the thread that receives the response, so it must be quick and must not block.
     /// </summary>
     internal Task<BrokerAnswer<TResponse>> AskDirectlyAsync<TResponse>(int broker, ApiKey key, Func<short, IRequest<TResponse>> request, short highestVersion, CancellationToken cancellation)
         where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
         OrRefreshAsync(() => _links.Get(broker, View).AskAsync(key, request, cancellation, highestVersion, isDirect: true), broker);
 
-    /// <summary>Sends a request to one broker, for an answer without byte or record fields.</summary>
+    /// <summary>Sends a request to one broker, for a response without byte or record fields.</summary>
     public async Task<TResponse> SendAsync<TResponse>(int broker, IRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
@@ -142,11 +139,11 @@ public sealed class ClusterClient : IAsyncDisposable
         return answer.Response;
     }
 
-    /// <summary>Sends a request to a broker immediately, and passes its answer to a receiver; returns false if the broker is not connected.</summary>
+    /// <summary>Sends a request to a broker immediately, and passes its response to a receiver; returns false if the broker is not connected.</summary>
     internal bool TrySend(int broker, ApiKey key, IVersionedRequest request, int sizeHint, IResponseReceiver receiver) =>
         _links.Get(broker, View).TrySend(key, request, sizeHint, receiver);
 
-    /// <summary>Sends a request that the broker does not answer.</summary>
+    /// <summary>Sends a request that has no response.</summary>
     public Task TellAsync(int broker, ApiKey key, Func<short, IRequest> request, CancellationToken cancellation) => OrRefreshAsync(
         async () =>
         {
@@ -160,7 +157,7 @@ public sealed class ClusterClient : IAsyncDisposable
         where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
         OrRefreshAsync(() => Idlest().AskAsync(key, request, cancellation));
 
-    /// <summary>Sends a request to the least loaded broker, for an answer without byte or record fields.</summary>
+    /// <summary>Sends a request to the least loaded broker, for a response without byte or record fields.</summary>
     public async Task<TResponse> SendToAnyAsync<TResponse>(IRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {

@@ -43,9 +43,9 @@ internal static class ControllerMetadata
 
     /// <summary>Adds to an error that controllers support fewer requests than brokers.</summary>
     public static KafkaException Unsupported(KafkaException failure) =>
-        new(failure.Code, $"{failure.Message} Controllers were asked, who answer less than brokers: ask a broker (bootstrap.servers).", failure);
+        new(failure.Code, $"{failure.Message} The request went to controllers, which support fewer APIs than brokers: connect to a broker (bootstrap.servers).", failure);
 
     private static DescribeClusterRequest RequestFor(short version) => version >= FirstWithEndpointTypes
         ? new() { EndpointType = ControllerEndpoints }
-        : throw new KafkaException(ErrorCode.UnsupportedVersion, "The node is too old to describe controllers, which takes Kafka 3.7 or later (KIP-919).");
+        : throw new KafkaException(ErrorCode.UnsupportedVersion, "The node is too old to describe controllers, which requires Kafka 3.7 or later (KIP-919).");
 }

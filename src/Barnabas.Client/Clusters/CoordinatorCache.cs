@@ -41,7 +41,7 @@ internal sealed class CoordinatorCache
         ? new() { KeyType = (sbyte)type, CoordinatorKeys = [key] }
         : new() { KeyType = (sbyte)type, Key = key };
 
-    /// <summary>Returns the broker's id from the answer to a request for one key.</summary>
+    /// <summary>Returns the broker's id from the response to a request for one key.</summary>
     /// <exception cref="KafkaException">The broker's error, for example COORDINATOR_NOT_AVAILABLE.</exception>
     public static int Read(FindCoordinatorResponse response, short version, string key)
     {

@@ -9,9 +9,9 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Clusters;
 
 /// <summary>
-/// Notices that the cluster has fenced a broker. One that is cut off from the others does not know it, and answers fetches and heartbeats without an error, so
-/// to its consumers it looks like the leader of an idle topic. The watch asks for the list of brokers alone, which is cheap however many topics there are, and
-/// refreshes the metadata if one is missing. Owned by the consumer's loop.
+/// Detects that the cluster has fenced a broker. A broker that is cut off from the others does not know it, and responds to fetches and heartbeats without an
+/// error, so to its consumers it looks like the leader of an idle topic. This class requests only the list of brokers, which is cheap however many topics there
+/// are, and refreshes the metadata if one is missing. Owned by the consumer's loop.
 /// </summary>
 internal sealed class FencingWatch(BrokerLinks links, MetadataLoop metadata, TimeProvider time, ILogger logger)
 {
@@ -20,7 +20,7 @@ internal sealed class FencingWatch(BrokerLinks links, MetadataLoop metadata, Tim
     private long _dueMs = time.MonotonicMs + IntervalMs;
     private int? _lastAsked;
 
-    /// <summary>Starts a check, or returns null if none is due. There is no timer, because the answers to its fetches keep waking the caller.</summary>
+    /// <summary>Starts a check, or returns null if none is due. There is no timer, because the responses to the caller's fetches keep waking it.</summary>
     public Task? CheckIfDue(CancellationToken cancellation)
     {
         if (metadata.View is not { Brokers.Count: > 1 } view || time.MonotonicMs < _dueMs)

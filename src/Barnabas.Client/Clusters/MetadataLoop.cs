@@ -46,7 +46,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
 
     private long Now => options.Time.MonotonicMs;
 
-    /// <summary>Returns, once, why the last request failed in a way that retrying does not cure; null if it did not.</summary>
+    /// <summary>Returns, once, why the last request failed in a way that retrying does not fix; null if it did not.</summary>
     public KafkaException? TakeRefusal() => _refusal is null ? null : Interlocked.Exchange(ref _refusal, null);
 
     /// <summary>Requests a metadata refresh soon, because the caller found the metadata to be out of date.</summary>
@@ -60,8 +60,8 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
     }
 
     /// <summary>
-    /// Has the next request go to another broker than this one, whose answers or silence suggest that it no longer leads what it led. If it is cut off from the
-    /// others it does not know that itself, and would name itself as the leader for ever.
+    /// Sends the next request to a different broker, because this one's responses or silence suggest that it has lost the leadership of its partitions. If it
+    /// is cut off from the others it does not know that, and would report itself as the leader forever.
     /// </summary>
     public void Suspect(int broker)
     {
@@ -118,7 +118,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
         }
     }
 
-    /// <summary>Returns a view in which each topic is either usable or has an error that retrying cannot cure.</summary>
+    /// <summary>Returns a view in which each topic is either usable or has an error that retrying cannot fix.</summary>
     public async ValueTask<ClusterView> RequireTopicsAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation)
     {
         while (true)
@@ -132,7 +132,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
                     complete &= !metadata.Add(topic) && _view.FindTopic(topic) is { Error.IsRetriable: false };
                 }
 
-                // A forbidden topic is asked for again, so that an ACL that was added counts before metadata.max.age.ms is over.
+                // An unauthorized topic is requested again, so that a new ACL takes effect before metadata.max.age.ms has passed.
                 if (!complete || topics.Any(topic => _view.FindTopic(topic) is { Error: ErrorCode.TopicAuthorizationFailed }))
                 {
                     metadata.RequestUpdate();
@@ -163,7 +163,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
         return view;
     }
 
-    /// <summary>Ends the loop; callers that wait for a view get an <see cref="ObjectDisposedException"/>.</summary>
+    /// <summary>Stops the loop; callers that wait for a view get an <see cref="ObjectDisposedException"/>.</summary>
     public async ValueTask DisposeAsync()
     {
         Task? loop;
@@ -286,7 +286,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
 
         if (answer.Response.Brokers.Count == 0)
         {
-            // The broker has just started, and knows no topics either. Accepting its answer would erase the view, and take partitions away from the group's
+            // The broker has just started, and knows no topics either. Accepting its response would erase the view, and take partitions away from the group's
             // members.
             throw new KafkaException(ErrorCode.BrokerNotAvailable, $"{link.Node} does not know any broker yet.");
         }
@@ -338,7 +338,9 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
         Updated?.Invoke();
     }
 
-    /// <summary>Fails the callers that wait for metadata if the node refuses the client, is of the wrong kind or too old, because retrying would not help.</summary>
+    /// <summary>
+    /// Fails the callers that wait for metadata if the node refuses the client, is the wrong kind of node or is too old, because retrying would not help.
+    /// </summary>
     /// <returns>Whether the failure is of this kind.</returns>
     private bool Refuse(Exception failure)
     {

@@ -7,7 +7,7 @@ namespace Barnabas.Client.Clusters;
 
 /// <summary>
 /// Decides when to request metadata, and for which topics. Pure logic without I/O or locks, owned by the code that drives it. The view of a partition never
-/// goes back to an older leader epoch (KIP-320), so stale answers from a broker that lags behind are ignored.
+/// goes back to an older leader epoch (KIP-320), so stale responses from a broker that lags behind are ignored.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAutoCreation)
@@ -29,7 +29,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
 
     public ClusterView View { get; private set; } = ClusterView.Empty;
 
-    /// <summary>When the first failure since the last answer happened; null while requests succeed.</summary>
+    /// <summary>When the first failure since the last response happened; null while requests succeed.</summary>
     public long? FailingSinceMs { get; private set; }
 
     /// <summary>Adds a topic to the metadata requests; returns true if the view does not know it yet.</summary>
@@ -41,7 +41,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
         return isNew;
     }
 
-    /// <summary>Removes unused topics from the metadata requests (<c>metadata.max.idle.ms</c>). They leave the view with the next answer.</summary>
+    /// <summary>Removes unused topics from the metadata requests (<c>metadata.max.idle.ms</c>). They leave the view with the next response.</summary>
     public void Forget(Predicate<string> isUnused) => _topics.RemoveWhere(isUnused);
 
     /// <summary>Switches between requests for all topics of the cluster and for the added topics only.</summary>
@@ -82,7 +82,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     }
 
     /// <summary>
-    /// Applies an answer of the given version. Leader epochs are ignored below version 9, as in Kafka's clients, because brokers of that age could report stale
+    /// Applies a response of the given version. Leader epochs are ignored below version 9, as in Kafka's clients, because such old brokers could report stale
     /// ones.
     /// </summary>
     /// <returns>As <see cref="OnResponse(MetadataResponse, long)"/>.</returns>
@@ -102,7 +102,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
         return OnResponse(response, nowMs);
     }
 
-    /// <summary>Applies an answer to the view.</summary>
+    /// <summary>Applies a response to the view.</summary>
     /// <returns>Whether another request is needed soon, because a wanted topic is unknown or has no leader yet.</returns>
     public bool OnResponse(MetadataResponse response, long nowMs)
     {
@@ -162,9 +162,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
         return true;
     }
 
-    /// <summary>
-    /// Forgets the brokers, so that the client starts again from the bootstrap addresses. Topics stay known until an answer replaces them.
-    /// </summary>
+    /// <summary>Forgets the brokers, so that the client starts again from the bootstrap addresses. Topics stay known until a response replaces them.</summary>
     public void Rebootstrap(long nowMs)
     {
         View = View with { Brokers = ImmutableDictionary<int, BrokerNode>.Empty, ControllerId = -1, Version = View.Version + 1 };
@@ -178,7 +176,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     private TopicView ViewOf(string name, MetadataResponse.MetadataResponseTopic topic)
     {
         TopicView? known = View.FindTopic(name);
-        // The leader epochs of a topic that was deleted and recreated start again.
+        // Leader epochs restart if a topic is deleted and recreated.
         bool isSame = known is not null && known.Id == topic.TopicId;
         if (topic.ErrorCode != ErrorCode.None)
         {

@@ -4,7 +4,7 @@ namespace Barnabas.Client.Clusters;
 
 /// <summary>
 /// A thread that sleeps until it is given work or an alarm is due, and then runs its one callback. Thread-pool threads spin before they sleep; if a little work
-/// arrives every millisecond, a dedicated thread needs only a fraction of their CPU time. It starts on demand, and ends after it has been idle for a while.
+/// arrives every millisecond, a dedicated thread needs only a fraction of their CPU time. It starts on demand, and exits after it has been idle for a while.
 /// Thread-safe.
 /// </summary>
 /// <param name="time">The system clock: the thread sleeps by real time.</param>

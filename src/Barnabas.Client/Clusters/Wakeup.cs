@@ -118,7 +118,7 @@ internal sealed class Wakeup : IValueTaskSource, IDisposable
         }
     }
 
-    /// <summary>Runs on the dedicated thread, because the timeout is over or because <see cref="Signal"/> left the continuation to it.</summary>
+    /// <summary>Runs on the dedicated thread, because the timeout has expired or because <see cref="Signal"/> left the continuation to it.</summary>
     private void GoOn(bool isAlarm)
     {
         if (isAlarm)

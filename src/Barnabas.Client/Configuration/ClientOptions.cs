@@ -34,7 +34,7 @@ public abstract record ClientOptions
     /// <summary><c>client.rack</c>: lets a consumer fetch from a replica in the same rack.</summary>
     public string ClientRack { get; init; } = "";
 
-    /// <summary><c>request.timeout.ms</c>: how long to wait for the answer to a request.</summary>
+    /// <summary><c>request.timeout.ms</c>: how long to wait for the response to a request.</summary>
     public int RequestTimeoutMs { get; init; } = 30_000;
 
     /// <summary><c>retry.backoff.ms</c>: the first retry back-off; it doubles up to <see cref="RetryBackoffMaxMs"/>, with 20% jitter.</summary>
@@ -66,7 +66,7 @@ public abstract record ClientOptions
     /// <summary><c>metadata.max.age.ms</c>: metadata is refreshed after this time even if nothing seems to have changed.</summary>
     public long MetadataMaxAgeMs { get; init; } = 300_000;
 
-    /// <summary><c>metadata.recovery.strategy</c>: whether to fall back to <see cref="BootstrapServers"/> if no known broker answers.</summary>
+    /// <summary><c>metadata.recovery.strategy</c>: whether to fall back to <see cref="BootstrapServers"/> if no known broker responds.</summary>
     public MetadataRecoveryStrategy MetadataRecoveryStrategy { get; init; } = MetadataRecoveryStrategy.Rebootstrap;
 
     /// <summary>

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Configuration;
 
 /// <summary>
-/// The log of a client without a configured logger. Errors go to standard error, so that a program does not wait in silence for a broker that cannot be
-/// reached; everything else is dropped. Thread-safe.
+/// The log of a client without a configured logger. Errors go to standard error, so that a program does not wait silently for a broker that cannot be reached;
+/// everything else is dropped. Thread-safe.
 /// </summary>
 internal sealed class DefaultLogging : ILoggerFactory, ILogger
 {

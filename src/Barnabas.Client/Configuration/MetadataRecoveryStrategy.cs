@@ -1,6 +1,6 @@
 namespace Barnabas.Client;
 
-/// <summary><c>metadata.recovery.strategy</c>: what a client does if no known broker answers (KIP-899).</summary>
+/// <summary><c>metadata.recovery.strategy</c>: what a client does if no known broker responds (KIP-899).</summary>
 public enum MetadataRecoveryStrategy
 {
     None,

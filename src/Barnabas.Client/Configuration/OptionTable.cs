@@ -52,7 +52,7 @@ internal sealed class OptionTable<TOptions>
         Setting Provided(Setting setting, bool isNeeded) =>
             setting with { Value = JavaText.Trim(isNeeded ? providers.Resolve(setting.Given, setting.Value) : setting.Value) };
 
-        // The protocol comes first, because the secrets that it does not call for may not be on this machine.
+        // The protocol comes first, because secrets that it does not need may be missing on this machine.
         List<Setting> given = [.. all.Where(static setting => !ConfigProviders.Owns(setting.Name)).Select(setting => Provided(setting, setting.Name == SecuritySettings.ProtocolKey))];
 
         // These are set aside early: a line of a private key that happens to begin with "ssl" would be named as a TLS setting.

@@ -3,13 +3,13 @@ using Barnabas.Client.Errors;
 
 namespace Barnabas.Client.Configuration;
 
-/// <summary>Decides which TLS and SASL settings count: as in Kafka's clients, those that <c>security.protocol</c> calls for. Stateless.</summary>
+/// <summary>Decides which TLS and SASL settings apply: as in Kafka's clients, those that <c>security.protocol</c> needs. Stateless.</summary>
 internal static class SecuritySettings
 {
     public const string ProtocolKey = "security.protocol";
 
-    /// <summary>Removes the settings that the protocol does not call for, and returns their names.</summary>
-    /// <exception cref="ClientConfigurationException">No protocol is named, but a setting shows that its author expects protection.</exception>
+    /// <summary>Removes the settings that the protocol does not need, and returns their names.</summary>
+    /// <exception cref="ClientConfigurationException">No protocol is set, but another setting shows that the user expects TLS or SASL.</exception>
     public static List<string> RemoveUncalled(ClientKind client, List<Setting> settings)
     {
         string? protocol = settings.FindLast(static setting => setting.Name == ProtocolKey) is { } named ? Spelling.Plain(named.Value) : null;

@@ -33,7 +33,7 @@ internal sealed class AutoCommit(ConsumerOptions options, Assignment assignment,
         }
     }
 
-    /// <summary>The application asks for records, so it has finished with the previous ones.</summary>
+    /// <summary>The application polls for records, so it has finished with the previous ones.</summary>
     public void OnAsked()
     {
         if (_committed.Count > 0)
@@ -56,7 +56,7 @@ internal sealed class AutoCommit(ConsumerOptions options, Assignment assignment,
         }
         else
         {
-            // The previous commit is still unanswered: do not queue another behind it.
+            // The previous commit is still in flight: do not queue another behind it.
             _nextMs = now + options.RetryBackoffMs;
         }
     }

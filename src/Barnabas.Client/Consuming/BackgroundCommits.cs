@@ -25,7 +25,7 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
     /// <summary>Whether callbacks are queued.</summary>
     public bool HasEnded => !_callbacks.IsEmpty;
 
-    /// <summary>A commit that the application waited for has succeeded: tells the interceptors, after those of earlier commits.</summary>
+    /// <summary>Notifies the interceptors of a successful awaited commit, after those of earlier commits.</summary>
     public void Tell(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
     {
         if (onCommitted is not null && offsets.Count > 0)
@@ -43,7 +43,7 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         }
     }
 
-    /// <summary>Waits for the commits in flight, which must end before a commit that the application waits for.</summary>
+    /// <summary>Waits for the commits in flight, which must complete before an awaited commit starts.</summary>
     public Task DrainAsync(CancellationToken cancellation) => _last.WaitAsync(cancellation);
 
     /// <summary>

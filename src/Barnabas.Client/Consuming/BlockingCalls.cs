@@ -10,11 +10,11 @@ public static class BlockingCalls
         Blocking.Wait(() => consumer.PollAsync(timeout).AsTask());
 
     /// <summary>Like <see cref="IKafkaConsumer{TKey, TValue}.CommitAsync(CancellationToken)"/>.</summary>
-    /// <exception cref="CommitFailedException">The consumer was removed from the group, or a rebalance has overtaken it.</exception>
+    /// <exception cref="CommitFailedException">The consumer was removed from the group, or the group has rebalanced in the meantime.</exception>
     public static void Commit<TKey, TValue>(this IKafkaConsumer<TKey, TValue> consumer) => Blocking.Wait(() => consumer.CommitAsync());
 
     /// <summary>Commits these offsets. Each is the offset of the next record to read.</summary>
-    /// <exception cref="CommitFailedException">The consumer was removed from the group, or a rebalance has overtaken it.</exception>
+    /// <exception cref="CommitFailedException">The consumer was removed from the group, or the group has rebalanced in the meantime.</exception>
     public static void Commit<TKey, TValue>(this IKafkaConsumer<TKey, TValue> consumer, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets) =>
         Blocking.Wait(() => consumer.CommitAsync(offsets));
 }

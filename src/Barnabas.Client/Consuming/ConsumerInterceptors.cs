@@ -18,7 +18,7 @@ internal sealed class ConsumerInterceptors<TKey, TValue>
     {
         _logger = logger;
         _interceptors = [.. interceptors.Select(static interceptor => interceptor as IConsumerInterceptor<TKey, TValue>
-            ?? throw new ClientConfigurationException($"interceptor.classes holds {interceptor.GetType()}, which is no interceptor of {typeof(TKey).Name} and {typeof(TValue).Name}."))];
+            ?? throw new ClientConfigurationException($"interceptor.classes holds {interceptor.GetType()}, which is not an interceptor for {typeof(TKey).Name} and {typeof(TValue).Name}."))];
         OnCommit = _interceptors.IsEmpty ? null : Committed;
     }
 

@@ -15,7 +15,7 @@ namespace Barnabas.Client.Consuming;
 
 /// <summary>
 /// The consumer's background loop, which finds positions and fetches ahead of the polls. <see cref="PositionMachine"/> and <see cref="FetchMachine"/> decide
-/// what to do, under the lock of the <see cref="Assignment"/>. The loop wakes whenever the application's thread or an answer has changed something.
+/// what to do, under the lock of the <see cref="Assignment"/>. The loop wakes whenever the application's thread or a response has changed something.
 /// </summary>
 internal sealed class ConsumerLoop(
     ConsumerOptions options,
@@ -55,7 +55,7 @@ internal sealed class ConsumerLoop(
         _wake.Signal();
     }
 
-    /// <exception cref="KafkaException">The loop has ended because of a bug in this client, and nothing more will be fetched.</exception>
+    /// <exception cref="KafkaException">The loop has stopped because of a bug in this client, and nothing more will be fetched.</exception>
     public void ThrowIfFailed()
     {
         if (_failure is { } failure)
@@ -80,7 +80,7 @@ internal sealed class ConsumerLoop(
             left = [.. _underWay];
         }
 
-        // Only their end matters here: cancellation is expected, and failures have been logged.
+        // Only their completion matters here: cancellation is expected, and failures have been logged.
         await Task.WhenAll(left).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (assignment.Gate)
         {
@@ -173,7 +173,7 @@ internal sealed class ConsumerLoop(
     private static List<(int Leader, List<(PartitionState State, int Version)> Partitions)> Asked(IEnumerable<IGrouping<int, PartitionState>> byLeader) =>
         [.. byLeader.Select(static leader => (leader.Key, Asked((IEnumerable<PartitionState>)leader)))];
 
-    /// <summary>Has the metadata include the topics of the assigned partitions.</summary>
+    /// <summary>Adds the topics of the assigned partitions to the metadata.</summary>
     private void FollowTopics()
     {
         string[] topics;
@@ -274,7 +274,7 @@ internal sealed class ConsumerLoop(
         }
     }
 
-    /// <summary>A broker that refuses fetches because it is not the leader names the brokers that are (KIP-951): adds them to the metadata.</summary>
+    /// <summary>A broker that rejects a fetch because it is not the leader reports the current leaders (KIP-951): adds them to the metadata.</summary>
     private void Learn(FetchResponse response)
     {
         if (response.NodeEndpoints is { Count: > 0 } nodes)

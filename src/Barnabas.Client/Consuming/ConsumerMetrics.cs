@@ -21,12 +21,12 @@ internal sealed class ConsumerMetrics : IDisposable
     public ConsumerMetrics(string clientId, Assignment assignment, IsolationLevel isolation)
     {
         _meter = new(KafkaTelemetry.ConsumerMeterName, ClientSoftware.Version, [new("client-id", clientId)]);
-        _fetches = _meter.CreateCounter<long>("fetch-total", "{request}", "Fetches that were answered.");
-        _records = _meter.CreateCounter<long>("records-consumed-total", "{record}", "Records that the application was given.");
-        _latency = _meter.CreateHistogram<double>("fetch-latency", "ms", "How long the answer to a fetch took.");
-        _size = _meter.CreateHistogram<long>("fetch-size", "By", "Bytes of the batches in one answer.");
+        _fetches = _meter.CreateCounter<long>("fetch-total", "{request}", "Fetch requests that got a response.");
+        _records = _meter.CreateCounter<long>("records-consumed-total", "{record}", "Records returned to the application.");
+        _latency = _meter.CreateHistogram<double>("fetch-latency", "ms", "Time from a fetch request to its response.");
+        _size = _meter.CreateHistogram<long>("fetch-size", "By", "Bytes of the batches in one response.");
         var distances = new Distances(assignment, isolation);
-        _meter.CreateObservableGauge("records-lag", distances.Lags, "{record}", "Records of a partition that the application has not been given yet.");
+        _meter.CreateObservableGauge("records-lag", distances.Lags, "{record}", "Records of a partition not yet returned to the application.");
         _meter.CreateObservableGauge("records-lag-max", distances.LargestLag, "{record}", "The largest records-lag of the consumer's partitions.");
         _meter.CreateObservableGauge("records-lead", distances.Leads, "{record}", "Records between the beginning of a partition and the consumer's position. Near 0, retention is about to delete unread records.");
         _meter.CreateObservableGauge("records-lead-min", distances.SmallestLead, "{record}", "The smallest records-lead of the consumer's partitions.");

@@ -8,7 +8,7 @@ internal static class ConsumerOptionRules
     /// <summary>The same limit as for topic names, because brokers use the id in file and metric names.</summary>
     private const int LongestInstanceId = 249;
 
-    /// <summary>Checks names, and options that depend on each other. The table of keys checks each value by itself.</summary>
+    /// <summary>Checks names, and options that depend on each other. The table of keys checks each value separately.</summary>
     /// <exception cref="ClientConfigurationException">A value cannot be used, or two of them conflict.</exception>
     public static void Check(ConsumerOptions options)
     {
@@ -29,7 +29,7 @@ internal static class ConsumerOptionRules
 
         if (options.GroupProtocol != GroupProtocol.Consumer && options.HeartbeatIntervalMs >= options.SessionTimeoutMs)
         {
-            // Otherwise the member's session would time out between two heartbeats, again and again.
+            // Otherwise the member's session would time out between two heartbeats, every time.
             throw Refuse("heartbeat.interval.ms", options.HeartbeatIntervalMs, $"less than session.timeout.ms, which is {options.SessionTimeoutMs}");
         }
 

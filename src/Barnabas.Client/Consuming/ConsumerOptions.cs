@@ -19,7 +19,7 @@ public record ConsumerOptions : ClientOptions
     /// <summary><c>group.id</c>; null for a consumer that assigns partitions to itself and commits nothing.</summary>
     public string? GroupId { get; init; }
 
-    /// <summary><c>group.instance.id</c>: makes the consumer a static member, which keeps its place in the group while it restarts.</summary>
+    /// <summary><c>group.instance.id</c>: makes the consumer a static member, which keeps its membership while it restarts.</summary>
     public string? GroupInstanceId { get; init; }
 
     /// <summary><c>group.protocol</c></summary>
@@ -42,8 +42,7 @@ public record ConsumerOptions : ClientOptions
 
     /// <summary>
     /// <c>partition.assignment.strategy</c>, in the classic protocol. The group uses an assignor that all members have. If all assignors of a consumer are
-    /// cooperative, it keeps its partitions while the group rebalances. To get there from the default, remove the range assignor from one member after the
-    /// other.
+    /// cooperative, it keeps its partitions while the group rebalances. To get there from the default, remove the range assignor from one member at a time.
     /// </summary>
     public IReadOnlyList<IConsumerAssignor> PartitionAssignmentStrategy { get; init; } = [new RangeConsumerAssignor(), new CooperativeStickyConsumerAssignor()];
 
@@ -56,7 +55,7 @@ public record ConsumerOptions : ClientOptions
     /// <summary><c>auto.commit.interval.ms</c></summary>
     public int AutoCommitIntervalMs { get; init; } = 5000;
 
-    /// <summary><c>max.poll.records</c>: the most records that one poll returns.</summary>
+    /// <summary><c>max.poll.records</c>: the maximum number of records that one poll returns.</summary>
     public int MaxPollRecords { get; init; } = 500;
 
     /// <summary><c>max.poll.interval.ms</c>: a consumer that does not poll for this long leaves the group.</summary>
@@ -89,7 +88,7 @@ public record ConsumerOptions : ClientOptions
     /// <summary><c>exclude.internal.topics</c>: whether a subscription by pattern skips internal topics.</summary>
     public bool ExcludeInternalTopics { get; init; } = true;
 
-    /// <summary><c>default.api.timeout.ms</c>: time limit for calls that have no timeout parameter.</summary>
+    /// <summary><c>default.api.timeout.ms</c>: timeout for calls that have no timeout parameter.</summary>
     public int DefaultApiTimeoutMs { get; init; } = 60_000;
 
     /// <summary>

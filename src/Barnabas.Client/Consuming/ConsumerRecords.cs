@@ -34,7 +34,7 @@ public sealed class ConsumerRecords<TKey, TValue> : IReadOnlyList<ConsumerRecord
 
     /// <summary>
     /// The offsets to commit once all of these records are processed: for each partition, the offset at which the consumer continues (KIP-1094). It may be more
-    /// than one above the last record, because the consumer skips what is not for the application, such as control batches.
+    /// than one above the last record, because the consumer skips data that is not for the application, such as control batches.
     /// </summary>
     public IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> NextOffsets => _nextOffsets ??= _positions is null
         ? OffsetsBehind(_records.Select(static record => (record.TopicPartition, new Position(record.Offset + 1, record.LeaderEpoch))))

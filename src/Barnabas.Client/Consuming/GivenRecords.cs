@@ -1,6 +1,8 @@
 namespace Barnabas.Client.Consuming;
 
-/// <summary>Counts and traces records that a <c>ReadAllAsync</c> loop was given one by one, as if one poll had returned them. For the loop's thread.</summary>
+/// <summary>
+/// Counts and traces the records that a <c>ReadAllAsync</c> loop yielded one by one, as if one poll had returned them. For the loop's thread.
+/// </summary>
 internal sealed class GivenRecords<TKey, TValue>(ConsumerTelemetry telemetry, ConsumerMetrics metrics, TimeProvider time)
 {
     private List<ConsumerRecord<TKey, TValue>>? _records;

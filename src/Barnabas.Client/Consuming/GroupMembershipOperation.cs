@@ -1,14 +1,14 @@
 namespace Barnabas.Client.Consuming;
 
-/// <summary>What happens to a consumer's place in its group when it closes (KIP-1092).</summary>
+/// <summary>What happens to a consumer's group membership when it closes (KIP-1092).</summary>
 public enum GroupMembershipOperation
 {
-    /// <summary>A dynamic member leaves; a static one (<c>group.instance.id</c>) keeps its place until its session ends.</summary>
+    /// <summary>A dynamic member leaves; a static one (<c>group.instance.id</c>) stays in the group until its session times out.</summary>
     Default,
 
-    /// <summary>The member leaves, even if it is static, and the others get its partitions at once.</summary>
+    /// <summary>The member leaves, even if it is static, and the others get its partitions immediately.</summary>
     LeaveGroup,
 
-    /// <summary>The member keeps its place. Nobody reads its partitions until its session ends, or until it comes back if it is static.</summary>
+    /// <summary>The member stays in the group. Nobody reads its partitions until its session times out, or until it comes back if it is static.</summary>
     RemainInGroup,
 }

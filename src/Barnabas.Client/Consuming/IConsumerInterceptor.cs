@@ -9,7 +9,7 @@ public interface IConsumerInterceptor;
 /// </summary>
 public interface IConsumerInterceptor<TKey, TValue> : IConsumerInterceptor
 {
-    /// <summary>Called before a poll returns these records, unless it has none. The consumer's position is already after them.</summary>
+    /// <summary>Called before a poll returns these records, unless it has none. The consumer's position is already past them.</summary>
     /// <returns>What the poll returns instead of <paramref name="records"/>; usually the same object.</returns>
     ConsumerRecords<TKey, TValue> OnConsume(ConsumerRecords<TKey, TValue> records);
 

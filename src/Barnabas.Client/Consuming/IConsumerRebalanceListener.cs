@@ -6,7 +6,7 @@ namespace Barnabas.Client.Consuming;
 /// </summary>
 public interface IConsumerRebalanceListener
 {
-    /// <summary>These partitions are new. Those assigned before stay, at their positions.</summary>
+    /// <summary>These partitions are newly assigned. Previously assigned ones stay, and keep their positions.</summary>
     Task OnPartitionsAssignedAsync(IReadOnlyCollection<TopicPartition> partitions) => Task.CompletedTask;
 
     /// <summary>These partitions are about to be given up. No other member has them yet.</summary>

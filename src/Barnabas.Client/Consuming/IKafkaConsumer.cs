@@ -46,7 +46,7 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     /// collection.
     /// </summary>
     /// <param name="timeout">The longest wait; <see cref="Timeout.InfiniteTimeSpan"/> for no limit.</param>
-    /// <param name="cancellation">Ends the wait. No records are lost: the next poll returns what was fetched.</param>
+    /// <param name="cancellation">Cancels the wait. No records are lost: the next poll returns what was fetched.</param>
     /// <exception cref="InvalidOperationException">The consumer has neither a subscription nor assigned partitions.</exception>
     /// <exception cref="NoOffsetException">A partition has no position, and <c>auto.offset.reset</c> is none.</exception>
     /// <exception cref="RecordDeserializationException">A record cannot be read. To skip it, seek past it.</exception>
@@ -62,11 +62,11 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     IAsyncEnumerable<ConsumerRecord<TKey, TValue>> ReadAllAsync(CancellationToken cancellation = default);
 
     /// <summary>Commits the positions of all partitions. Completes when the coordinator has stored them.</summary>
-    /// <exception cref="CommitFailedException">The consumer was removed from the group, or a rebalance has overtaken it.</exception>
+    /// <exception cref="CommitFailedException">The consumer was removed from the group, or the group has rebalanced in the meantime.</exception>
     Task CommitAsync(CancellationToken cancellation = default);
 
     /// <summary>Commits these offsets. Each is the offset of the next record to read.</summary>
-    /// <exception cref="CommitFailedException">The consumer was removed from the group, or a rebalance has overtaken it.</exception>
+    /// <exception cref="CommitFailedException">The consumer was removed from the group, or the group has rebalanced in the meantime.</exception>
     Task CommitAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation = default);
 
     /// <summary>
@@ -127,17 +127,19 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     /// <exception cref="InvalidOperationException"><c>group.id</c> is not set.</exception>
     void EnforceRebalance(string? reason = null);
 
-    /// <summary>Ends the call that is waiting, or the next one that would wait, with a <see cref="WakeupException"/>. May be called from any thread.</summary>
+    /// <summary>
+    /// Interrupts the call that is waiting, or the next one that would wait, with a <see cref="WakeupException"/>. May be called from any thread.
+    /// </summary>
     void Wakeup();
 
     /// <summary>
     /// Commits if <c>enable.auto.commit</c> is set, leaves the group and releases all resources. A poll in progress ends first, with an
     /// <see cref="ObjectDisposedException"/>. If a rebalance listener or another callback of this consumer calls this, it does not wait: the consumer closes
-    /// once the call that runs the callback has ended.
+    /// once the call that runs the callback has returned.
     /// </summary>
     Task CloseAsync(TimeSpan timeout);
 
-    /// <summary>Closes the consumer, with a choice of what happens to its place in the group.</summary>
+    /// <summary>Closes the consumer, with a choice of whether it leaves the group.</summary>
     Task CloseAsync(CloseOptions options);
 
     /// <summary>Closes the consumer, and blocks until it is closed.</summary>

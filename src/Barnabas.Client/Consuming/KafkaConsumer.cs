@@ -244,7 +244,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     private async Task CloseOnceAsync(CloseOptions options)
     {
-        // Ends a poll in progress.
+        // Interrupts a poll in progress.
         _poll.Signal();
         using var bound = _options.Time.Limit(options.Timeout);
         using CancellationTokenRegistration end = bound.Token.UnsafeRegister(static wakeups => ((Wakeups)wakeups!).End(), _wakeups);
@@ -278,7 +278,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         using SingleUser.Use use = Enter();
         if (!_group.IsActive && Assignment.Count > 0)
         {
-            throw new InvalidOperationException("The consumer reads partitions of its own choice. Assign none before subscribing.");
+            throw new InvalidOperationException("The consumer has manually assigned partitions. Assign an empty collection before subscribing.");
         }
 
         subscribe();
@@ -287,7 +287,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     private static IReadOnlyCollection<T> Named<T>(IReadOnlyCollection<T> wanted, Func<T, string> topic) =>
         wanted.Any(one => string.IsNullOrWhiteSpace(topic(one))) ? throw new ArgumentException("A topic name is empty.") : wanted;
 
-    /// <summary>Runs the callbacks of commits that have ended.</summary>
+    /// <summary>Runs the callbacks of completed commits.</summary>
     private void CallBack()
     {
         if (_commits.HasEnded)
@@ -305,7 +305,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     }
 
     /// <param name="offsets">The offsets to commit; null for the positions of all partitions.</param>
-    /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     private async Task CommitOrAllAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>? offsets, CancellationToken cancellation)
     {
         using SingleUser.Use use = Enter();

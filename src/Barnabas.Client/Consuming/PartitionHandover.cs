@@ -4,7 +4,7 @@ using Barnabas.Client.Consuming.Positions;
 namespace Barnabas.Client.Consuming;
 
 /// <summary>
-/// Hands partitions over in the order that keeps two members from reading the same record: commit the offsets of the partitions that go, call the listener,
+/// Hands partitions over in the order that keeps two members from reading the same record: commit the offsets of the revoked partitions, call the listener,
 /// stop reading them, and only then let the group assign them to another member. For the application's thread.
 /// </summary>
 internal sealed class PartitionHandover(ConsumerOptions options, AssignmentControl assignment, AutoCommit autoCommit, BackgroundCommits commits, GroupParticipation group, SingleUser user)

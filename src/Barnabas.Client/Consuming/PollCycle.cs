@@ -69,7 +69,7 @@ internal sealed class PollCycle(
         }
     }
 
-    /// <summary>Has the poll signalled when the next cycle is due, for a loop that is still working through fetched records.</summary>
+    /// <summary>Schedules a signal to the poll for when the next cycle is due, for a loop that is still working through fetched records.</summary>
     /// <param name="longestMs">The signal comes after this many milliseconds at the latest.</param>
     public void Schedule(long longestMs) => poll.SignalAfter(Math.Min(DueInMs, longestMs));
 }

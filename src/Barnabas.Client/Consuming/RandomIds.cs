@@ -1,6 +1,6 @@
 namespace Barnabas.Client.Consuming;
 
-/// <summary>Where a consumer's randomness begins.</summary>
+/// <summary>The source of a consumer's random ids.</summary>
 internal static class RandomIds
 {
     /// <summary>From the operating system. RandomNumberGenerator would need OpenSSL on Linux, and abort the process if it is missing.</summary>

@@ -29,7 +29,7 @@ internal sealed class RecordReader<TKey, TValue>(
         {
             if (_openState!.Version != _open!.Asked.Version || _openState.IsPaused)
             {
-                // Since the last record, the application has sought elsewhere or paused the partition, or the group has taken it away.
+                // Since the last record, the application has called Seek or paused the partition, or the group has revoked it.
                 Settle(isDone: true);
                 continue;
             }
@@ -80,7 +80,7 @@ internal sealed class RecordReader<TKey, TValue>(
     }
 
     /// <summary>Returns the available records, at most <c>max.poll.records</c>; null if there are none.</summary>
-    /// <exception cref="RecordDeserializationException">The next record cannot be read. The call before returned the records before it.</exception>
+    /// <exception cref="RecordDeserializationException">The next record cannot be read. The previous call returned the records that precede it.</exception>
     public ConsumerRecords<TKey, TValue>? Read()
     {
         List<ConsumerRecord<TKey, TValue>>? read = null;
@@ -107,8 +107,8 @@ internal sealed class RecordReader<TKey, TValue>(
             }
             catch
             {
-                // Whatever went wrong, the position stays at the record, so it is fetched again unless the application seeks past it. The records that
-                // were read so far count as consumed and must be returned; a failure that lasts is thrown by a later call.
+                // Whatever went wrong, the position stays at the record, so it is fetched again unless the application seeks past it. The records that were
+                // read so far count as consumed and must be returned; a persistent failure is thrown by a later call.
                 Rewind(records, before);
                 if (read is null)
                 {
@@ -135,7 +135,7 @@ internal sealed class RecordReader<TKey, TValue>(
         return _open is not null;
     }
 
-    /// <summary>True if the fetched records are used up.</summary>
+    /// <summary>True if all fetched records have been read.</summary>
     private bool Read(FetchedRecords records, ref List<ConsumerRecord<TKey, TValue>>? read, ref Position before)
     {
         while (read is null || read.Count < options.MaxPollRecords)

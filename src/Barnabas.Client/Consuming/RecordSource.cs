@@ -3,7 +3,7 @@ using Barnabas.Client.Clusters;
 
 namespace Barnabas.Client.Consuming;
 
-/// <summary>Gives records to the application: many at once by polls, or one by one in a loop. For the application's thread.</summary>
+/// <summary>Returns records to the application: in batches by polls, or one by one in a loop. For the application's thread.</summary>
 internal sealed class RecordSource<TKey, TValue>(
     ConsumerOptions options,
     SingleUser user,

@@ -48,7 +48,7 @@ internal sealed class SingleUser
                 : Closed());
     }
 
-    /// <summary>Ends a waiting call when someone closes the consumer.</summary>
+    /// <summary>Aborts a waiting call when the consumer is being closed.</summary>
     /// <exception cref="ObjectDisposedException">The consumer is closed or closing.</exception>
     public void ThrowIfClosing()
     {
@@ -68,8 +68,8 @@ internal sealed class SingleUser
     }
 
     /// <summary>
-    /// Closes the consumer. Later callers wait until it is closed. A callback does not wait, because the call that runs it has to end before the consumer can
-    /// close.
+    /// Closes the consumer. Later callers wait until it is closed. A callback does not wait, because the call that runs it has to return before the consumer
+    /// can close.
     /// </summary>
     /// <param name="close">Must first end the call in progress, and wait for that with <see cref="EnterAsync"/>.</param>
     /// <param name="onFailure">Receives the exception if nobody waits for the result.</param>

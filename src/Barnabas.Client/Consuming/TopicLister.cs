@@ -14,11 +14,11 @@ internal sealed class TopicLister(ClusterClient cluster, ConsumerOptions options
     /// <summary>First version in which a client can forbid the creation of missing topics.</summary>
     private const short FirstWithoutCreation = 4;
 
-    /// <summary>Number of answers after which a topic that brokers do not know counts as missing.</summary>
+    /// <summary>The number of responses after which a topic that brokers do not know counts as missing.</summary>
     private const int MostUnknown = 3;
 
     /// <summary>All topics that this client is authorized to see, by name. Tries again while a topic has a retriable error.</summary>
-    /// <exception cref="KafkaException">The cluster answered with an error.</exception>
+    /// <exception cref="KafkaException">The cluster responded with an error.</exception>
     public Task<ImmutableDictionary<string, TopicView>> ListAsync(CancellationToken cancellation) => UntilAnsweredAsync(TryListAsync, cancellation);
 
     /// <summary>Finds one topic. A missing topic is created only if <c>allow.auto.create.topics</c> is set.</summary>
@@ -56,7 +56,7 @@ internal sealed class TopicLister(ClusterClient cluster, ConsumerOptions options
             }
             catch (KafkaException e) when (e.IsRetriable)
             {
-                // Another broker may answer.
+                // Another broker may respond.
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(backoff.After(attempt)), options.Time, cancellation).ConfigureAwait(false);

@@ -4,7 +4,8 @@ using Barnabas.Client.Errors;
 namespace Barnabas.Client.Consuming;
 
 /// <summary>
-/// Implements <c>Wakeup</c> and the time limit of calls. A wakeup ends the waiting call, or the next one that would wait, and is used up by that. Thread-safe.
+/// Implements <c>Wakeup</c> and the timeout of calls. A wakeup interrupts the waiting call, or the next one that would wait, and is consumed by it.
+/// Thread-safe.
 /// </summary>
 internal sealed class Wakeups(ConsumerOptions options, Wakeup poll, ClusterClient cluster)
 {
@@ -13,7 +14,7 @@ internal sealed class Wakeups(ConsumerOptions options, Wakeup poll, ClusterClien
     private readonly CancellationTokenSource _end = new();
     private CancellationTokenSource? _call;
 
-    /// <summary>Ends every call, whatever its own time limit, because the time for closing the consumer is over.</summary>
+    /// <summary>Cancels every call, whatever its own timeout, because the timeout for closing the consumer has expired.</summary>
     public void End() => _end.Cancel();
 
     public void Set()
@@ -41,9 +42,9 @@ internal sealed class Wakeups(ConsumerOptions options, Wakeup poll, ClusterClien
         }
     }
 
-    /// <summary>Runs a call that sends requests, with <c>default.api.timeout.ms</c> as its time limit.</summary>
+    /// <summary>Runs a call that sends requests, with <c>default.api.timeout.ms</c> as its timeout.</summary>
     /// <exception cref="WakeupException">There was a wakeup, before or during the call.</exception>
-    /// <exception cref="KafkaTimeoutException">The time limit was exceeded.</exception>
+    /// <exception cref="KafkaTimeoutException">The timeout was exceeded.</exception>
     public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellation)
     {
         using var bound = new CancellationTokenSource(TimeSpan.FromMilliseconds(options.DefaultApiTimeoutMs), options.Time);
@@ -64,7 +65,7 @@ internal sealed class Wakeups(ConsumerOptions options, Wakeup poll, ClusterClien
         {
             ThrowIfSet();
             string late = _end.IsCancellationRequested ? "when the time to close the consumer was" : $"after {options.DefaultApiTimeoutMs} ms";
-            throw new KafkaTimeoutException($"The call was not over {late}{(cluster.Trouble is { } trouble ? $": {trouble}" : ".")}", e);
+            throw new KafkaTimeoutException($"The call had not completed {late}{(cluster.Trouble is { } trouble ? $": {trouble}" : ".")}", e);
         }
         finally
         {

@@ -5,8 +5,8 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Client.Errors;
 
 /// <summary>
-/// A SASL login or TLS handshake has failed for a reason that waiting does not cure, such as a wrong password or an untrusted certificate. The message names
-/// the remedy. Kafka has no error code for TLS, so those failures have <see cref="ErrorCode.SaslAuthenticationFailed"/> too.
+/// A SASL login or TLS handshake has failed for a reason that waiting does not fix, such as a wrong password or an untrusted certificate. The message names the
+/// remedy. Kafka has no error code for TLS, so those failures have <see cref="ErrorCode.SaslAuthenticationFailed"/> too.
 /// </summary>
 public sealed class KafkaAuthenticationException(ErrorCode code, string message, Exception? innerException = null) : KafkaException(code, message, innerException)
 {

@@ -3,8 +3,8 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Client.Errors;
 
 /// <summary>
-/// A transaction has failed. If the exception is not fatal, abort the transaction and begin another one; otherwise close the producer, because another one has taken its
-/// place or the brokers do not know it any more.
+/// A transaction has failed. If the exception is not fatal, abort the transaction and begin another one; otherwise close the producer, because another one has
+/// fenced it or the brokers no longer know it.
 /// </summary>
 public sealed class TransactionException : KafkaException
 {

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Producing;
 
-/// <summary>Calls a producer's interceptors in order. Their exceptions are logged, and the record is sent all the same. Immutable.</summary>
+/// <summary>Calls a producer's interceptors in order. Their exceptions are logged, and the record is still sent. Immutable.</summary>
 internal sealed class InterceptorChain<TKey, TValue>
 {
     private readonly ImmutableArray<IProducerInterceptor<TKey, TValue>> _interceptors;

@@ -204,7 +204,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         return _transactions ?? throw new InvalidOperationException("The producer has no transactional.id (ProducerOptions.TransactionalId), which transactions need.");
     }
 
-    /// <summary>Frees the readers that would otherwise wait until the brokers abort the transaction.</summary>
+    /// <summary>Unblocks the consumers that would otherwise wait until the brokers abort the transaction.</summary>
     private async Task AbortOpenTransactionAsync(CancellationToken cancellation)
     {
         if (_transactions is not { IsOpen: true } transactions)

@@ -52,14 +52,14 @@ public sealed record ProducerOptions : ClientOptions
     /// <summary><c>max.request.size</c>: the limit in bytes for a single record, uncompressed, and for the batches in one request.</summary>
     public int MaxRequestSize { get; init; } = 1_048_576;
 
-    /// <summary><c>max.in.flight.requests.per.connection</c>: how many requests may wait for their answers at the same time.</summary>
+    /// <summary><c>max.in.flight.requests.per.connection</c>: how many requests may wait for their responses at the same time.</summary>
     public int MaxInFlightRequestsPerConnection { get; init; } = 5;
 
     /// <summary><c>retries</c>: practically unlimited by default, because <see cref="DeliveryTimeoutMs"/> ends the retries.</summary>
     public int Retries { get; init; } = int.MaxValue;
 
     /// <summary>
-    /// <c>delivery.timeout.ms</c>: the time limit from the send to its outcome. Must be at least linger time plus request timeout; the default grows with them.
+    /// <c>delivery.timeout.ms</c>: the timeout from the send to its outcome. Must be at least linger time plus request timeout; the default grows with them.
     /// </summary>
     public int DeliveryTimeoutMs
     {

@@ -9,7 +9,7 @@ namespace Barnabas.Client.Producing;
 
 /// <summary>
 /// Puts serialized records into the accumulator: immediately if possible; otherwise they queue by topic until there is metadata and buffer memory, for up to
-/// <c>max.block.ms</c>. The queued records may take as much memory again as <c>buffer.memory</c> allows for batches. Thread-safe.
+/// <c>max.block.ms</c>. The queued records may take up to <c>buffer.memory</c> in addition to the batches. Thread-safe.
 /// </summary>
 internal sealed class RecordAppender(ProducerOptions options, ClusterClient cluster, RecordAccumulator accumulator, IPartitioner partitioner, CancellationToken closing)
 {
@@ -37,11 +37,9 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
     /// <param name="receiver">The receiver of the outcome, once the record is appended.</param>
     /// <param name="topic">The topic to send to.</param>
     /// <param name="serializing">Completes when the record is serialized.</param>
-    /// <param name="isBounded">
-    /// Whether the record counts towards the memory limit for queued records. If the limit is reached, this method blocks the calling thread, because a caller
-    /// that awaits none of its sends would otherwise pile up records without end.
-    /// </param>
-    /// <param name="cancellation">Ends the wait; the record is then not sent.</param>
+    /// <param name="isBounded">Whether the record counts towards the memory limit for queued records. If the limit is reached, this method blocks the calling
+    /// thread, because a caller that awaits none of its sends would otherwise pile up records without limit.</param>
+    /// <param name="cancellation">Cancels the wait; the record is then not sent.</param>
     public async Task AppendAsync(RecordScratch record, object? receiver, TopicQueues topic, Task serializing, bool isBounded, CancellationToken cancellation)
     {
         using var deadline = new SendDeadline(options, options.Time, cancellation, closing);
@@ -92,7 +90,7 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
         }
         catch (OperationCanceledException e)
         {
-            throw deadline.Explain(e, $"{topic.Name}: there was no metadata of the topic or no room in buffer.memory", cluster.Trouble);
+            throw deadline.Explain(e, $"{topic.Name}: there was no metadata for the topic or no room in buffer.memory", cluster.Trouble);
         }
         finally
         {

@@ -27,7 +27,7 @@ internal sealed class AnyPlacement<TKey>(ClusterClient cluster) : IPlacement<TKe
 
     public bool IsRetriable(ErrorCode code) => code == ErrorCode.NetworkException || (cluster.AsksControllers && _controller.IsRetriable(code));
 
-    /// <summary>There is nothing to forget about brokers: if this one does not answer, the next attempt goes to another.</summary>
+    /// <summary>There is nothing to forget about brokers: if this one does not respond, the next attempt goes to another.</summary>
     public void Forget(TKey key, ErrorCode code)
     {
         if (cluster.AsksControllers)

@@ -6,7 +6,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Client.Administration.Calls;
 
-/// <summary>Asks one broker about some of a call's keys and collects the outcomes. Owned by one attempt.</summary>
+/// <summary>Sends one broker a request for some of a call's keys, and collects the outcomes. Owned by one attempt.</summary>
 internal sealed class Ask<TKey, TValue>(ClusterClient cluster, int broker, IReadOnlyList<TKey> keys, int timeoutMs, CancellationToken cancellation)
     where TKey : notnull
 {
@@ -19,18 +19,18 @@ internal sealed class Ask<TKey, TValue>(ClusterClient cluster, int broker, IRead
     /// <summary>Whether the call goes to controllers instead of brokers.</summary>
     public bool AsksControllers => cluster.AsksControllers;
 
-    /// <summary>The time limit for the broker, for requests that contain one.</summary>
+    /// <summary>The timeout for the broker, for requests that contain one.</summary>
     public int TimeoutMs => timeoutMs;
 
     public CancellationToken Cancellation => cancellation;
 
-    /// <summary>The outcomes by key. A key without one was missing from the broker's answer.</summary>
+    /// <summary>The outcomes by key. A key without one was missing from the broker's response.</summary>
     public IReadOnlyDictionary<TKey, Outcome<TValue>> Outcomes => _outcomes;
 
     public Task<TResponse> SendAsync<TResponse>(IRequest<TResponse> request)
         where TResponse : class, IResponse, IMessageType<TResponse>, new() => cluster.SendAsync(broker, request, cancellation);
 
-    /// <summary>Sends a request that depends on its version, or whose answer has byte fields.</summary>
+    /// <summary>Sends a request that depends on its version, or whose response has byte fields.</summary>
     public Task<BrokerAnswer<TResponse>> SendAsync<TResponse>(ApiKey key, Func<short, IRequest<TResponse>> request, short highestVersion = short.MaxValue)
         where TResponse : class, IResponse, IMessageType<TResponse>, new() => cluster.AskAsync(broker, key, request, cancellation, highestVersion);
 

@@ -6,8 +6,8 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Client.Administration.Calls;
 
 /// <summary>
-/// Runs calls to their end. It finds the brokers to ask, asks them all at the same time, and after a pause repeats whatever may succeed later, until
-/// the time is up. Thread-safe.
+/// Runs calls to completion. It finds the brokers, sends to all of them concurrently, and retries retriable failures after a back-off until the call times out.
+/// Thread-safe.
 /// </summary>
 internal sealed class CallRunner(ClusterClient cluster, AdminOptions options, Random random)
 {
@@ -24,7 +24,7 @@ internal sealed class CallRunner(ClusterClient cluster, AdminOptions options, Ra
         return new(wanted.Select(key => KeyValuePair.Create(key, state.OutcomeOf(key))));
     }
 
-    /// <summary>Runs a call about a single thing.</summary>
+    /// <summary>Runs a call with a single key.</summary>
     /// <exception cref="KafkaException">The call failed.</exception>
     public async Task<TValue> RunAsync<TValue>(KeyedCall<int, TValue> call, CallOptions? callOptions, CancellationToken cancellation)
     {
@@ -106,7 +106,7 @@ internal sealed class CallRunner(ClusterClient cluster, AdminOptions options, Ra
         }
     }
 
-    private static KafkaException Silent(string call) => new(ErrorCode.UnknownServerError, $"The broker's answer to {call} says nothing of it.");
+    private static KafkaException Silent(string call) => new(ErrorCode.UnknownServerError, $"The broker's response to {call} has no result for it.");
 
     private static async Task<KafkaException?> AskAsync<TKey, TValue>(KeyedCall<TKey, TValue> call, Ask<TKey, TValue> ask)
         where TKey : notnull

@@ -43,8 +43,8 @@ internal sealed class CallState<TKey, TValue>
     }
 
     /// <param name="call">The call that took too long.</param>
-    /// <param name="timeout">Its time limit.</param>
-    /// <param name="trouble">Why no broker could be asked, if that was the cause.</param>
+    /// <param name="timeout">Its timeout.</param>
+    /// <param name="trouble">Why no broker could be reached, if that was the cause.</param>
     public void TimeOut(string call, TimeSpan timeout, string? trouble)
     {
         foreach (TKey key in Pending)

@@ -2,7 +2,7 @@ using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Administration.Calls;
 
-/// <summary>A call about some keys. Immutable.</summary>
+/// <summary>A call for a set of keys. Immutable.</summary>
 /// <param name="Name">The call's name in messages.</param>
 /// <param name="Placement">Decides which broker to ask about a key.</param>
 /// <param name="AskAsync">Asks one broker about its keys. If it throws, all of them fail.</param>

@@ -30,7 +30,7 @@ internal sealed class LeaderPlacement(ClusterClient cluster) : IPlacement<TopicP
 
     public void Forget(TopicPartition key, ErrorCode code)
     {
-        // Leaders are requested for every attempt, so there is nothing to forget.
+        // Leaders are requested forevery attempt, so there is nothing to forget.
     }
 
     private void Locate(TopicPartition key, MetadataResponse.MetadataResponseTopic? topic, PlacementResult<TopicPartition> result)

@@ -2,7 +2,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Client.Administration.Calls;
 
-/// <summary>Creates metadata requests for topics that must not create them. Stateless.</summary>
+/// <summary>Builds metadata requests that do not auto-create topics. Stateless.</summary>
 internal static class TopicMetadata
 {
     /// <summary>The first version in which a client can forbid the creation of topics.</summary>

@@ -4,10 +4,10 @@ using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Administration.Clusters;
 
-/// <summary>Lists things that are spread over the coordinators of all brokers. Stateless.</summary>
+/// <summary>Lists resources that are spread over the coordinators of all brokers. Stateless.</summary>
 internal static class EveryBroker
 {
-    /// <summary>Asks each broker, again while one of its coordinators is loading.</summary>
+    /// <summary>Queries each broker, and retries while one of its coordinators is loading.</summary>
     /// <exception cref="KafkaException">A broker has failed, so the list would be incomplete.</exception>
     public static async Task<IEnumerable<T>> ListAsync<T>(CallRunner runner, string name, Func<Ask<int, List<T>>, Task> list, CallOptions options, CancellationToken cancellation)
     {
@@ -15,8 +15,7 @@ internal static class EveryBroker
         var brokers = await runner.RunAsync(
             new KeyedCall<int, int[]>(name, new AnyPlacement<int>(runner.Cluster), async ask =>
             {
-                // If this is the client's first call, its view is new. Asking for another one would only cost the pause between two metadata
-                // requests.
+                // If this is the client's first call, its view is fresh. A refresh would only add the back-off between two metadata requests.
                 var view = runner.Cluster.View;
                 if (view.Version == known || view.Brokers.IsEmpty)
                 {

@@ -66,7 +66,7 @@ internal sealed class GroupDescriptionCalls(CallRunner runner)
             }
             else if (group.ProtocolType.Length > 0 && group.ProtocolType != ClassicGroupCalls.ConsumerProtocol)
             {
-                ask.Fail(group.GroupId, ErrorCode.InconsistentGroupProtocol, $"{group.GroupId} is no group of consumers: its protocol type is {group.ProtocolType}.");
+                ask.Fail(group.GroupId, ErrorCode.InconsistentGroupProtocol, $"{group.GroupId} is not a consumer group: its protocol type is {group.ProtocolType}.");
             }
             else
             {

@@ -131,7 +131,7 @@ internal sealed class GroupOffsetCalls(CallRunner runner)
         Ask<string, Outcomes<TopicPartition, OffsetAndMetadata?>> ask, string group, IReadOnlyCollection<TopicPartition>? partitions, ListGroupOffsetsOptions options)
     {
         using var answer = await ask.SendAsync(ApiKey.OffsetFetch, version => partitions is null && version < FirstWithAllTopics
-            ? throw Failure.Of(ErrorCode.UnsupportedVersion, "The broker is too old to give all committed offsets of a group: name the partitions.")
+            ? throw Failure.Of(ErrorCode.UnsupportedVersion, "The broker is too old to list all committed offsets of a group: specify the partitions.")
             : new OffsetFetchRequest
             {
                 GroupId = group,

@@ -19,7 +19,7 @@ internal sealed class OffsetCalls(CallRunner runner)
             var old = ask.Keys.ToLookup(partition => partitions[partition].FirstVersion > version);
             foreach (TopicPartition partition in old[true])
             {
-                ask.Fail(partition, ErrorCode.UnsupportedVersion, $"Broker {ask.Broker} answers ListOffsets up to version {version}, which cannot look for this.");
+                ask.Fail(partition, ErrorCode.UnsupportedVersion, $"Broker {ask.Broker} supports ListOffsets only up to version {version}, which cannot look up this kind of offset.");
             }
 
             if (old[false].Any())

@@ -36,5 +36,5 @@ public readonly record struct OffsetSpec
     /// <summary>The first record with this timestamp or a later one, in milliseconds since the epoch.</summary>
     public static OffsetSpec ForTimestamp(long timestamp) => timestamp >= 0
         ? new(timestamp, 0)
-        : throw new ArgumentOutOfRangeException(nameof(timestamp), timestamp, "A timestamp is not negative.");
+        : throw new ArgumentOutOfRangeException(nameof(timestamp), timestamp, "The timestamp must not be negative.");
 }

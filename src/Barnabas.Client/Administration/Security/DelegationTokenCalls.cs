@@ -65,7 +65,7 @@ internal sealed class DelegationTokenCalls(CallRunner runner)
     {
         var request = new DescribeDelegationTokenRequest
         {
-            // An empty list would ask for the tokens of nobody.
+            // An empty list would match no tokens.
             Owners = owners is null or { Count: 0 }
                 ? null
                 : [.. owners.Select(Split).Select(static owner => new DescribeDelegationTokenRequest.DescribeDelegationTokenOwner { PrincipalType = owner.Type, PrincipalName = owner.Name })],
@@ -97,7 +97,7 @@ internal sealed class DelegationTokenCalls(CallRunner runner)
         };
     }
 
-    /// <summary>Answers below version 3 name no requester, because only the owner could ask.</summary>
+    /// <summary>Responses below version 3 have no requester, because only the owner could request a token.</summary>
     private static string RequesterOf(string type, string name, string owner) => type.Length == 0 ? owner : $"{type}:{name}";
 
     private static long MillisecondsOf(TimeSpan? period) => (long?)period?.TotalMilliseconds ?? -1;

@@ -63,7 +63,7 @@ internal sealed class ScramCalls(CallRunner runner)
         {
             ScramMechanism.Sha256 => (HashAlgorithmName.SHA256, SHA256.HashSizeInBytes),
             ScramMechanism.Sha512 => (HashAlgorithmName.SHA512, SHA512.HashSizeInBytes),
-            _ => throw Failure.Of(ErrorCode.UnsupportedSaslMechanism, $"{upsertion.Mechanism} is no mechanism of SCRAM."),
+            _ => throw Failure.Of(ErrorCode.UnsupportedSaslMechanism, $"{upsertion.Mechanism} is not a SCRAM mechanism."),
         };
         return new()
         {

@@ -5,6 +5,6 @@ public sealed record DescribeTopicsOptions : CallOptions
 {
     public bool IncludeAuthorizedOperations { get; init; }
 
-    /// <summary>The most partitions in one response. Larger topics take several.</summary>
+    /// <summary>The maximum number of partitions in one response. Larger topics take several.</summary>
     public int PartitionsPerAnswer { get; init; } = 2000;
 }

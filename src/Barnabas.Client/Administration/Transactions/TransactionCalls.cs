@@ -77,7 +77,9 @@ internal sealed class TransactionCalls(CallRunner runner)
         _ = (await runner.RunAsync(call, [transaction.Partition], options, cancellation).ConfigureAwait(false)).EnsureSuccess();
     }
 
-    /// <summary>Takes each id over as a new producer would. The coordinator answers CONCURRENT_TRANSACTIONS until it has aborted the open transaction.</summary>
+    /// <summary>
+    /// Takes each id over as a new producer would. The coordinator responds with CONCURRENT_TRANSACTIONS until it has aborted the open transaction.
+    /// </summary>
     public Task<Outcomes<string, ProducerFence>> FenceAsync(IEnumerable<string> ids, CallOptions? options, CancellationToken cancellation) => runner.RunAsync(
         new KeyedCall<string, ProducerFence>("fenceProducers", _coordinators, static async ask =>
         {

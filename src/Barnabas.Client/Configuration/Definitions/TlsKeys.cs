@@ -29,7 +29,7 @@ internal static class TlsKeys
         Text("ssl.truststore.type", "JKS", "JKS, PKCS12 or PEM; the content decides.").ActedOn(),
     ];
 
-    /// <summary>The keys of librdkafka that no key of Kafka's clients can stand in for.</summary>
+    /// <summary>The librdkafka keys that have no equivalent in Kafka's clients.</summary>
     public static ClientKey[] OfLibrdkafka { get; } =
     [
         Flag("enable.ssl.certificate.verification", true, "Whether the certificates of brokers are checked (librdkafka).").ActedOn(),

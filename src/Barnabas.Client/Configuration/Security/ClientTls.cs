@@ -7,7 +7,7 @@ using Barnabas.Network.Tls;
 
 namespace Barnabas.Client.Configuration.Security;
 
-/// <summary>The stores of a client, read again when their files change, so that it outlives its certificate. Thread-safe.</summary>
+/// <summary>A client's key store and trust store, reloaded when their files change, so that the client can outlive its certificate. Thread-safe.</summary>
 internal sealed class ClientTls(TlsOptions options)
 {
     private readonly TlsSettings _settings = TlsBindings.SettingsOf(options);
@@ -28,7 +28,7 @@ internal sealed class ClientTls(TlsOptions options)
 
         var tls = new ClientTls(options.Tls);
         tls.Current(static message => new ClientConfigurationException(message));
-        // Later a file may be caught half written, and the next attempt will do better.
+        // On a reload, a file may be half written; the next attempt reads it again.
         return new TlsDialer(dialer, () => tls.Current(static message => new IOException(message)), options.Time);
     }
 
@@ -38,7 +38,7 @@ internal sealed class ClientTls(TlsOptions options)
         {
             try
             {
-                // Applications delete the temporary files of their keys once the client is made.
+                // Applications delete their temporary key files once the client is created.
                 if (_settings.FileVersions() is var versions && (_client is null || (versions is not null && versions != _fileVersions)))
                 {
                     (_client, _fileVersions) = (Load(), versions);

@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Barnabas.Client.Security;
 
 /// <summary>
-/// Whom a client trusts, and which certificate it shows, if its <see cref="ClientOptions.SecurityProtocol"/> has TLS. A file that has changed is read again for
-/// the next connection. Immutable.
+/// Which certificates a client trusts, and which one it presents, if its <see cref="ClientOptions.SecurityProtocol"/> has TLS. A file that has changed is
+/// reloaded for the next connection. Immutable.
 /// </summary>
 public sealed record TlsOptions
 {
@@ -61,7 +61,7 @@ public sealed record TlsOptions
     /// <summary><c>enable.ssl.certificate.verification</c>: if false, anybody can pose as a broker. For experiments only.</summary>
     public bool VerifyCertificate { get; init; } = true;
 
-    /// <summary>Has the last word on a broker's certificate. It is given the errors that the other options have found.</summary>
+    /// <summary>Makes the final decision on a broker's certificate. It receives the errors that validation with the other options has found.</summary>
     public RemoteCertificateValidationCallback? CertificateValidation { get; init; }
 
     /// <summary><c>ssl.enabled.protocols</c>: TLS 1.2, 1.3 or both.</summary>
@@ -72,7 +72,7 @@ public sealed record TlsOptions
 
     internal string HighestProtocol { get; init; } = "TLSv1.3";
 
-    /// <summary>Only kept for <c>ToProperties</c>, because the content tells the format.</summary>
+    /// <summary>Only kept for <c>ToProperties</c>, because the format is detected from the content.</summary>
     internal string KeyStoreType { get; init; } = "JKS";
 
     /// <inheritdoc cref="KeyStoreType"/>

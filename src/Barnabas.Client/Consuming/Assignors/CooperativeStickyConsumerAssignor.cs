@@ -1,8 +1,8 @@
 namespace Barnabas.Client.Consuming.Assignors;
 
 /// <summary>
-/// As balanced and sticky as <see cref="StickyConsumerAssignor"/>, but members need not give up everything first (KIP-429): a partition that moves is revoked
-/// in one rebalance and assigned to its new owner in another, which follows at once. Stateless.
+/// As balanced and sticky as <see cref="StickyConsumerAssignor"/>, but members need not revoke all their partitions first (KIP-429): a partition that moves is
+/// revoked in one rebalance and assigned to its new owner in another, which follows immediately. Stateless.
 /// </summary>
 public sealed class CooperativeStickyConsumerAssignor : IConsumerAssignor
 {

@@ -1,7 +1,7 @@
 namespace Barnabas.Client.Consuming.Assignors;
 
 /// <summary>
-/// Assigns each topic by itself: every subscriber gets a contiguous range, and the first ones get one partition more if the division leaves a remainder. If
+/// Assigns each topic separately: every subscriber gets a contiguous range, and the first ones get one partition more if the division leaves a remainder. If
 /// racks are known, members first get partitions with a nearby replica, as far as their shares allow (KIP-881). Stateless.
 /// </summary>
 public sealed class RangeConsumerAssignor : IConsumerAssignor

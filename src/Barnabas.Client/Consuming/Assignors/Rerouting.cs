@@ -65,7 +65,7 @@ internal sealed class Rerouting
     }
 
     /// <summary>
-    /// The shortest chain to a member with at least two partitions less; null if there is none. Lists who gives a partition of which topic to whom, last step
+    /// The shortest chain to a member with at least two fewer partitions; null if there is none. Lists the giver, topic and receiver of each step, last step
     /// first.
     /// </summary>
     private List<(StickyMember From, string Topic, StickyMember To)>? FindChain(StickyMember start)

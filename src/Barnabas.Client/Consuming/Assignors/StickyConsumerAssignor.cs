@@ -1,9 +1,9 @@
 namespace Barnabas.Client.Consuming.Assignors;
 
 /// <summary>
-/// Balances as well as the subscriptions allow, and moves as few partitions as that permits (KIP-54). Members give up everything before a rebalance, so they
-/// send their previous partitions in the user data of their subscription. <see cref="CooperativeStickyConsumerAssignor"/> moves as few, but lets members keep
-/// the rest. Stateless.
+/// Balances as well as the subscriptions allow, and moves as few partitions as that permits (KIP-54). Members revoke all their partitions before a rebalance,
+/// so they send their previous partitions in the user data of their subscription. <see cref="CooperativeStickyConsumerAssignor"/> moves as few, but lets
+/// members keep the rest. Stateless.
 /// </summary>
 public sealed class StickyConsumerAssignor : IConsumerAssignor
 {

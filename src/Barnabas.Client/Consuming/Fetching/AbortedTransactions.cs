@@ -3,7 +3,9 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.Client.Consuming.Fetching;
 
-/// <summary>Recognises the batches of aborted transactions in a fetch answer. Must be shown every batch, in offset order. For one pass by one thread.</summary>
+/// <summary>
+/// Recognises the batches of aborted transactions in a fetch response. Must be passed every batch, in offset order. For one pass by one thread.
+/// </summary>
 internal sealed class AbortedTransactions(IEnumerable<FetchResponse.AbortedTransaction> aborted)
 {
     private readonly Queue<FetchResponse.AbortedTransaction> _coming = new(aborted.OrderBy(static transaction => transaction.FirstOffset));

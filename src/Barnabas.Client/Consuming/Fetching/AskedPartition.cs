@@ -10,6 +10,6 @@ namespace Barnabas.Client.Consuming.Fetching;
 /// <param name="Version">Version of the partition's state when the request was made.</param>
 internal readonly record struct AskedPartition(TopicPartition Partition, Guid TopicId, long Offset, int LastFetchedEpoch, int LeaderEpoch, int MaxBytes, int Version)
 {
-    /// <summary>Whether both ask the broker for the same thing, so that a fetch session need not repeat it.</summary>
+    /// <summary>Whether both request the same data, so that a fetch session need not repeat the partition.</summary>
     public bool IsSameQuestion(AskedPartition other) => this == other with { Version = Version };
 }

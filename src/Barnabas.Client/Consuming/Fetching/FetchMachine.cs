@@ -8,13 +8,13 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Client.Consuming.Fetching;
 
 /// <summary>
-/// Decides what to fetch from which broker, and takes the answers. A pure state machine, called under the lock of the <see cref="Assignment"/>. Each broker has
-/// at most one request in flight, and each partition a bounded number of answers in the buffer.
+/// Decides what to fetch from which broker, and handles the responses. A pure state machine, called under the lock of the <see cref="Assignment"/>. Each broker
+/// has at most one request in flight, and each partition a bounded number of responses in the buffer.
 /// </summary>
 internal sealed class FetchMachine(Assignment assignment, ConsumerOptions options)
 {
     /// <summary>
-    /// Fetch answers buffered per partition: one that the application is reading and one that is ready, so that it does not wait for the network in between.
+    /// Fetch responses buffered per partition: one that the application is reading and one that is ready, so that it does not wait for the network in between.
     /// </summary>
     private const int MostBuffered = 2;
 
@@ -84,7 +84,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         return planned;
     }
 
-    /// <summary>Takes a fetch answer, and owns it from here on.</summary>
+    /// <summary>Handles a fetch response, and takes ownership of it.</summary>
     public FetchOutcome OnResponse(PlannedFetch planned, BrokerAnswer<FetchResponse> response, ClusterView view, long nowMs)
     {
         var answer = new SharedAnswer(response);
@@ -152,7 +152,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
             FetchedRecords records = node.Value;
             if (assignment.Find(records.Asked.Partition) is not { } state || state.Version != records.Asked.Version)
             {
-                // Since the fetch, the application has sought elsewhere or the partition was revoked.
+                // Since the fetch, the application has called Seek, or the partition was revoked.
                 _buffer.Remove(node);
                 records.Release();
             }
@@ -167,7 +167,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         return null;
     }
 
-    /// <summary>Removes records from the buffer, once they are used up or void.</summary>
+    /// <summary>Removes records from the buffer, once they are consumed or stale.</summary>
     public void Drop(FetchedRecords records)
     {
         if (_buffer.Remove(records))
@@ -180,7 +180,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         }
     }
 
-    /// <summary>The error that a poll has to throw before it gives records fetched after it; null if there is none.</summary>
+    /// <summary>The error that a poll has to throw before it returns records fetched after it; null if there is none.</summary>
     public KafkaException? TakeFailure() => _failures.Take();
 
     public void Clear()
@@ -193,7 +193,9 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         _buffer.Clear();
     }
 
-    /// <summary>When the first back-off of a failed partition ends; all other partitions wait for an answer, for room in the buffer, or for a leader.</summary>
+    /// <summary>
+    /// When the first back-off of a failed partition ends; all other partitions wait for a response, for room in the buffer, or for a leader.
+    /// </summary>
     public long NextLookMs(long nowMs) => assignment.All
         .Where(state => Wants(state) && state.NotBeforeMs > nowMs)
         .Select(static state => state.NotBeforeMs).DefaultIfEmpty(long.MaxValue).Min();
@@ -272,7 +274,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         }
         catch (Exception e)
         {
-            // Such as a lack of memory. The data may be sound, so the error does not advise skipping it.
+            // For example, out of memory. The data may be intact, so the error does not advise skipping it.
             string message = $"The records of {asked.Partition} at offset {asked.Offset} could not be opened, and will be fetched again: {e.Message}";
             return Report(state, new KafkaException(ErrorCode.UnknownServerError, message, e), nowMs);
         }
@@ -284,11 +286,11 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         switch (error)
         {
             case ErrorCode.OffsetOutOfRange when state.PreferredReplica(nowMs) is not null:
-                // The replica lags behind the leader, so ask the leader.
+                // The replica lags behind the leader, so fetch from the leader.
                 state.PreferLeader();
                 return FetchOutcome.None;
             case ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch when view.FindPartition(asked.Partition) is { } known && known.LeaderEpoch > asked.LeaderEpoch:
-                // The metadata already has a newer leader, perhaps from this very answer: no need to back off.
+                // The metadata already has a newer leader, perhaps from this very response: no need to back off.
                 state.NotBeforeMs = nowMs;
                 return FetchOutcome.RefreshMetadata;
             case ErrorCode.OffsetOutOfRange:
@@ -320,7 +322,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     }
 
     /// <summary>
-    /// The log was truncated below the position (KIP-320). Fetching goes on from the last offset that both sides agree on; if <c>auto.offset.reset</c> is none,
+    /// The log was truncated below the position (KIP-320). Fetching resumes from the last offset that both sides agree on; if <c>auto.offset.reset</c> is none,
     /// the application decides.
     /// </summary>
     private FetchOutcome Diverged(PartitionState state, AskedPartition asked, FetchResponse.EpochEndOffset diverging, long nowMs)
@@ -354,7 +356,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         return true;
     }
 
-    /// <summary>Has the next poll throw the failure. Meanwhile the partition is fetched again after the longest back-off.</summary>
+    /// <summary>Makes the next poll throw the failure. Meanwhile the partition is fetched again after the longest back-off.</summary>
     private FetchOutcome Report(PartitionState state, KafkaException failure, long nowMs)
     {
         if (GivesBufferFirst(state, nowMs))

@@ -1,6 +1,6 @@
 namespace Barnabas.Client.Consuming.Fetching;
 
-/// <summary>What the caller has to do after a fetch answer.</summary>
+/// <summary>What the caller has to do after a fetch response.</summary>
 [Flags]
 internal enum FetchOutcome
 {

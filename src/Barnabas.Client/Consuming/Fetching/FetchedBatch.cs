@@ -3,7 +3,7 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.Client.Consuming.Fetching;
 
-/// <summary>What all records of a batch have in common. Immutable.</summary>
+/// <summary>The fields that all records of a batch share. Immutable.</summary>
 internal readonly record struct FetchedBatch(int? LeaderEpoch, TimestampType TimestampType, Position After)
 {
     public static FetchedBatch Of(RecordBatchHeader header)

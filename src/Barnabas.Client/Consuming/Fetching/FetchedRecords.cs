@@ -7,12 +7,12 @@ using Barnabas.Protocol.Records.Legacy;
 namespace Barnabas.Client.Consuming.Fetching;
 
 /// <summary>
-/// The records of one partition in one fetch answer, read one by one without copying. Skips control batches, aborted transactions and records before the
-/// position. For the thread that polls; must be released once, used up or not.
+/// The records of one partition in one fetch response, read one by one without copying. Skips control batches, aborted transactions and records before the
+/// position. For the thread that polls; must be released once, whether fully read or not.
 /// </summary>
 internal sealed class FetchedRecords
 {
-    /// <summary>Most bytes that a batch may decompress to: 16 times the largest batch that a broker accepts with Kafka's largest sensible settings.</summary>
+    /// <summary>The maximum decompressed size of a batch: 16 times the largest batch that a broker accepts with Kafka's largest sensible settings.</summary>
     private const int MaxBatchBytes = 1 << 30;
 
     private readonly SharedAnswer _answer;
@@ -50,7 +50,7 @@ internal sealed class FetchedRecords
 
     public ref readonly Record Current => ref _records.Current;
 
-    /// <summary>The partition's records and the position after the last of them; null if the answer has no complete batch.</summary>
+    /// <summary>The partition's records and the position after the last of them; null if the response has no complete batch.</summary>
     /// <exception cref="InvalidRecordsException">The data does not begin with a batch or a readable message.</exception>
     public static (FetchedRecords Records, Position End)? Of(
         SharedAnswer answer, AskedPartition asked, FetchResponse.PartitionData data, ConsumerOptions options, BatchOpener open)
@@ -157,7 +157,7 @@ internal sealed class FetchedRecords
             return;
         }
 
-        // Opens the transactions that began before this marker, some of them perhaps within this answer, so that the marker can close its own.
+        // Opens the transactions that began before this marker, some of them perhaps within this response, so that the marker can close its own.
         _aborted.Contains(new RecordBatchHeader(bytes.Span));
         using BatchRecords batch = _open(bytes, MaxBatchBytes);
         foreach (Record record in batch)

@@ -3,7 +3,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Client.Consuming.Fetching;
 
-/// <summary>The current leaders that a fetch answer names for partitions requested from the wrong broker (KIP-951). Stateless.</summary>
+/// <summary>The current leaders that a fetch response names for partitions requested from the wrong broker (KIP-951). Stateless.</summary>
 internal static class LeaderHints
 {
     public static List<LeaderHint> In(FetchResponse response, ClusterView view)

@@ -24,7 +24,7 @@ internal sealed class ClassicLeader(ConsumerOptions options, IReadOnlyList<ICons
     /// <summary>Topics that any member of the group subscribes to; empty if this member is not the leader.</summary>
     public IReadOnlyCollection<string> Topics => _topics;
 
-    /// <summary>Takes a JoinGroup answer that makes this member the leader, and lists the members.</summary>
+    /// <summary>Handles a JoinGroup response that makes this member the leader, and lists the members.</summary>
     /// <exception cref="KafkaException">Another member's subscription cannot be read.</exception>
     public void Lead(JoinGroupResponse join)
     {
@@ -60,7 +60,7 @@ internal sealed class ClassicLeader(ConsumerOptions options, IReadOnlyList<ICons
     public bool IsOutdated(ClusterView view) => IsLeader && _assigned is not null && !Misses(view) && !_assigned.SequenceEqual(Describe(view));
 
     /// <summary>Assigns the group's partitions. Returns them by member id; empty if there is nothing to assign.</summary>
-    /// <exception cref="KafkaException">The assignor failed, which may be the application's own.</exception>
+    /// <exception cref="KafkaException">The assignor, which may be the application's own, failed.</exception>
     public IReadOnlyDictionary<string, IReadOnlyList<TopicPartition>> Assign(string? protocol, ClusterView view)
     {
         if (!IsLeader)

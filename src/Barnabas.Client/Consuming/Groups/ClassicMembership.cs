@@ -40,7 +40,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
 
     public bool IsBeingNamed => _asked?.Key == ApiKey.JoinGroup && _place.MemberId.Length == 0 && options.GroupInstanceId is null;
 
-    /// <summary>Always false: in this protocol, a restarted static member replaces its former self at once.</summary>
+    /// <summary>Always false: in this protocol, a restarted static member replaces its previous incarnation immediately.</summary>
     public bool AwaitsInstance => false;
 
     public bool NeedsMetadata => _state == ClassicState.Syncing && _leader.Misses(_view);
@@ -270,7 +270,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
         _partitions.GiveUp(revoked);
     }
 
-    /// <summary>The member is out of the group and has lost its partitions. It joins again once the application has been told.</summary>
+    /// <summary>The member is out of the group and has lost its partitions. It joins again once the application has been notified.</summary>
     private void Lose(string reason, bool keepsId)
     {
         Forget(keepsId);
@@ -396,7 +396,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
                 Lose("the coordinator did not know it", keepsId: false);
                 break;
             case ErrorCode.IllegalGeneration:
-                // The coordinator may still know the member. If it joined under a new id, the group would have to wait for the old one's session to end.
+                // The coordinator may still know the member. If it joined under a new id, the group would have to wait for the old one's session to time out.
                 Lose("its generation was over", keepsId: true);
                 break;
             case var other when other.IsRetriable || other == ErrorCode.RebalanceInProgress:
@@ -408,7 +408,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
         }
     }
 
-    /// <summary>The members' subscriptions or assignments cannot be used, so all that is left is to join again.</summary>
+    /// <summary>The members' subscriptions or assignments are unusable, so the only option is to rejoin.</summary>
     private void GiveUpRound(KafkaException failure, long nowMs)
     {
         _state = ClassicState.Joining;

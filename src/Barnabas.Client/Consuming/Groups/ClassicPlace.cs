@@ -7,8 +7,8 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Client.Consuming.Groups;
 
 /// <summary>
-/// A member's place in its group in the classic protocol: its id and generation, when it last heard from the coordinator, and when it may send the next
-/// request. Guarded by the lock of the membership that owns it.
+/// A member's session in the classic protocol: its id and generation, when the coordinator last responded, and when it may send the next request. Guarded by
+/// the lock of the membership that owns it.
 /// </summary>
 internal sealed class ClassicPlace(ConsumerOptions options, Backoff backoff)
 {
@@ -36,7 +36,7 @@ internal sealed class ClassicPlace(ConsumerOptions options, Backoff backoff)
 
     public MemberIdentity Identity => IsTaken ? Latest : MemberIdentity.Outside;
 
-    /// <summary>The last place in the group, even if it has been lost since.</summary>
+    /// <summary>The last identity in the group, even if the membership has been lost since.</summary>
     public MemberIdentity Latest { get; private set; } = MemberIdentity.Nobody;
 
     public void Take(string memberId, int generation, string? protocol, long nowMs)
@@ -47,12 +47,12 @@ internal sealed class ClassicPlace(ConsumerOptions options, Backoff backoff)
     }
 
     /// <summary>Reads the assignment that the leader made and the coordinator passes on.</summary>
-    /// <exception cref="KafkaException">It was made by another assignor than the chosen one, or cannot be read.</exception>
+    /// <exception cref="KafkaException">The assignment was made by an assignor other than the chosen one, or cannot be read.</exception>
     public List<TopicPartition> Read(SyncGroupResponse sync)
     {
         if ((sync.ProtocolType ?? ClassicRequests.ProtocolType) != ClassicRequests.ProtocolType || (sync.ProtocolName ?? Protocol) != Protocol)
         {
-            throw new KafkaException(ErrorCode.InconsistentGroupProtocol, $"Group {options.GroupId}: the coordinator answered with the protocol {sync.ProtocolType} {sync.ProtocolName} instead of {Protocol}.");
+            throw new KafkaException(ErrorCode.InconsistentGroupProtocol, $"Group {options.GroupId}: the coordinator responded with the protocol {sync.ProtocolType} {sync.ProtocolName} instead of {Protocol}.");
         }
 
         try
@@ -80,7 +80,7 @@ internal sealed class ClassicPlace(ConsumerOptions options, Backoff backoff)
     /// <summary>Whether the session has timed out, so that the coordinator may have removed the member.</summary>
     public bool IsExpired(long nowMs) => IsTaken && nowMs - _lastHeardMs >= options.SessionTimeoutMs;
 
-    /// <summary>The application has left the group on purpose: forgets the last place as well.</summary>
+    /// <summary>The application has left the group on purpose: forgets the last identity as well.</summary>
     public void Forget()
     {
         Leave(keepsId: false);

@@ -56,7 +56,7 @@ internal sealed class ClassicRequests(ConsumerOptions options, IReadOnlyList<ICo
     public MembershipStep.Ask Heartbeat(string memberId, int generation) =>
         new(ApiKey.Heartbeat, _ => new HeartbeatRequest { GroupId = options.GroupId!, GenerationId = generation, MemberId = memberId, GroupInstanceId = options.GroupInstanceId });
 
-    /// <summary>Null if the coordinator is not to be told, because it never knew the member, or is to keep its place.</summary>
+    /// <summary>Null if no LeaveGroup is needed, because the coordinator never knew the member, or the member is to stay in the group.</summary>
     public MembershipStep.Ask? Leave(string memberId, GroupMembershipOperation operation, string reason)
     {
         bool leaves = operation switch
@@ -85,8 +85,8 @@ internal sealed class ClassicRequests(ConsumerOptions options, IReadOnlyList<ICo
             UserData = assignor.UserData(last.Partitions, last.Generation) is { } data ? data : default(ReadOnlyMemory<byte>?),
             OwnedPartitions = [.. owned.GroupBy(static p => p.Topic).OrderBy(static topic => topic.Key, StringComparer.Ordinal)
                 .Select(static topic => new ConsumerProtocolSubscription.TopicPartition { Topic = topic.Key, Partitions = [.. topic.Select(static p => p.Partition).Order()] })],
-            // The generation in which the owned partitions were assigned, not a later one that the member joined but never synced: whoever was assigned them in
-            // that one takes precedence.
+            // The generation in which the owned partitions were assigned, not a later one that the member joined but never synced: a member that was assigned
+            // them in the later one takes precedence.
             GenerationId = last.Generation,
             RackId = options.ClientRack.Length > 0 ? options.ClientRack : null,
         };

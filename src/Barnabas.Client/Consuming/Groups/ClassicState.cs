@@ -1,6 +1,6 @@
 namespace Barnabas.Client.Consuming.Groups;
 
-/// <summary>How far a member has got in joining its group, in the classic protocol.</summary>
+/// <summary>A member's progress in joining its group, in the classic protocol.</summary>
 internal enum ClassicState
 {
     /// <summary>Not subscribed, or has left.</summary>

@@ -8,7 +8,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Client.Consuming.Groups;
 
 /// <summary>
-/// Membership in the consumer protocol (KIP-848): heartbeats tell the coordinator what the member subscribes to and owns, and its answers have the target
+/// Membership in the consumer protocol (KIP-848): heartbeats tell the coordinator what the member subscribes to and owns, and its responses have the target
 /// assignment. A pure state machine; see <see cref="IGroupMembership"/>.
 /// </summary>
 internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string memberId, Backoff backoff) : IGroupMembership
@@ -19,8 +19,8 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
     private const short FirstVersionWithClientIds = 1;
 
     /// <summary>
-    /// How long a static member waits for the session of its former self to end before it reports an error: the longest session that brokers allow by default
-    /// (<c>group.consumer.max.session.timeout.ms</c>).
+    /// How long a static member waits for the session of its previous incarnation to time out before it reports an error: the longest session that brokers
+    /// allow by default (<c>group.consumer.max.session.timeout.ms</c>).
     /// </summary>
     private const int LongestSessionMs = 60_000;
 
@@ -133,7 +133,7 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
                 Lose(State.Fenced);
                 break;
             case ErrorCode.GroupIdNotFound when _state == State.Member:
-                // All other members have left, or the group has gone over to the classic protocol: joining again shows which.
+                // All other members have left, or the group has switched to the classic protocol: joining again shows which.
                 Lose(State.Fenced);
                 break;
             case ErrorCode.UnreleasedInstanceId when _state == State.Joining:
@@ -270,7 +270,7 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
         _partitions.Lose();
     }
 
-    /// <summary>A full heartbeat when joining or after a failure; otherwise only what the coordinator does not know yet.</summary>
+    /// <summary>A full heartbeat when joining or after a failure; otherwise only the fields that have changed.</summary>
     private Func<short, IRequest> Heartbeat()
     {
         bool joins = _state == State.Joining;
@@ -370,7 +370,7 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
         new(heartbeat.ErrorCode, $"Group {options.GroupId}: {heartbeat.ErrorMessage ?? heartbeat.ErrorCode.Facts.Message}");
 
     /// <summary>
-    /// A failure is permanent unless an operator can cure it with a credential or an ACL. After a permanent one the member drops out of the group, so that
+    /// A failure is permanent unless an operator can fix it with a credential or an ACL. After a permanent one the member drops out of the group, so that
     /// others get its partitions.
     /// </summary>
     private void Fail(KafkaException failure, long nowMs)
@@ -390,8 +390,8 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
     }
 
     /// <summary>
-    /// Another member holds the <c>group.instance.id</c>. Most likely that is this consumer before a crash, whose session will end. If the wait exceeds any
-    /// session, there is a second consumer with the same id, which is reported to the application.
+    /// Another member holds the <c>group.instance.id</c>. Most likely that is this consumer before a crash, whose session will time out. If the wait exceeds
+    /// any session, there is a second consumer with the same id, which is reported to the application.
     /// </summary>
     private void AwaitInstance(ConsumerGroupHeartbeatResponse refusal, long nowMs)
     {
@@ -409,7 +409,8 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
     private void Retry(long nowMs)
     {
         _failures++;
-        // The coordinator may not have received the heartbeat. Or its answer was lost, perhaps with an assignment, which only a full heartbeat makes it repeat.
+        // The coordinator may not have received the heartbeat. Or its response was lost, perhaps with an assignment, which only a full heartbeat makes it
+        // repeat.
         _saysAll = true;
         _nextHeartbeatMs = nowMs + backoff.After(_failures);
     }

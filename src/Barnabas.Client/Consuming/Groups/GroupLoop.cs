@@ -16,13 +16,13 @@ namespace Barnabas.Client.Consuming.Groups;
 internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, IGroupMembership membership, Backoff backoff, Wakeup poll, ILogger logger) : IAsyncDisposable
 {
     /// <summary>
-    /// Time limit for leaving the group. It is enough to find a coordinator that has moved; one that cannot be reached removes the member when its session
-    /// ends.
+    /// Timeout for leaving the group. It is enough to find a coordinator that has moved; one that cannot be reached removes the member when its session times
+    /// out.
     /// </summary>
     private const int LongestLeaveMs = 5000;
 
     /// <summary>
-    /// Extra time to wait for a JoinGroup answer, for which the coordinator may need the whole rebalance timeout (<c>max.poll.interval.ms</c>).
+    /// Extra time to wait for a JoinGroup response, for which the coordinator may need the whole rebalance timeout (<c>max.poll.interval.ms</c>).
     /// </summary>
     private const int JoinSlackMs = 5000;
 
@@ -52,7 +52,7 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
         _wake.Signal();
     }
 
-    /// <exception cref="KafkaException">The loop has ended because of a bug in this client, so the consumer takes no further part in the group.</exception>
+    /// <exception cref="KafkaException">The loop has stopped because of a bug in this client, so the consumer takes no further part in the group.</exception>
     public void ThrowIfFailed()
     {
         if (_failure is { } failure)
@@ -62,8 +62,8 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
     }
 
     /// <summary>
-    /// Leaves the group. Until the coordinator hears of it, the other members wait for this one, at worst until its session ends. So the request is repeated if
-    /// the coordinator moves or the connection is lost.
+    /// Leaves the group. Until the coordinator is notified, the other members wait for this one, at worst until its session times out. So the request is
+    /// retried if the coordinator moves or the connection is lost.
     /// </summary>
     public async Task LeaveAsync(GroupMembershipOperation operation, string reason, CancellationToken cancellation)
     {
@@ -195,8 +195,8 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
     }
 
     /// <summary>
-    /// If the coordinator has been asked for a member id, waits for it. The coordinator reserves a place for the new id, and the whole group waits for its
-    /// owner to join (KIP-394), so a consumer that leaves at this moment needs the id to give up that place. The answer comes at once.
+    /// Waits for a pending request for a member id. The coordinator registers the new id as a pending member, and the whole group waits for it to join
+    /// (KIP-394), so a consumer that leaves at this moment needs the id to leave with. The response comes immediately.
     /// </summary>
     private async Task BeNamedAsync(CancellationToken cancellation)
     {
@@ -255,8 +255,8 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
     }
 
     /// <summary>
-    /// Leaves the answer's buffer to the garbage collector instead of returning it, because JoinGroup and SyncGroup answers refer to bytes in it that are read
-    /// later. These answers are rare.
+    /// Leaves the response's buffer to the garbage collector instead of returning it, because JoinGroup and SyncGroup responses refer to bytes in it that are
+    /// read later. These responses are rare.
     /// </summary>
     private async Task<TResponse> SendAsync<TResponse>(int node, MembershipStep.Ask ask, TimeSpan? timeout, CancellationToken cancellation)
         where TResponse : class, IResponse, IMessageType<TResponse>, new() =>

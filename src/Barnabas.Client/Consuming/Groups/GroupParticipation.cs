@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Consuming.Groups;
 
 /// <summary>
-/// A subscription from its first topic to its end: chooses the group protocol, keeps a client-side pattern up to date, and applies each rebalance. For the
-/// application's thread, except for the loop inside.
+/// Manages a subscription's whole lifetime: chooses the group protocol, keeps a client-side pattern up to date, and applies each rebalance. For the
+/// application's thread, except for its background loop.
 /// </summary>
 internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient cluster, Backoff backoff, Wakeup poll, ILogger logger) : IAsyncDisposable
 {
@@ -130,7 +130,7 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
         {
             isBack = _membership!.Identity.IsOutside;
             _membership.OnPoll(Now);
-            // If a failure cost the consumer its partitions, the application gives them up before it hears of the failure.
+            // If a failure cost the consumer its partitions, the application gives them up before it gets the error.
             pending = _membership.Pending;
             failure = pending is null ? _membership.TakeFailure() : null;
         }
@@ -181,8 +181,8 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
     }
 
     /// <summary>
-    /// Applies a rebalance: calls the listener for the partitions that go, then <paramref name="change"/> to change the assignment, then the listener for the
-    /// new ones. The first exception of the listener is rethrown at the end.
+    /// Applies a rebalance: calls the listener for the revoked or lost partitions, then <paramref name="change"/> to change the assignment, then the listener
+    /// for the new ones. The first exception of the listener is rethrown at the end.
     /// </summary>
     public async Task TakeOverAsync(Rebalance rebalance, Action<Rebalance> change)
     {

@@ -27,8 +27,8 @@ internal sealed class HeldPartitions
     public void MoveTo(IReadOnlyCollection<TopicPartition> target) => Pending = new([.. _held.Except(target)], [], [.. target.Except(_held)]);
 
     /// <summary>
-    /// The application has applied a change. Returns false if the member was removed from the group meanwhile: then the revoked partitions still go, but the
-    /// assigned ones do not count, and all that the application has left is lost.
+    /// The application has applied a change. Returns false if the member was removed from the group meanwhile: then the revoked partitions are still removed,
+    /// the assigned ones are ignored, and the application's remaining partitions are lost.
     /// </summary>
     public bool Complete(Rebalance rebalance)
     {

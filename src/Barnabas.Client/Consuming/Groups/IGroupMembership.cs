@@ -18,13 +18,13 @@ internal interface IGroupMembership
     /// </summary>
     MemberIdentity Latest { get; }
 
-    /// <summary>The change that the application has to apply before the rebalance can go on; null if there is none.</summary>
+    /// <summary>The change that the application has to apply before the rebalance can continue; null if there is none.</summary>
     Rebalance? Pending { get; }
 
-    /// <summary>The coordinator has been asked for a member id, and has not answered yet.</summary>
+    /// <summary>A request for a member id is in flight.</summary>
     bool IsBeingNamed { get; }
 
-    /// <summary>Another member holds the <c>group.instance.id</c>; this one waits until that member's session ends.</summary>
+    /// <summary>Another member holds the <c>group.instance.id</c>; this one waits until that member's session times out.</summary>
     bool AwaitsInstance { get; }
 
     /// <summary>The membership waits for the metadata of topics that it was assigned, or has to assign.</summary>
@@ -38,10 +38,10 @@ internal interface IGroupMembership
 
     MembershipStep Next(long nowMs);
 
-    /// <summary>Takes the answer to a request returned by <see cref="Next"/>.</summary>
+    /// <summary>Handles the response to a request returned by <see cref="Next"/>.</summary>
     void OnResponse(MembershipStep.Ask ask, IResponse response, long nowMs);
 
-    /// <summary>A request returned by <see cref="Next"/> failed without an answer.</summary>
+    /// <summary>A request returned by <see cref="Next"/> failed without a response.</summary>
     void OnFailure(MembershipStep.Ask ask, KafkaException failure, long nowMs);
 
     void Subscribe(GroupSubscription subscription, long nowMs);
@@ -54,8 +54,8 @@ internal interface IGroupMembership
     bool Rejoin(string reason);
 
     /// <summary>
-    /// The application has applied a change. If <see cref="Pending"/> is a different one by now, the revoked partitions still go, but the assigned ones do not
-    /// count.
+    /// The application has applied a change. If <see cref="Pending"/> is a different one by now, the revoked partitions are still removed, but the assigned
+    /// ones are ignored.
     /// </summary>
     void OnRebalanced(Rebalance rebalance, long nowMs);
 

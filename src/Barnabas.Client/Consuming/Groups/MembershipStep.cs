@@ -10,7 +10,7 @@ internal abstract record MembershipStep
     {
     }
 
-    /// <summary>Sends a request to the group's coordinator. Its answer or failure must be reported before the next request is sent.</summary>
+    /// <summary>Sends a request to the group's coordinator. Its response or failure must be reported before the next request is sent.</summary>
     internal sealed record Ask(ApiKey Key, Func<short, IRequest> Request) : MembershipStep;
 
     /// <summary>Nothing to do before this time, in milliseconds of the clock that drives the membership, unless something else happens.</summary>

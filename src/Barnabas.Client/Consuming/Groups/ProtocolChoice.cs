@@ -5,7 +5,7 @@ using Barnabas.Protocol.Apis;
 namespace Barnabas.Client.Consuming.Groups;
 
 /// <summary>
-/// Chooses the protocol by which a consumer joins its group (<c>group.protocol</c>). A broker may have to be asked, which can take long, so this happens in the
+/// Chooses the protocol by which a consumer joins its group (<c>group.protocol</c>). That may need a slow request to a broker, so this happens in the
 /// background while polls check for the result. For the application's thread.
 /// </summary>
 internal sealed class ProtocolChoice(ConsumerOptions options, ClusterClient cluster, Wakeup poll) : IAsyncDisposable
@@ -22,7 +22,7 @@ internal sealed class ProtocolChoice(ConsumerOptions options, ClusterClient clus
         options.ChosenProtocol ?? (options.GroupRemoteAssignor is not null || subscription.Pattern is not null ? GroupProtocol.Auto : GroupProtocol.Classic);
 
     /// <summary>Whether to use the consumer protocol; null while that is not known. The poll is woken when it is.</summary>
-    /// <exception cref="KafkaException">No broker could be asked; the next call tries again.</exception>
+    /// <exception cref="KafkaException">No broker could be reached; the next call retries.</exception>
     public bool? IsConsumerProtocol(GroupSubscription subscription)
     {
         GroupProtocol wanted = Wanted(subscription);
@@ -53,7 +53,7 @@ internal sealed class ProtocolChoice(ConsumerOptions options, ClusterClient clus
         _closing.Dispose();
     }
 
-    /// <summary>Asks in the background. Stores the answer before it wakes the poll, because nothing would wake the poll a second time.</summary>
+    /// <summary>Queries a broker in the background. Stores the response before it wakes the poll, because nothing would wake the poll a second time.</summary>
     private async Task AskAsync()
     {
         Task<bool> answer = HasConsumerProtocolAsync();

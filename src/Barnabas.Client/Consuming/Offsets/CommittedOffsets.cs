@@ -28,8 +28,8 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
     /// <param name="offsets">The offsets by partition.</param>
     /// <param name="begun">The consumer's identity in the group when it had read up to these offsets.</param>
     /// <param name="member">Returns its current identity.</param>
-    /// <param name="cancellation">Ends the attempts.</param>
-    /// <exception cref="CommitFailedException">The consumer was removed from the group, or a rebalance has overtaken it.</exception>
+    /// <param name="cancellation">Cancels the retries.</param>
+    /// <exception cref="CommitFailedException">The consumer was removed from the group, or the group has rebalanced in the meantime.</exception>
     /// <exception cref="KafkaException">The coordinator refused an offset.</exception>
     public async Task CommitAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, MemberIdentity begun, Func<MemberIdentity> member, CancellationToken cancellation)
     {
@@ -65,7 +65,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
 
                 if (error == ErrorCode.IllegalGeneration && now.IsRejoining && now.Term == current.Term)
                 {
-                    // This answer has overtaken that to JoinGroup: the member is still in the group.
+                    // This response has overtaken the JoinGroup response: the member is still in the group.
                     error = ErrorCode.RebalanceInProgress;
                 }
 
@@ -75,8 +75,8 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
     }
 
     /// <summary>
-    /// Whether the commit failed only because a rebalance ended while it was in flight, so that it can be repeated in the new generation: within one
-    /// membership, the consumer still owns the partitions that it read. It may not have heard of a new member epoch yet.
+    /// Whether the commit failed only because a rebalance ended while it was in flight, so that it can be retried in the new generation: within one membership,
+    /// the consumer still owns the partitions that it read. It may not have received a new member epoch yet.
     /// </summary>
     private static bool IsOvertaken(ErrorCode error, MemberIdentity asked, MemberIdentity now) => error switch
     {
@@ -126,7 +126,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
         return request;
     }
 
-    /// <summary>Returns an error that is worth a retry, and throws any other.</summary>
+    /// <summary>Returns a retriable error, and throws any other.</summary>
     private static ErrorCode Judged(ErrorCode error, TopicPartition partition) => error switch
     {
         ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration or ErrorCode.StaleMemberEpoch or ErrorCode.RebalanceInProgress =>

@@ -18,7 +18,7 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
     private const short FirstEpochEndsForConsumers = 3;
 
     /// <summary>The offset of each partition's first record at or after a timestamp. Retriable failures are retried until the token is cancelled.</summary>
-    /// <exception cref="OperationCanceledException">Some partitions had no answer in time.</exception>
+    /// <exception cref="OperationCanceledException">Some partitions had no response in time.</exception>
     public async Task<Dictionary<TopicPartition, FoundOffset>> FindAsync(IReadOnlyDictionary<TopicPartition, long> timestamps, CancellationToken cancellation)
     {
         Dictionary<TopicPartition, FoundOffset> found = [];
@@ -54,12 +54,13 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
         }
     }
 
-    /// <summary>Like <see cref="FindAsync"/>, but asks one broker, once. A failure is returned as the partition's error.</summary>
+    /// <summary>Like <see cref="FindAsync"/>, but sends a single request to one broker. A failure is returned as the partition's error.</summary>
     public Task<Dictionary<TopicPartition, FoundOffset>> FindOnceAsync(int leader, IEnumerable<KeyValuePair<TopicPartition, long>> timestamps, ClusterView view, CancellationToken cancellation) =>
         OnceAsync(ByTimestampAsync(leader, [.. timestamps], view, cancellation));
 
     /// <summary>
-    /// Where leader epochs end in the logs of one leader, asked once. The epoch of each answer is the largest in the log that is not above the requested one.
+    /// Returns the end offsets of leader epochs from one leader, without retries. The epoch of each result is the largest in the log that is not above the
+    /// requested one.
     /// </summary>
     public Task<Dictionary<TopicPartition, FoundOffset>> FindEndsOnceAsync(int leader, IEnumerable<KeyValuePair<TopicPartition, long>> epochs, ClusterView view, CancellationToken cancellation) =>
         OnceAsync(ByEpochAsync(leader, [.. epochs], view, cancellation));

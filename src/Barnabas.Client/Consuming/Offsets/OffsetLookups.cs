@@ -7,7 +7,7 @@ namespace Barnabas.Client.Consuming.Offsets;
 internal sealed class OffsetLookups(ConsumerOptions options, OffsetFinder finder, Wakeups wakeups)
 {
     /// <summary>The first record of each partition at or after a time; null if there is none.</summary>
-    /// <exception cref="KafkaException">A partition's leader refused to answer.</exception>
+    /// <exception cref="KafkaException">A partition's leader returned an error.</exception>
     public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndTimestamp?>> ByTimeAsync(IReadOnlyDictionary<TopicPartition, long> timestamps, CancellationToken cancellation)
     {
         var found = await FindAsync(timestamps, cancellation).ConfigureAwait(false);
@@ -15,7 +15,7 @@ internal sealed class OffsetLookups(ConsumerOptions options, OffsetFinder finder
     }
 
     /// <summary>The beginning or end offset of each partition.</summary>
-    /// <exception cref="KafkaException">A partition's leader refused to answer.</exception>
+    /// <exception cref="KafkaException">A partition's leader returned an error.</exception>
     public async Task<IReadOnlyDictionary<TopicPartition, long>> OfAsync(AutoOffsetReset place, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {
         long timestamp = place.Timestamp(options.Time.GetUtcNow().ToUnixTimeMilliseconds());

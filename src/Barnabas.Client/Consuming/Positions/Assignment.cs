@@ -21,7 +21,9 @@ internal sealed class Assignment
     public PartitionState Get(TopicPartition partition) =>
         Find(partition) ?? throw new InvalidOperationException($"Partition {partition} is not assigned to this consumer.");
 
-    /// <summary>For each partition, the offset after the last record given to the application: what an explicit commit covers. Takes the lock itself.</summary>
+    /// <summary>
+    /// For each partition, the offset after the last record returned to the application: what an explicit commit covers. Takes the lock itself.
+    /// </summary>
     public Dictionary<TopicPartition, OffsetAndMetadata> Positions() => Offsets(static state => state.Position);
 
     /// <summary>

@@ -17,7 +17,7 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
 
     public PositionPhase Phase { get; private set; } = PositionPhase.Unknown;
 
-    /// <summary>After the last record given to the application. Meaningless unless <see cref="HasPosition"/>.</summary>
+    /// <summary>The position after the last record returned to the application. Meaningless unless <see cref="HasPosition"/>.</summary>
     public Position Position { get; private set; }
 
     /// <summary>
@@ -33,8 +33,8 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
     public AutoOffsetReset ResetTo { get; private set; }
 
     /// <summary>
-    /// Changes whenever the position is set anew, or the partition is revoked and assigned again. Answers to requests from an earlier version are ignored, and
-    /// records fetched under one are not given to the application.
+    /// Changes whenever the position is set again, or the partition is revoked and assigned again. Responses to requests from an earlier version are ignored,
+    /// and records fetched under one are not returned to the application.
     /// </summary>
     public int Version { get; private set; } = nextVersion();
 
@@ -48,11 +48,11 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
 
     /// <summary>
     /// The leader refused a fetch at <see cref="FetchPosition"/>, for example because the log was deleted or truncated there, while earlier records were still
-    /// in the buffer. The application gets those first; then the leader is asked again, and that answer counts.
+    /// in the buffer. The application gets those first; then the fetch is retried, and its response decides.
     /// </summary>
     public bool EndsWithBuffer { get; set; }
 
-    /// <summary>Number of fetch answers in the buffer that still have records for the application.</summary>
+    /// <summary>Number of fetch responses in the buffer that still have records for the application.</summary>
     public int BufferedFetches { get; set; }
 
     /// <summary>A fetch or a position lookup is in flight.</summary>
@@ -70,7 +70,7 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
     /// <summary>The leader epoch, from the metadata, under which the position was last validated.</summary>
     public int CheckedLeaderEpoch { get; private set; } = -1;
 
-    /// <summary>End of the records that a reader with this isolation level may see, from the last fetch answer; null before the first.</summary>
+    /// <summary>End of the records that a reader with this isolation level may see, from the last fetch response; null before the first.</summary>
     public long? EndFor(IsolationLevel isolation) => isolation == IsolationLevel.ReadCommitted ? LastStableOffset : HighWatermark;
 
     /// <summary>Number of records between the position and <see cref="EndFor"/>; null if either is unknown.</summary>
@@ -124,10 +124,10 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
         _done = done;
     }
 
-    /// <summary>The partition is not assigned any more. The new version tells everyone who still holds this state.</summary>
+    /// <summary>The partition is no longer assigned. The new version invalidates this state for any code that still holds it.</summary>
     public void Retire() => Version = nextVersion();
 
-    /// <summary>A fetch answer brought records up to <paramref name="to"/>. A negative offset means that the answer did not have it.</summary>
+    /// <summary>A fetch response brought records up to <paramref name="to"/>. A negative offset means that the response did not have it.</summary>
     public void Fetched(Position to, long highWatermark, long lastStableOffset, long logStartOffset)
     {
         FetchPosition = to;

@@ -6,7 +6,7 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Client.Consuming.Positions;
 
 /// <summary>
-/// Decides which lookups a partition needs before it can be fetched, and takes their answers. A pure state machine, called under the lock of the
+/// Decides which lookups a partition needs before it can be fetched, and handles their responses. A pure state machine, called under the lock of the
 /// <see cref="Assignment"/>.
 /// </summary>
 internal sealed class PositionMachine(Assignment assignment, ConsumerOptions options)
@@ -57,13 +57,13 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
         return Begin(PositionPhase.Validating, view, nowMs);
     }
 
-    /// <summary>When the first back-off of a failed partition ends; all other partitions wait for an answer or a leader.</summary>
+    /// <summary>When the first back-off of a failed partition ends; all other partitions wait for a response or a leader.</summary>
     public long NextLookMs(long nowMs) => assignment.All
         .Where(state => state.Phase != PositionPhase.Fetching && !state.IsInFlight && state.NotBeforeMs > nowMs)
         .Select(static state => state.NotBeforeMs).DefaultIfEmpty(long.MaxValue).Min();
 
     /// <summary>
-    /// Takes the offsets that the group has committed. Partitions missing from <paramref name="committed"/> have none, and are reset by
+    /// Applies the offsets that the group has committed. Partitions missing from <paramref name="committed"/> have none, and are reset by
     /// <c>auto.offset.reset</c>.
     /// </summary>
     public void OnCommitted(IReadOnlyList<(PartitionState State, int Version)> asked, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> committed, long nowMs)
@@ -109,7 +109,7 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
     }
 
     /// <summary>
-    /// Takes the end offsets of the positions' leader epochs in the leaders' logs. A position beyond its end has been truncated away (KIP-320).
+    /// Applies the end offsets of the positions' leader epochs in the leaders' logs. A position beyond its end has been truncated away (KIP-320).
     /// <paramref name="view"/> is the metadata that the request was made with: if there is a newer leader, it has to be asked too.
     /// </summary>
     public void OnEpochEnds(IReadOnlyList<(PartitionState State, int Version)> asked, IReadOnlyDictionary<TopicPartition, FoundOffset> ends, ClusterView view, long nowMs)
@@ -149,7 +149,7 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
         }
     }
 
-    /// <summary>The lookup failed, and is repeated after a back-off. If the failure is not retriable, the next poll throws it.</summary>
+    /// <summary>The lookup failed, and is retried after a back-off. If the failure is not retriable, the next poll throws it.</summary>
     public void OnFailure(IReadOnlyList<(PartitionState State, int Version)> asked, KafkaException failure, long nowMs)
     {
         foreach (PartitionState state in Ended(asked))

@@ -1,6 +1,6 @@
 namespace Barnabas.Client.Consuming.Positions;
 
-/// <summary>How far the consumer is in finding its position in a partition.</summary>
+/// <summary>The consumer's progress in finding its position in a partition.</summary>
 internal enum PositionPhase
 {
     /// <summary>No position: the committed offset has to be looked up.</summary>

@@ -1,6 +1,6 @@
 namespace Barnabas.Client.Producing.Accumulating;
 
-/// <summary>A flush: waits until all batches that exist when it starts have ended. Owned by the sender's loop, except for its task.</summary>
+/// <summary>A flush: waits until all batches that exist when it starts have completed. Owned by the sender's loop, except for its task.</summary>
 internal sealed class FlushRequest
 {
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);

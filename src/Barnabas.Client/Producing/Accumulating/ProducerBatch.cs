@@ -67,13 +67,13 @@ internal sealed class ProducerBatch
     /// <summary>The position of its first record among all records of the partition, in the order in which they left the queue.</summary>
     public long Order { get; set; }
 
-    /// <summary>Whether the outcome is decided. An answer that arrives later only matters for the sequence numbers.</summary>
+    /// <summary>Whether the outcome is decided. A response that arrives later only matters for the sequence numbers.</summary>
     public bool IsDone { get; set; }
 
     /// <summary>Whether the outcome has been reported for its records, or is about to be.</summary>
     public bool IsTold { get; set; }
 
-    /// <summary>Whether nothing but the report of the outcome still needs the batch.</summary>
+    /// <summary>Whether the batch is only needed for reporting its outcome.</summary>
     public bool IsFree { get; set; }
 
     public ProducerIdentity Identity { get; private set; } = ProducerIdentity.None;

@@ -14,7 +14,7 @@ namespace Barnabas.Client.Producing.Accumulating;
 internal sealed class RecordAccumulator
 {
     /// <summary>
-    /// The most bytes that a record takes besides key, value and headers: for its length, attributes, and the deltas of timestamp and offset.
+    /// The maximum number of bytes that a record takes besides key, value and headers: for its length, attributes, and the deltas of timestamp and offset.
     /// </summary>
     private const int RecordOverhead = Varint.MaxBytes32 + 1 + Varint.MaxBytes64 + Varint.MaxBytes32;
 
@@ -137,7 +137,7 @@ internal sealed class RecordAccumulator
 
     public byte[] RentBuffer(int size) => _buffers.Rent(size);
 
-    /// <summary>Takes back a batch that has ended, for reuse.</summary>
+    /// <summary>Takes back a completed batch, for reuse.</summary>
     /// <returns>The bytes that were reserved for the batch; the caller must release them.</returns>
     public int Return(ProducerBatch batch)
     {
@@ -151,7 +151,7 @@ internal sealed class RecordAccumulator
         return reserved;
     }
 
-    /// <summary>Tells the producer's loop that a queue has batches again. Called under the queue's lock.</summary>
+    /// <summary>Notifies the producer's loop that a queue has batches again. Called under the queue's lock.</summary>
     public void List(PartitionQueue queue) => _listed.Enqueue(queue);
 
     public bool TryTakeListed([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out PartitionQueue? queue) => _listed.TryDequeue(out queue);

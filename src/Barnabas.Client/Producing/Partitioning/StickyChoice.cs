@@ -4,9 +4,9 @@ using Barnabas.Client.Producing.Accumulating;
 namespace Barnabas.Client.Producing.Partitioning;
 
 /// <summary>
-/// The partition that currently receives a topic's records of "any" partition. It gets about as many bytes as fill a batch; then, at the end of a batch, the
-/// choice moves to another partition at random. If queues differ in length, partitions with shorter queues are more likely (KIP-794). Thread-safe; takes a lock
-/// only to move on.
+/// The sticky partition: the one that currently receives a topic's records that may go to any partition. It gets about one batch's worth of bytes; then, at the
+/// end of a batch, another partition is picked at random. If queues differ in length, partitions with shorter queues are more likely (KIP-794). Thread-safe;
+/// takes a lock only to switch.
 /// </summary>
 internal sealed class StickyChoice(BatchTarget target, Random random)
 {
@@ -35,7 +35,7 @@ internal sealed class StickyChoice(BatchTarget target, Random random)
 
     public bool IsCurrent(int partition) => (int)(Volatile.Read(ref _state) >> PartitionShift) == partition;
 
-    /// <summary>Counts the bytes that a partition received, and moves on if it has enough.</summary>
+    /// <summary>Counts the bytes that a partition received, and switches partitions if it has enough.</summary>
     public void OnAppended(int partition, int bytes, bool endsBatch, TopicView topic)
     {
         while (true)

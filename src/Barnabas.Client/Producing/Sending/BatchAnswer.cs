@@ -3,7 +3,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Client.Producing.Sending;
 
-/// <summary>A broker's answer for one batch, or the error that took its place. Immutable.</summary>
+/// <summary>A broker's response for one batch, or the error that took its place. Immutable.</summary>
 internal readonly record struct BatchAnswer(ErrorCode Error)
 {
     public BatchAnswer(ProduceResponse.PartitionProduceResponse answer)

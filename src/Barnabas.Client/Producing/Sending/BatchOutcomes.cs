@@ -6,7 +6,7 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Client.Producing.Sending;
 
 /// <summary>
-/// Decides what happens to a batch after an answer: it is delivered, retried, split, or failed. Pure logic without I/O; part of the sender's machine.
+/// Decides what happens to a batch after a response: it is delivered, retried, split, or failed. Pure logic without I/O; part of the sender's machine.
 /// </summary>
 internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator accumulator, Backoff backoff)
 {
@@ -49,9 +49,7 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
         }
     }
 
-    /// <summary>
-    /// Fails a batch that exceeded <c>delivery.timeout.ms</c>. Unless it is on the wire, the caller has already removed it from the partition.
-    /// </summary>
+    /// <summary>Fails a batch that exceeded <c>delivery.timeout.ms</c>. Unless it is in flight, the caller has already removed it from the partition.</summary>
     public static void Expire(ProducerBatch batch, long nowMs, SenderActions actions)
     {
         string last = batch.LastError is { } reason ? $" The last error: {reason.Message}" : "";
@@ -61,7 +59,7 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
         Fail(batch, error, actions);
     }
 
-    /// <summary>Fails a batch for good. If it is on the wire, it is kept until its answer arrives.</summary>
+    /// <summary>Fails a batch permanently. If it is in flight, it is kept until its response arrives.</summary>
     public static void Fail(ProducerBatch batch, KafkaException error, SenderActions actions)
     {
         if (batch.IsOnWire)
@@ -74,7 +72,7 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
         }
     }
 
-    /// <summary>Frees a batch that nothing but the report of its outcome still needs, and decides the outcome if it is still open.</summary>
+    /// <summary>Frees a batch that is only needed for reporting its outcome, and decides the outcome if it is still open.</summary>
     private static void Free(ProducerBatch batch, in EndedBatch ended, SenderActions actions)
     {
         batch.IsFree = true;

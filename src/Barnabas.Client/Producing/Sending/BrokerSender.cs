@@ -17,14 +17,14 @@ internal sealed class BrokerSender(int id)
     public int InFlight => Unanswered.Count;
 
     /// <summary>
-    /// The requests in flight, in order. Their answers are processed in the same order, even if a later one is noticed first, because callbacks depend on it.
+    /// The requests in flight, in order. Their responses are processed in the same order, even if a later one is noticed first, because callbacks depend on it.
     /// </summary>
     public Queue<ProduceCall> Unanswered { get; } = new();
 
-    /// <summary>When other brokers were last asked whether this one, which does not answer, still leads.</summary>
+    /// <summary>When other brokers were last asked whether this unresponsive one is still a leader.</summary>
     public long DoubtedAtMs { get; set; } = Never;
 
-    /// <summary>Whether its connection is being closed because it does not lead any more.</summary>
+    /// <summary>Whether its connection is being closed because it no longer leads any partition.</summary>
     public bool IsAbandoned { get; set; }
 
     /// <summary>The request that is currently being filled.</summary>

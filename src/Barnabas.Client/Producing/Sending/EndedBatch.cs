@@ -17,6 +17,6 @@ internal readonly record struct EndedBatch(
     KafkaException? Error = null,
     List<ProduceResponse.BatchIndexAndErrorMessage>? RecordErrors = null)
 {
-    /// <summary>Whether the batch can be reused after the report; otherwise its answer may still arrive.</summary>
+    /// <summary>Whether the batch can be reused after the report; otherwise its response may still arrive.</summary>
     public bool IsReleased { get; init; }
 }

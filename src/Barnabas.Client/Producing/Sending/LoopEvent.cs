@@ -18,11 +18,11 @@ internal readonly record struct LoopEvent(LoopEventKind Kind)
 
     public FlushRequest? Flush { get; init; }
 
-    /// <summary>Whether partitions of the next transaction have to be announced.</summary>
+    /// <summary>Whether partitions must be added to the next transaction explicitly (AddPartitionsToTxn).</summary>
     public bool Announces { get; init; }
 
     public IReadOnlyList<TopicPartition>? Partitions { get; init; }
 
-    /// <summary>Completes when a discarded transaction has left nothing behind.</summary>
+    /// <summary>Completes when no batch or request of a discarded transaction is left.</summary>
     public TaskCompletionSource? Idle { get; init; }
 }

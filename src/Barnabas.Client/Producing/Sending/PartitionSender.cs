@@ -15,7 +15,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     private const int MostUnderWay = 5;
 
     /// <summary>
-    /// The unfinished batches that have left the queue: they are on the wire or wait for a retry. With idempotence, in the order of their sequence numbers.
+    /// The unfinished batches that have left the queue: they are in flight or wait for a retry. With idempotence, in the order of their sequence numbers.
     /// </summary>
     private readonly List<ProducerBatch> _underWay = [];
     private ProducerIdentity _identity = ProducerIdentity.None;
@@ -28,7 +28,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     /// </summary>
     private long _knownId = ProducerIdentity.None.Id;
 
-    /// <summary>Whether a batch was given up that may have been written; the next batches will tell.</summary>
+    /// <summary>Whether a failed batch may still have been written; the responses to the next batches will show.</summary>
     private bool _isUnresolved;
     private int _onWire;
     private long _taken;
@@ -44,7 +44,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     /// <summary>Whether sequence numbers are lost for good. If so, nothing is sent until the machine calls <see cref="StartEpoch"/>.</summary>
     public bool NeedsNewEpoch { get; private set; }
 
-    /// <summary>Whether no batch is on the wire.</summary>
+    /// <summary>Whether no batch is in flight.</summary>
     public bool IsQuiet => _onWire == 0;
 
     public bool IsEmpty => _underWay.Count == 0 && Queue.Count == 0 && _untold.Count == 0;
@@ -101,7 +101,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
         return Queue.IsReady(nowMs, settings.LingerMs, isUrgent, out readyAtMs) ? TakeNew(identity) : null;
     }
 
-    /// <summary>Marks a batch as on the wire.</summary>
+    /// <summary>Marks a batch as in flight.</summary>
     public void OnSent(ProducerBatch batch)
     {
         batch.IsOnWire = true;
@@ -109,7 +109,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
         _onWire++;
     }
 
-    /// <summary>Marks a batch as no longer on the wire, because its answer has arrived or never will.</summary>
+    /// <summary>Marks a batch as no longer in flight, because its response has arrived or never will.</summary>
     public void OnAnswered(ProducerBatch batch)
     {
         batch.IsOnWire = false;
@@ -129,8 +129,8 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     }
 
     /// <summary>
-    /// Removes a batch that is given up. Only the next batches will tell whether it was written, even if the last error says no, because an earlier attempt may
-    /// have succeeded.
+    /// Removes a batch that has failed permanently. Only the next batches will show whether it was written, even if the last error says it was not, because an
+    /// earlier attempt may have succeeded.
     /// </summary>
     public void OnGivenUp(ProducerBatch batch)
     {
@@ -150,7 +150,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
         return NeedsNewEpoch;
     }
 
-    /// <summary>Replaces a batch that is not on the wire by its two halves.</summary>
+    /// <summary>Replaces a batch that is not in flight by its two halves.</summary>
     public void OnSplit(ProducerBatch batch, ProducerBatch first, ProducerBatch second)
     {
         int place = _underWay.IndexOf(batch);
@@ -158,7 +158,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
         _underWay.Insert(place + 1, second);
     }
 
-    /// <summary>Renumbers the unfinished batches in a new epoch. Nothing may be on the wire.</summary>
+    /// <summary>Renumbers the unfinished batches in a new epoch. Nothing may be in flight.</summary>
     public void StartEpoch(ProducerIdentity identity)
     {
         _identity = identity;
@@ -232,7 +232,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
         _untold.RemoveRange(0, told);
     }
 
-    /// <summary>Removes any batch that is not on the wire, without regard to sequence numbers, because everything is being aborted.</summary>
+    /// <summary>Removes any batch that is not in flight, without regard to sequence numbers, because everything is being aborted.</summary>
     public ProducerBatch? TakeAny()
     {
         if (_underWay.Find(static batch => !batch.IsOnWire) is { } batch)

@@ -93,7 +93,7 @@ internal sealed class ProduceCall(int broker) : IVersionedRequest, IRequest, IRe
 
     void IMessage.Decode(ref MessageReader reader, short version) => throw new NotSupportedException("A producer only writes produce requests.");
 
-    /// <summary>Returns the answer for one of the batches; null if the broker omitted it.</summary>
+    /// <summary>Returns the response for one of the batches; null if the broker omitted it.</summary>
     public ProduceResponse.PartitionProduceResponse? AnswerFor(int index, ProduceResponse response)
     {
         Entry entry = _entries[index];
@@ -116,7 +116,7 @@ internal sealed class ProduceCall(int broker) : IVersionedRequest, IRequest, IRe
         return null;
     }
 
-    /// <summary>Returns the current leaders that the answer names for batches sent to the wrong broker (KIP-951).</summary>
+    /// <summary>Returns the current leaders that the response names for batches sent to the wrong broker (KIP-951).</summary>
     public List<LeaderHint> LeadersIn(ProduceResponse response)
     {
         List<LeaderHint> hints = [];
@@ -144,7 +144,7 @@ internal sealed class ProduceCall(int broker) : IVersionedRequest, IRequest, IRe
         catch (Exception e)
         {
             // Catch everything: later requests to the broker wait for this outcome.
-            outcome = new(null, new(ErrorCode.NetworkException, "The answer to a produce request cannot be read: " + e.Message, e));
+            outcome = new(null, new(ErrorCode.NetworkException, "The response to a produce request cannot be read: " + e.Message, e));
         }
 
         response.Dispose();

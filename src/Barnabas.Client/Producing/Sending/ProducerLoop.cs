@@ -11,7 +11,7 @@ namespace Barnabas.Client.Producing.Sending;
 
 /// <summary>
 /// The producer's single loop. It owns the sender's machine, carries out its decisions, and reports the results back to it. Callbacks run here. Other threads
-/// post events and wake the loop. New records and timeouts are handled on a dedicated thread, and each answer on the thread that received it.
+/// post events and wake the loop. New records and timeouts are handled on a dedicated thread, and each response on the thread that received it.
 /// </summary>
 internal sealed class ProducerLoop : IDisposable
 {
@@ -53,7 +53,9 @@ internal sealed class ProducerLoop : IDisposable
     /// <summary>Completes when nothing is left to do after <see cref="Close"/> or <see cref="Abort"/>.</summary>
     public Task Ended { get; }
 
-    /// <summary>Has partitions of a transaction announced to its coordinator. <see cref="OnAnnounced"/> or <see cref="DiscardAsync"/> follows.</summary>
+    /// <summary>
+    /// Requests that partitions be added to the transaction at its coordinator. <see cref="OnAnnounced"/> or <see cref="DiscardAsync"/> follows.
+    /// </summary>
     public Action<IReadOnlyList<TopicPartition>>? Announce { get; set; }
 
     /// <summary>Called on the loop when a batch has failed.</summary>
@@ -68,7 +70,7 @@ internal sealed class ProducerLoop : IDisposable
 
     public void OnAnnounced(IReadOnlyList<TopicPartition> partitions) => Post(new(LoopEventKind.Announced) { Partitions = partitions });
 
-    /// <summary>Fails all records that are not delivered yet. Completes when no request with records is on the wire any more.</summary>
+    /// <summary>Fails all records that are not delivered yet. Completes when no request with records is in flight any more.</summary>
     public Task DiscardAsync(KafkaException reason)
     {
         var idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -83,14 +85,14 @@ internal sealed class ProducerLoop : IDisposable
         return flush.Done;
     }
 
-    /// <summary>Sends the remaining records without lingering, and ends the loop.</summary>
+    /// <summary>Sends the remaining records without lingering, and stops the loop.</summary>
     public void Close()
     {
         _isClosing = true;
         _wakeup.Signal();
     }
 
-    /// <summary>Fails the remaining records, and ends the loop.</summary>
+    /// <summary>Fails the remaining records, and stops the loop.</summary>
     public void Abort(KafkaException reason)
     {
         _abortion = reason;
@@ -119,11 +121,11 @@ internal sealed class ProducerLoop : IDisposable
             AbortAll(new KafkaException(ErrorCode.UnknownServerError, "The producer failed: " + e.Message, e));
         }
 
-        // Fail the records that were appended after the last step, by sends that began before the end.
+        // Fail the records that were appended after the last step, by sends that began before the loop stopped.
         _actions.Clear();
         AbortAll(RecordAccumulator.Closed());
         await _stopping.CancelAsync().ConfigureAwait(false);
-        // Code that awaits the end must not continue on a thread that receives answers.
+        // Code that awaits the loop's completion must not continue on a thread that receives responses.
         await Task.Yield();
     }
 
@@ -213,7 +215,7 @@ internal sealed class ProducerLoop : IDisposable
         }
     }
 
-    /// <summary>Learns the current leaders that a broker names when it rejects batches because it is not their leader (KIP-951).</summary>
+    /// <summary>Applies the current leaders that a broker names when it rejects batches because it is not their leader (KIP-951).</summary>
     private void Learn(ProduceCall call, in ProduceOutcome outcome)
     {
         if (outcome.Response is { NodeEndpoints: { Count: > 0 } nodes } response)
@@ -311,7 +313,7 @@ internal sealed class ProducerLoop : IDisposable
     }
 
     /// <summary>
-    /// Continues the loop on the thread that received the answer. A failure only wakes the loop, because it may be detected on any thread and under any lock.
+    /// Continues the loop on the thread that received the response. A failure only wakes the loop, because it may be detected on any thread and under any lock.
     /// </summary>
     private void OnOutcome(ProduceCall call, ProduceOutcome outcome)
     {
@@ -392,7 +394,7 @@ internal sealed class ProducerLoop : IDisposable
     }
 
     /// <summary>
-    /// Reports a failed request. Every error but an unsupported version becomes retriable, because time may cure it, even if the broker is missing from the
+    /// Reports a failed request. Every error but an unsupported version becomes retriable, because it may be transient, even if the broker is missing from the
     /// metadata.
     /// </summary>
     private void PostLost(ProduceCall call, KafkaException error)

@@ -8,13 +8,13 @@ internal sealed class SenderActions
     /// <summary>Requests to send, in this order.</summary>
     public List<ProduceCall> Calls { get; } = [];
 
-    /// <summary>Brokers to connect to. The machine expects to be told the result of each attempt.</summary>
+    /// <summary>Brokers to connect to. The machine must be notified of the result of each attempt.</summary>
     public List<int> Connect { get; } = [];
 
-    /// <summary>Brokers that have not answered for a while. Others are to be asked for metadata.</summary>
+    /// <summary>Brokers that have not responded for a while. Metadata should be requested from other brokers.</summary>
     public List<int> Doubted { get; } = [];
 
-    /// <summary>Brokers that do not answer and lead nothing any more. Their connections are to be closed, so that their requests end.</summary>
+    /// <summary>Unresponsive brokers that no longer lead any partition. Their connections must be closed, so that their requests fail.</summary>
     public List<int> Abandoned { get; } = [];
 
     /// <summary>Batches whose outcome is to be reported, in this order.</summary>
@@ -35,7 +35,7 @@ internal sealed class SenderActions
 
     public bool RequestProducerId { get; set; }
 
-    /// <summary>Partitions that the transaction's coordinator has to know before batches can be sent to them.</summary>
+    /// <summary>Partitions that must be added to the transaction before batches can be sent to them.</summary>
     public List<TopicPartition> Announce { get; } = [];
 
     /// <summary>When to poll the machine again, unless something happens earlier.</summary>

@@ -7,7 +7,7 @@ namespace Barnabas.Client.Producing.Sending;
 
 /// <summary>
 /// Decides what the producer sends, and when. Pure logic without I/O or clock: the loop that owns it polls it and reports events to it. It takes batches from
-/// the accumulator, and requests actions in <see cref="SenderActions"/>. <see cref="BatchOutcomes"/> interprets the answers.
+/// the accumulator, and requests actions in <see cref="SenderActions"/>. <see cref="BatchOutcomes"/> interprets the responses.
 /// </summary>
 internal sealed class SenderMachine
 {
@@ -112,7 +112,7 @@ internal sealed class SenderMachine
 
     /// <summary>Continues with the id and epoch of the next transaction. The last one has ended, and nothing of it is left.</summary>
     /// <param name="identity">From the transaction's coordinator.</param>
-    /// <param name="announces">Whether the coordinator has to know partitions before they are written to.</param>
+    /// <param name="announces">Whether partitions must be added to the transaction before they are written to.</param>
     public void OnTransactionReady(ProducerIdentity identity, bool announces)
     {
         _transaction.Reset(announces);
@@ -131,7 +131,7 @@ internal sealed class SenderMachine
         }
     }
 
-    /// <summary>The coordinator knows these partitions of the transaction now.</summary>
+    /// <summary>The coordinator has added these partitions to the transaction.</summary>
     public void OnAnnounced(IEnumerable<TopicPartition> partitions) => _transaction.OnAnnounced(partitions);
 
     /// <summary>Handles a failed request for a producer id. If retrying cannot help, all batches fail.</summary>
@@ -177,7 +177,7 @@ internal sealed class SenderMachine
         flush.CompleteIfEmpty();
     }
 
-    /// <summary>Fails all batches. Those on the wire are kept until their answers arrive.</summary>
+    /// <summary>Fails all batches. Those in flight are kept until their responses arrive.</summary>
     public void Abort(KafkaException reason, SenderActions actions)
     {
         TakeListed();
@@ -228,7 +228,7 @@ internal sealed class SenderMachine
             return new(ErrorCode.None);
         }
 
-        return call.AnswerFor(index, response) is { } answer ? new(answer) : new(ErrorCode.UnknownServerError) { Message = "The broker's answer does not include the partition." };
+        return call.AnswerFor(index, response) is { } answer ? new(answer) : new(ErrorCode.UnknownServerError) { Message = "The broker's response does not include the partition." };
     }
 
     private void TakeListed()

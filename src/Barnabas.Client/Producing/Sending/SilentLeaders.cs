@@ -3,8 +3,8 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Client.Producing.Sending;
 
 /// <summary>
-/// Notices leaders that have stopped to answer. A frozen machine closes no connection, so its requests would wait for <c>request.timeout.ms</c>, while others lead its
-/// partitions long since. Pure logic without I/O; part of the sender's machine.
+/// Detects leaders that have stopped responding. A frozen machine does not close its connections, so requests to it would wait for <c>request.timeout.ms</c>,
+/// long after other brokers have taken over its partitions. Pure logic without I/O; part of the sender's machine.
 /// </summary>
 internal sealed class SilentLeaders
 {
@@ -14,7 +14,7 @@ internal sealed class SilentLeaders
     /// <summary>The time until they are asked again.</summary>
     private const long AskAgainMs = 250;
 
-    /// <summary>Ends the doubt about a broker that has answered with anything but a time-out.</summary>
+    /// <summary>Stops suspecting a broker that has responded with anything but a timeout.</summary>
     public static void OnOutcome(BrokerSender broker, in ProduceOutcome outcome)
     {
         if (outcome.Response?.Responses is [{ PartitionResponses: [{ ErrorCode: not ErrorCode.RequestTimedOut }, ..] }, ..])
@@ -27,7 +27,7 @@ internal sealed class SilentLeaders
     {
         foreach (BrokerSender broker in brokers)
         {
-            // A doubt outlasts a time-out: the next connection or request does not earn the broker new patience.
+            // The broker stays suspect after a timeout: the next connection or request does not restart the grace period.
             bool isDoubted = broker.DoubtedAtMs + DoubtMs > nowMs;
             bool isAwaited = broker.Unanswered.TryPeek(out ProduceCall? oldest) || (isDoubted && broker.IsConnecting);
             if (broker.IsAbandoned || !isAwaited)

@@ -2,12 +2,12 @@
 namespace Barnabas.Client.Producing.Sending;
 
 /// <summary>
-/// What the sender knows of the transaction that its batches belong to. With transaction.version 0 and 1 the coordinator has to know each partition before its first batch is
-/// sent. Pure logic without I/O; owned by the sender's machine.
+/// The sender's view of the transaction that its batches belong to. With transaction.version 0 and 1, each partition must be added to the transaction before
+/// its first batch is sent. Pure logic without I/O; owned by the sender's machine.
 /// </summary>
 internal sealed class TransactionScope
 {
-    /// <summary>The last version of Produce whose clients announce partitions themselves.</summary>
+    /// <summary>The last version of Produce whose clients send AddPartitionsToTxn themselves.</summary>
     private const short LastVersionWithAnnouncements = 11;
 
     private readonly HashSet<TopicPartition> _announced = [];
@@ -16,7 +16,7 @@ internal sealed class TransactionScope
 
     public short HighestProduceVersion => _announces ? LastVersionWithAnnouncements : short.MaxValue;
 
-    /// <summary>Begins with a new transaction.</summary>
+    /// <summary>Starts a new transaction.</summary>
     public void Reset(bool announces)
     {
         _announces = announces;
@@ -24,7 +24,7 @@ internal sealed class TransactionScope
         _asked.Clear();
     }
 
-    /// <summary>Whether a batch may be sent to a partition. If not, asks for what is missing.</summary>
+    /// <summary>Whether a batch may be sent to a partition. If not, requests what is missing.</summary>
     public bool Admits(TopicPartition partition, SenderActions actions)
     {
         if (!_announces || _announced.Contains(partition))

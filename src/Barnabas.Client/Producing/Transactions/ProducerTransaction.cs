@@ -25,7 +25,7 @@ public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyn
         }
         catch (KafkaTimeoutException)
         {
-            // The commit goes on, so it is too late to abort.
+            // The commit is still in progress, so it is too late to abort.
             _isEnded = true;
             throw;
         }

@@ -9,15 +9,15 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Client.Producing.Transactions;
 
 /// <summary>
-/// Talks to the coordinators that a transaction needs: its own, and those of the groups whose offsets it has. Finds them, and tries again until one of them decides or the
-/// producer is closed. Thread-safe.
+/// Sends requests to the coordinators that a transaction needs: its own, and those of the groups whose offsets it commits. Finds them, and retries until it
+/// gets a final result or the producer is closed. Thread-safe.
 /// </summary>
 internal sealed class TransactionCoordinatorClient(ProducerOptions options, ClusterClient cluster, Random random, CancellationToken closing)
 {
     private const string Feature = "transaction.version";
     private const short FirstVersionWithEpochs = 2;
 
-    /// <summary>The last versions of clients that announce partitions and keep their epoch (transaction.version 0 and 1).</summary>
+    /// <summary>The last versions in which clients add partitions explicitly and keep their epoch (transaction.version 0 and 1).</summary>
     private const short LastOldEndTxn = 4;
     private const short LastOldTxnOffsetCommit = 4;
     private const short LastClientAddPartitions = 3;
@@ -28,7 +28,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
     private readonly Backoff _backoff = new(options.RetryBackoffMs, options.RetryBackoffMaxMs, random);
     private readonly string _id = options.TransactionalId!;
 
-    /// <summary>Whether the cluster gives a producer a new epoch with each end of a transaction (transaction.version 2).</summary>
+    /// <summary>Whether the cluster bumps the producer's epoch at the end of each transaction (transaction.version 2).</summary>
     public async Task<bool> HasEpochsAsync()
     {
         int failures = 0;
@@ -98,7 +98,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
         return response.ProducerId >= 0 ? new(response.ProducerId, response.ProducerEpoch) : producer;
     }
 
-    /// <summary>Errors that end the producer when a coordinator says them: it has a successor, or is forgotten.</summary>
+    /// <summary>Coordinator errors that are fatal to the producer: it has been fenced, or its id is no longer known.</summary>
     private static bool IsFatal(ErrorCode error) => (error.Facts.IsFatal && error != ErrorCode.FencedInstanceId)
         || error is ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerIdMapping or ErrorCode.InvalidTransactionTimeout;
 
@@ -107,7 +107,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
         var worst = ErrorCode.None;
         foreach (var error in errors)
         {
-            // A partition that was not tried because of another one tells nothing.
+            // A partition that was skipped because another one failed has no error of its own.
             if (error is not (ErrorCode.None or ErrorCode.OperationNotAttempted) && (worst == ErrorCode.None || worst.Facts.IsRetriable))
             {
                 worst = error;

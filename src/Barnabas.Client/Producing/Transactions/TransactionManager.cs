@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Producing.Transactions;
 
 /// <summary>
-/// A producer's transactions from begin to end. A start, commit or abort that takes too long for its caller goes on, and the next call of the same kind joins it, so that the
-/// application learns its outcome. Thread-safe.
+/// Manages a producer's transactions. If an init, commit or abort times out for its caller, it continues in the background, and the next call of the same kind
+/// joins it, so that the application gets its outcome. Thread-safe.
 /// </summary>
 internal sealed class TransactionManager
 {
@@ -29,8 +29,8 @@ internal sealed class TransactionManager
     private bool _hasAnnounced;
     private bool _hasOffsets;
 
-    /// <param name="options">Transactional id and time-outs.</param>
-    /// <param name="coordinators">The way to the coordinators.</param>
+    /// <param name="options">Transactional id and timeouts.</param>
+    /// <param name="coordinators">Sends the requests to the coordinators.</param>
     /// <param name="loop">Sends the records.</param>
     /// <param name="flush">Waits until all records that were sent so far have an outcome.</param>
     /// <param name="logger">For the producer's id.</param>
@@ -45,7 +45,7 @@ internal sealed class TransactionManager
         _loop.BatchFailed = Fail;
     }
 
-    /// <summary>Whether a transaction is open that nobody has begun to end.</summary>
+    /// <summary>Whether a transaction is open and no commit or abort has started.</summary>
     public bool IsOpen
     {
         get
@@ -81,7 +81,9 @@ internal sealed class TransactionManager
         }
     }
 
-    /// <summary>Called for a record that failed before it was buffered. Without it the transaction is not whole, whether or not anybody awaits the send.</summary>
+    /// <summary>
+    /// Called for a record that failed before it was buffered. Without it the transaction is incomplete, whether or not anybody awaits the send.
+    /// </summary>
     public void OnUnsent(Exception failure)
     {
         lock (_gate)
@@ -175,7 +177,8 @@ internal sealed class TransactionManager
             next = await _coordinators.EndAsync(_identity, commit, _hasEpochs).ConfigureAwait(false);
         }
 
-        // Without an epoch of its own for each transaction, an abort may leave a gap in the sequence numbers. A cluster whose feature was upgraded begins with a new epoch too.
+        // Without an epoch bump for each transaction, an abort may leave a gap in the sequence numbers. A new epoch is also needed after the cluster's feature
+        // was upgraded.
         bool hadEpochs = _hasEpochs;
         _hasEpochs = await _coordinators.HasEpochsAsync().ConfigureAwait(false);
         if (!hadEpochs && (!commit || _hasEpochs))
@@ -232,12 +235,12 @@ internal sealed class TransactionManager
         }
     }
 
-    /// <summary>Notes why the transaction cannot commit. What is fatal stays so.</summary>
+    /// <summary>Records why the transaction cannot commit. A fatal error stays fatal.</summary>
     private void Fail(KafkaException failure)
     {
         lock (_gate)
         {
-            // The records that an abort discards are no news.
+            // Records that an abort discards are expected to fail.
             if (_phase != TransactionPhase.Aborting && _failure is not { IsFatal: true })
             {
                 _failure = failure;
@@ -319,7 +322,7 @@ internal sealed class TransactionManager
                 _unheard = during is { } phase ? (phase, step) : _unheard;
             }
 
-            throw new KafkaTimeoutException($"{name} has taken longer than max.block.ms, which is {_options.MaxBlockMs}. It goes on; call again to wait for it.", late);
+            throw new KafkaTimeoutException($"{name} has taken longer than max.block.ms, which is {_options.MaxBlockMs}. It is still in progress; call again to wait for it.", late);
         }
     }
 
@@ -342,7 +345,7 @@ internal sealed class TransactionManager
     {
         if (_failure is { IsFatal: true } failure)
         {
-            throw new TransactionException(failure.Code, $"The producer has failed for good and has to be closed: {failure.Message}", isFatal: true, failure);
+            throw new TransactionException(failure.Code, $"The producer has failed permanently and has to be closed: {failure.Message}", isFatal: true, failure);
         }
     }
 
