@@ -37,7 +37,7 @@ internal sealed class LogClosing(LogState state, LogFlusher flusher, LogCompacti
                     segment.CloseCleanly(sync: pending && segment == state.Segments.Active);
                 }
 
-                // The next start trusts these files, and takes a missing snapshot to mean that no producer had an id.
+                // The next start trusts these files, and assumes from a missing snapshot that no producer had an id.
                 if (pending)
                 {
                     state.Snapshots.Sync(state.LogEndOffset);

@@ -9,14 +9,14 @@ namespace Barnabas.Storage;
 internal static class LogComparison
 {
     /// <summary>
-    /// Compares batches with those that a log has from an offset on. Returns the size of the leading ones that are the same, and the offset after them.
+    /// Compares batches with those in a log, starting at an offset. Returns the size of the leading batches that are equal, and the offset after them.
     /// </summary>
     public static (ErrorCode Error, int Bytes, long End) SharedWith(PartitionLog log, long offset, ReadOnlySpan<byte> batches)
     {
         int shared = 0;
         while (FetchedBatches.HasBatch(batches[shared..]))
         {
-            // A read ends with its segment.
+            // A read stops at the end of its segment.
             (ErrorCode error, IMemoryOwner<byte>? memory, int length) = log.ReadToMemory(offset, batches.Length - shared, minOneMessage: true, long.MaxValue);
             using (memory)
             {

@@ -7,12 +7,12 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// Lets a log move: renames its directory, and hands its work over to a copy in another log directory. Takes the locks of flushes and appends, in this order, so it must
-/// not be called under the append lock of the same log.
+/// Moves a log: renames its directory, and hands its work over to a copy in another log directory. Takes the flush lock and the append lock, in this order, so
+/// it must not be called under the append lock of the same log.
 /// </summary>
 internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher flusher, LogCompaction compaction)
 {
-    /// <summary>Runs an action while nobody appends, flushes or compacts. Reads go on.</summary>
+    /// <summary>Runs an action while the log is quiesced: no append, flush or compaction runs. Reads continue.</summary>
     public T WhileStill<T>(Func<T> action) => flusher.WhileStill(() =>
     {
         lock (state.AppendLock)
@@ -78,8 +78,8 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher
     }
 
     /// <summary>
-    /// Takes over what the copied records do not say: who may append, where the log begins and ends, and what is committed and compacted. Called while the original is
-    /// still.
+    /// Takes over the state that the copied records do not carry: the role, the log start and end offsets, and how far the log is committed and compacted.
+    /// Called while the original is quiesced.
     /// </summary>
     public ErrorCode Succeed(LogState original)
     {
@@ -89,7 +89,7 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher
             {
                 if (state.LogEndOffset < original.LogEndOffset)
                 {
-                    // Compaction has removed the last records, but their offsets are not given again.
+                    // Compaction has removed the last records, but their offsets are not reused.
                     writer.RollAt(original.LogEndOffset);
                     state.LogEndOffset = original.LogEndOffset;
                 }
@@ -105,13 +105,13 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher
         }
     }
 
-    /// <summary>Nothing is changed any more, because another log has taken over. It can still be read. Called while the log is still.</summary>
+    /// <summary>Makes the log read-only, because another log has taken over. Called while the log is quiesced.</summary>
     public void Retire() => state.IsClosed = true;
 
     /// <summary>Undoes <see cref="Retire"/>, because the other log could not take over.</summary>
     public void Return() => state.IsClosed = false;
 
-    /// <summary>Cancels a compaction, waits for its end, and lets no other begin.</summary>
+    /// <summary>Cancels the current compaction, waits for it to stop, and prevents new ones.</summary>
     public void PauseCompaction() => compaction.Pause();
 
     public void ResumeCompaction() => compaction.Resume();

@@ -12,10 +12,10 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// The log of one partition replica: record batches with rising offsets, in segments on disk. Each append, truncation, roll or deletion takes one short lock.
-/// Reads take none and see the offsets and segments that were last published. While the disk is full, appends fail. Any other disk failure takes the log
-/// offline (<see cref="IsFailed"/>) and is reported to the storage context.
-/// <para>Invariant: log start offset ≤ recovery point ≤ log end offset, except that the start may pass the recovery point when records are deleted.</para>
+/// The log of one partition replica: record batches with increasing offsets, in segments on disk. Each append, truncation, roll or deletion takes one short
+/// lock. Reads take none and see the offsets and segments that were last published. While the disk is full, appends fail. Any other disk failure takes the log
+/// offline (<see cref="IsFailed"/>) and is reported to the storage context. <para>Invariant: log start offset ≤ recovery point ≤ log end offset, except that
+/// the start may pass the recovery point when records are deleted.</para>
 /// </summary>
 public sealed class PartitionLog
 {
@@ -83,8 +83,8 @@ public sealed class PartitionLog
     public long FirstSegmentBaseOffset => _state.Segments.First.BaseOffset;
 
     /// <summary>
-    /// The start offset for the checkpoint; null if the first segment tells it. An entry below that segment is kept until the start moves, because the log may be
-    /// the local end of a tiered one.
+    /// The start offset for the checkpoint; null if the first segment implies it. An entry below that segment is kept until the start moves, because the log
+    /// may be the local end of a tiered one.
     /// </summary>
     internal long? StartToCheckpoint =>
         LogStartOffset > FirstSegmentBaseOffset ? LogStartOffset
@@ -100,10 +100,10 @@ public sealed class PartitionLog
     /// <summary>What recovery did when the log was opened, or null if none was needed.</summary>
     public RecoveryReport? Recovery { get; }
 
-    /// <summary>The disk failed: nothing is read or written any more.</summary>
+    /// <summary>The disk failed, so the log can no longer be read or written.</summary>
     public bool IsFailed => _state.IsFailed;
 
-    /// <summary>How often records were removed from the end. Waits for a truncation that has begun.</summary>
+    /// <summary>How many times records were removed from the end. Waits for a truncation in progress.</summary>
     internal int Truncations
     {
         get
@@ -140,8 +140,8 @@ public sealed class PartitionLog
         _appends.TryAsLeader(batches, leaderEpoch, origin, out result);
 
     /// <summary>
-    /// Whether an append of this many bytes is likely to wait for the disk: because it begins a segment, because it is the first one since the log was
-    /// opened, or because the kernel is holding up writers.
+    /// Whether an append of this many bytes is likely to wait for the disk: because it begins a segment, because it is the first one since the log was opened,
+    /// or because the kernel is throttling writers.
     /// </summary>
     internal bool MayWaitToAppend(int bytes) => _state.Context.Pace.IsSlow || !_writer.WritesToMemory(bytes, LogEndOffset, _state.Context.Now);
 
@@ -200,13 +200,13 @@ public sealed class PartitionLog
     }
 
     /// <summary>
-    /// Answers ListOffsets: finds the first record with at least this timestamp, or a special position
-    /// (<see cref="ListOffsetsTimestamp"/>). The latest position is the log end offset.
+    /// Serves ListOffsets: finds the first record with at least this timestamp, or a special position (<see cref="ListOffsetsTimestamp"/>). The latest position
+    /// is the log end offset.
     /// </summary>
     public TimestampOffset FetchOffsetByTimestamp(long timestamp) => OffsetSearch.Answer(_state, timestamp);
 
     /// <summary>
-    /// Answers ListOffsets v0: up to <paramref name="max"/> base offsets of segments that were last written at or before a timestamp, newest first.
+    /// Serves ListOffsets v0: up to <paramref name="max"/> base offsets of segments that were last written at or before a timestamp, newest first.
     /// </summary>
     public IReadOnlyList<long> OffsetsBefore(long timestamp, long highWatermark, int max) =>
         SegmentBoundaries.Before(_state.Context, _state.Segments, timestamp, LogStartOffset, highWatermark, max);
@@ -241,7 +241,7 @@ public sealed class PartitionLog
         }
     }
 
-    /// <summary>From now on only records of that epoch's leader, which is another broker, are appended. Waits for an append that has begun.</summary>
+    /// <summary>From now on only records of that epoch's leader, which is another broker, are appended. Waits for an append in progress.</summary>
     internal void Follow(int leaderEpoch)
     {
         lock (_state.AppendLock)
@@ -257,7 +257,7 @@ public sealed class PartitionLog
     internal ErrorCode SettleGap(bool isOnlyReplica) =>
         _truncation.HasGap ? Relocation.WhileStill(() => _state.Change(() => _truncation.SettleGap(isOnlyReplica))) : ErrorCode.None;
 
-    /// <summary>Finishes the recovery of a copy whose original is at hand, and can fill it again.</summary>
+    /// <summary>Finishes the recovery of a future log whose original is available to refill it.</summary>
     internal ErrorCode CutAtAnyGap() => _truncation.HasAnyGap ? Relocation.WhileStill(() => _state.Change(_truncation.CutAtAnyGap)) : ErrorCode.None;
 
     /// <summary>Writes <c>partition.metadata</c> if the topic id is not known yet.</summary>
@@ -299,7 +299,7 @@ public sealed class PartitionLog
         }
     }
 
-    /// <summary>Flushes everything that has been appended, so that it survives a loss of power.</summary>
+    /// <summary>Flushes everything that has been appended, so that it survives a power loss.</summary>
     public ErrorCode Flush() => _flusher.Flush(LogEndOffset);
 
     /// <summary>Like <see cref="Flush"/>, on a thread that may wait for the disk.</summary>
@@ -340,8 +340,8 @@ public sealed class PartitionLog
     }
 
     /// <summary>
-    /// Returns null if a producer has a transaction open here; its next records need no further check. Otherwise its coordinator has to be asked, and
-    /// <see cref="AdmitTransaction"/> takes the ticket with the consent.
+    /// Returns null if a producer has a transaction open here; its next records need no further check. Otherwise the transaction must be verified with its
+    /// coordinator, and the returned ticket passed to <see cref="AdmitTransaction"/>.
     /// </summary>
     internal long? AskForTransaction(long producerId, short epoch, int firstSequence)
     {
@@ -351,7 +351,9 @@ public sealed class PartitionLog
         }
     }
 
-    /// <summary>Lets the first records of a transaction in. Returns false if one has ended in the meantime, so that the coordinator has to be asked again.</summary>
+    /// <summary>
+    /// Admits the first records of a verified transaction. Returns false if a transaction has ended in the meantime, so that it must be verified again.
+    /// </summary>
     internal bool AdmitTransaction(long producerId, long ticket)
     {
         lock (_state.AppendLock)
@@ -360,7 +362,7 @@ public sealed class PartitionLog
         }
     }
 
-    /// <summary>Forgets producers that have been silent for <c>producer.id.expiration.ms</c>.</summary>
+    /// <summary>Forgets producers that have been idle for <c>producer.id.expiration.ms</c>.</summary>
     public void ExpireProducers(long now)
     {
         lock (_state.AppendLock)
@@ -384,7 +386,7 @@ public sealed class PartitionLog
     /// <summary>Renames the directory of the log within the same parent. The caller syncs the parent.</summary>
     internal void MoveTo(string directory) => Relocation.MoveTo(directory, InUseRetry.Longest);
 
-    /// <summary>Takes over from a log of which this one is a copy. Called while the original is still.</summary>
+    /// <summary>Takes over from a log of which this one is a copy. Called while the original is quiesced.</summary>
     internal ErrorCode Succeed(PartitionLog original) => Relocation.Succeed(original._state);
 
     private bool Follows(int? leaderEpoch) => leaderEpoch is null || _state.Role == new LogRole(IsLeader: false, leaderEpoch.Value);

@@ -18,7 +18,7 @@ public static class CheckpointFile
     /// <summary>An int and a long with their signs, two spaces and a line break.</summary>
     private const int LongestNumbers = 11 + 20 + 3;
 
-    /// <summary>Reads <c>topic partition offset</c> entries. Returns none if there is no file, or an empty one as Apache Kafka creates at its start.</summary>
+    /// <summary>Reads <c>topic partition offset</c> entries. Returns none if there is no file, or it is empty, as Apache Kafka creates it at startup.</summary>
     /// <exception cref="InvalidDataException">The file does not have this format.</exception>
     public static Dictionary<TopicPartition, long> ReadOffsets(IDisk disk, string path)
     {
@@ -45,7 +45,7 @@ public static class CheckpointFile
             {
                 length += Utf8.TryWrite(text.AsSpan(length), CultureInfo.InvariantCulture, $"{partition.Topic} {partition.Partition} {offset}\n", out int written)
                     ? written
-                    : throw new UnreachableException($"The entry of {partition} is longer than reckoned.");
+                    : throw new UnreachableException($"The entry of {partition} is longer than expected.");
             }
 
             disk.ReplaceFile(path, text.AsSpan(0, length));
@@ -60,7 +60,7 @@ public static class CheckpointFile
     internal static List<EpochEntry> ReadEpochs(IDisk disk, string path) =>
         [.. Read(disk, path, 2).Select(fields => new EpochEntry(Number<int>(fields[0], path), Number<long>(fields[1], path)))];
 
-    /// <summary>Writes and syncs the new content. The caller must still sync the directory, or a loss of power may bring the old file back.</summary>
+    /// <summary>Writes and syncs the new content. The caller must still sync the directory, or a power loss may bring the old file back.</summary>
     internal static void WriteEpochs(IDisk disk, string path, EpochEntry[] entries)
     {
         StringBuilder text = Header(entries.Length);

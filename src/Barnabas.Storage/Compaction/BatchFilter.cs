@@ -17,7 +17,7 @@ internal sealed class BatchFilter(
     private readonly RecordBatchBuilder _builder = new();
     private readonly List<bool> _kept = [];
 
-    /// <summary>Hashes of the keys in faulty batches. Those batches stay, so their keys would come back if the tombstones went.</summary>
+    /// <summary>Hashes of the keys in faulty batches. Those batches stay, so their keys would come back if the tombstones were removed.</summary>
     private readonly HashSet<ulong> _pinned = [];
 
     /// <summary>The highest leader epoch so far. It begins at 0, because no replica can have records of an epoch before that.</summary>

@@ -80,7 +80,7 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
             cleaned.BecomeInactive();
             cleaned.Sync(indexes: true);
 
-            // Retention goes by the modification time if the records have no timestamps.
+            // Retention uses the modification time if the records have no timestamps.
             _context.Disk.SetLastModified(cleaned.Log.Path, _context.Disk.LastModified(group[^1].Log.Path));
             return cleaned;
         }
@@ -138,7 +138,7 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
         {
             using BatchOpener.OpenBatch records = _context.Batches.Open(batch);
 
-            // First, because a wrong offset in the table would remove records that have to stay.
+            // Checked first, because a wrong offset in the table would remove records that have to stay.
             records.RequireOrder(header);
             foreach (Record record in records)
             {

@@ -38,7 +38,7 @@ internal sealed unsafe class KeyOffsets : IDisposable
     /// <summary>The keys of all records below this offset are in the table.</summary>
     public long End { get; set; }
 
-    /// <summary>Sets the last offset of a key. The offsets of a key must come in rising order.</summary>
+    /// <summary>Sets the last offset of a key. The offsets of a key must come in ascending order.</summary>
     public void Set(ReadOnlySpan<byte> key, long offset)
     {
         UInt128 hash = Hash(key);

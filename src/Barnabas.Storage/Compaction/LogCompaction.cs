@@ -42,7 +42,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
             }
             catch (Exception failure)
             {
-                // The cleaner asks every log before it compacts any.
+                // The cleaner checks every log before it compacts any.
                 state.Report("Compaction", failure);
                 return null;
             }
@@ -50,8 +50,8 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
     }
 
     /// <summary>
-    /// Compacts the range. Returns false if the run did not finish, because another one is under way, it was cancelled, the log was closed or lost segments in
-    /// the meantime, a batch is damaged, or the disk is full or failed.
+    /// Compacts the range. Returns false if the run did not finish, because another one is in progress, it was cancelled, the log was closed or lost segments
+    /// in the meantime, a batch is damaged, or the disk is full or failed.
     /// </summary>
     public bool TryRun(DirtyRange dirty, CompactionOptions options, CancellationToken cancellation)
     {
@@ -95,8 +95,8 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
     }
 
     /// <summary>
-    /// Cancels the current run, waits for it to end, and prevents new ones until <see cref="Resume"/>. While a log is copied, compaction could remove a deletion before
-    /// it is copied, but after the record that it deletes was. Must not be called under the append lock.
+    /// Cancels the current run, waits for it to stop, and prevents new ones until <see cref="Resume"/>. While a log is copied, compaction could remove a
+    /// tombstone that has not been copied yet, although the record that it deletes has been. Must not be called under the append lock.
     /// </summary>
     public void Pause()
     {
@@ -109,8 +109,8 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
     public void Resume() => Volatile.Write(ref _paused, new());
 
     /// <summary>
-    /// Cancels the current run, waits for it to end, and prevents new ones, because the files are about to be renamed or
-    /// closed. Must not be called under the append lock.
+    /// Cancels the current run, waits for it to stop, and prevents new ones, because the files are about to be renamed or closed. Must not be called under the
+    /// append lock.
     /// </summary>
     public void Stop()
     {
@@ -126,7 +126,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
         long started = state.Context.Time.GetTimestamp();
         SegmentSet segments = SegmentsOf(dirty);
 
-        // Check the space before reading the log, which takes long and would be in vain.
+        // Check the space first, because reading the log is slow and would be wasted.
         CheckSpace(SizeOf(SegmentGroups.Of(segments, dirty.End, state.Config).FirstOrDefault() ?? []));
         var run = new CompactionRun(state, segments, dirty, options, stopped);
         using var keys = new KeyOffsets(options.KeyTableBytes, options.LoadFactor, dirty.End - dirty.Start, state.Context.Jitter(long.MaxValue)) { End = dirty.Start };
@@ -134,7 +134,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
         Dictionary<long, LastOfProducer> producers = LastOfProducers();
         if (flusher.FlushUpTo(state.LogEndOffset) != ErrorCode.None)
         {
-            // Until the flush succeeds, a loss of power can take the later records of a key and the last batch of a producer, so the earlier ones must stay.
+            // Until the flush succeeds, a power loss can destroy the later records of a key and the last batch of a producer, so the earlier ones must stay.
             throw new OperationCanceledException("The records that replace older ones could not be flushed.");
         }
 
@@ -264,7 +264,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
             }
             catch (IOException exception) when (exception.IsDiskFull())
             {
-                // The swap is half done, and only the next start can finish it. Wrap the failure, so that it is not treated as a full disk, which is temporary.
+                // The swap is half done, and only the next start can finish it. Wrap the failure, so that it is not treated as a full disk, which is transient.
                 throw new IOException($"{cleaned.Log.Path} could not replace the segments that it was compacted from: {exception.Message}", exception);
             }
 

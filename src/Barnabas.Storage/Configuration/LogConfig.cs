@@ -14,7 +14,7 @@ public sealed record LogConfig
     /// <summary><c>segment.ms</c></summary>
     public long SegmentMs { get; init; } = 7 * 24 * 3600_000L;
 
-    /// <summary><c>segment.jitter.ms</c>: the most that is subtracted from <see cref="SegmentMs"/>, at random for each segment.</summary>
+    /// <summary><c>segment.jitter.ms</c>: the maximum random jitter that is subtracted from <see cref="SegmentMs"/> for each segment.</summary>
     public long SegmentJitterMs { get; init; }
 
     /// <summary><c>segment.index.bytes</c></summary>

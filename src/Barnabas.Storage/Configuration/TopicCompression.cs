@@ -2,7 +2,7 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.Storage;
 
-/// <summary><c>compression.type</c>: one codec for every batch, or whichever the producer chose.</summary>
+/// <summary><c>compression.type</c>: one codec forevery batch, or whichever the producer chose.</summary>
 public enum TopicCompression : byte
 {
     Uncompressed = CompressionCodec.None,

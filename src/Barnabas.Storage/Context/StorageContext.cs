@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Storage;
 
-/// <summary>What all logs of a broker share: disk, clock, randomness, logger, background work. Immutable; its members are thread-safe.</summary>
+/// <summary>The services that all logs of a broker share: disk, clock, randomness, logger, background work. Immutable; its members are thread-safe.</summary>
 public sealed record StorageContext
 {
     /// <summary>How many bytes are handed to the disk at a time: large enough for few calls, small enough for short waits.</summary>
@@ -45,13 +45,13 @@ public sealed record StorageContext
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
-    /// <summary>Runs work that no append waits for, such as the flush of a closed segment. By default on threads of its own.</summary>
+    /// <summary>Runs work that no append waits for, such as the flush of a closed segment. By default on dedicated threads.</summary>
     public Action<Action> Background { get; init; } = Threading.Threads.System.Pool("disk background", static () => DefaultBackgroundThreads);
 
     /// <summary>Runs the parts of requests that wait for the disk, so that the network threads do not have to.</summary>
     internal DiskThreads Threads { get; init; } = new(Threading.Threads.System, "disk", static () => DefaultThreads);
 
-    /// <summary>Called once for each disk failure, except temporary ones such as a full disk, with the log directory and the exception.</summary>
+    /// <summary>Called once for each disk failure, except transient ones such as a full disk, with the log directory and the exception.</summary>
     public Action<string, IOException> OnDirectoryFailure { get; init; } = static (_, _) => { };
 
     /// <summary>
@@ -84,19 +84,19 @@ public sealed record StorageContext
     /// <summary>Milliseconds on the monotonic clock, for intervals and delays: a step of the wall clock must neither skip nor stretch them.</summary>
     internal long Uptime => (long)Time.GetElapsedTime(_started).TotalMilliseconds;
 
-    /// <summary>Adds a configured delay, which may be the largest number for "never".</summary>
+    /// <summary>Adds a configured delay, which may be the maximum value, meaning "never".</summary>
     internal static long Later(long uptime, long delayMs) => uptime > 0 && delayMs > long.MaxValue - uptime ? long.MaxValue : uptime + delayMs;
 
     internal long UptimeAfter(long delayMs) => Later(Uptime, delayMs);
 
-    /// <summary>Converts a time since the epoch by its distance from the present.</summary>
+    /// <summary>Converts a wall-clock time to the monotonic clock, by its distance from now.</summary>
     internal long UptimeAt(long now)
     {
         long ahead = now - Now;
         return Later(Uptime, ahead);
     }
 
-    /// <summary>Runs work whose failure nobody else would see, and logs that failure. On a background thread it would end the process.</summary>
+    /// <summary>Runs work whose failure no caller would see, and logs that failure. On a background thread it would crash the process.</summary>
     internal void Try(string task, Action work)
     {
         try

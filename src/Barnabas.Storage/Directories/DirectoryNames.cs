@@ -9,18 +9,18 @@ internal static class DirectoryNames
     public const string MetadataTopic = "__cluster_metadata";
 
     /// <summary>
-    /// Whether Windows takes the directories of a topic for a device. It goes by the part before the first dot, so <c>aux.events-0</c> is reserved and
-    /// <c>aux-0</c> is not. A dot at the end of a topic name does no harm, because the partition number follows it.
+    /// Whether Windows treats the directory names of a topic as device names. Only the part before the first dot matters, so <c>aux.events-0</c> is reserved
+    /// and <c>aux-0</c> is not. A dot at the end of a topic name does no harm, because the partition number follows it.
     /// </summary>
     public static bool IsReserved(string topic) => topic.IndexOf('.') is 3 or 4
         && topic[..topic.IndexOf('.')].ToUpperInvariant()
             is "CON" or "PRN" or "AUX" or "NUL" or ['C', 'O', 'M', >= '0' and <= '9'] or ['L', 'P', 'T', >= '0' and <= '9'];
 
-    /// <summary>Says why a partition that has no log in a log directory cannot get one there. Returns null if it can.</summary>
+    /// <summary>Returns the reason why a partition's log cannot be created in a log directory, or null if it can.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public static string? Obstacle(IDisk disk, LogDirectory directory, TopicPartition partition, Guid topicId)
     {
-        const string Remedy = "Use another topic name, or move the replica to a broker whose file system tells case apart, as those of Linux do.";
+        const string Remedy = "Use another topic name, or move the replica to a broker with a case-sensitive file system, as on Linux.";
         if (directory.IgnoresCase && IsReserved(partition.Topic))
         {
             return $"Windows reserves its name for a device. {Remedy}";
@@ -56,6 +56,6 @@ internal static class DirectoryNames
         }
     }
 
-    /// <summary>An empty id says nothing: the topic is older than topic ids, or its id was not written yet.</summary>
+    /// <summary>An empty id proves nothing: the topic predates topic ids, or its id has not been written yet.</summary>
     public static bool IsAnotherTopic(Guid one, Guid other) => one != Guid.Empty && other != Guid.Empty && one != other;
 }

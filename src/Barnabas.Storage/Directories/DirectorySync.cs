@@ -2,7 +2,7 @@ using Barnabas.Storage.Disk;
 
 namespace Barnabas.Storage.Directories;
 
-/// <summary>Makes new and changed names in one directory survive a loss of power, with one fsync for all changes before it. Thread-safe.</summary>
+/// <summary>Makes new and changed names in one directory survive a power loss, with one fsync for all changes before it. Thread-safe.</summary>
 internal sealed class DirectorySync(IDisk disk, string path)
 {
     private readonly Lock _syncing = new();

@@ -15,7 +15,10 @@ public sealed class LogDirectory
     public const string HighWatermarkFile = "replication-offset-checkpoint";
     public const string CleanerOffsetFile = "cleaner-offset-checkpoint";
 
-    /// <summary>Fingerprints of the leader epochs at a clean stop. Apache Kafka and earlier releases ignore the file, and what they change no longer matches it.</summary>
+    /// <summary>
+    /// Fingerprints of the leader epochs at a clean shutdown. Apache Kafka and earlier releases ignore the file, and epochs that they change no longer match
+    /// it.
+    /// </summary>
     internal const string CheckedEpochsFile = "checked-epochs-checkpoint";
 
     private const string LockFile = ".lock";
@@ -50,7 +53,7 @@ public sealed class LogDirectory
     /// <summary>The size of the volume and how much of it can still be used, in bytes.</summary>
     public (long Total, long Usable) Space => _context.Disk.Space(DirectoryPath);
 
-    /// <summary>Whether the file system takes names that differ only in case for the same, as is usual on Windows and macOS.</summary>
+    /// <summary>Whether the file system is case-insensitive, as is usual on Windows and macOS.</summary>
     internal bool IgnoresCase { get; private set; }
 
     /// <summary>Tracks new partition directories, whose names are synced before the first of their records is flushed.</summary>
@@ -66,8 +69,8 @@ public sealed class LogDirectory
     internal int LogCount => Volatile.Read(ref _logCount);
 
     /// <summary>
-    /// Brings an entry of <c>log.dirs</c> into the form of <see cref="DirectoryPath"/>: absolute and without a slash at the end, so that it
-    /// equals the parent path of a partition directory.
+    /// Normalizes an entry of <c>log.dirs</c> to the form of <see cref="DirectoryPath"/>: absolute and without a trailing slash, so that it equals the parent
+    /// path of a partition directory.
     /// </summary>
     public static string FullPath(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
@@ -108,7 +111,7 @@ public sealed class LogDirectory
         }
     }
 
-    /// <summary>Writes a checkpoint. Must not run more than once at a time.</summary>
+    /// <summary>Writes a checkpoint. Must not be called concurrently.</summary>
     internal void WriteCheckpoint(string name, IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets)
     {
         CheckpointFile.WriteOffsets(_context.Disk, Path.Combine(DirectoryPath, name), offsets);

@@ -12,7 +12,9 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Guid? Director
 {
     public const string FileName = "meta.properties";
 
-    /// <summary>Whether the file has version 0, which a broker in ZooKeeper mode writes and needs. A migration keeps it, so that the broker can go back.</summary>
+    /// <summary>
+    /// Whether the file has version 0, which a broker in ZooKeeper mode writes and needs. A migration keeps it, so that the broker can be rolled back.
+    /// </summary>
     internal bool IsOfZooKeeperMode { get; init; }
 
     /// <summary>The key of <see cref="NodeId"/> in the file.</summary>

@@ -12,7 +12,7 @@ internal static class PartitionMetadataFile
     private const string VersionPrefix = "version: ";
     private const string TopicIdPrefix = "topic_id: ";
 
-    /// <summary>Returns an empty id if there is no file, or if a loss of power has wiped its content.</summary>
+    /// <summary>Returns an empty id if there is no file, or if a power loss has wiped its content.</summary>
     /// <exception cref="InvalidDataException">The file does not have this format.</exception>
     public static Guid Read(IDisk disk, string directory)
     {
@@ -35,7 +35,7 @@ internal static class PartitionMetadataFile
                 : throw new InvalidDataException($"{path} is not a partition metadata file of version 0.");
     }
 
-    /// <summary>Writes the file completely or not at all, even if the process is killed. It survives a loss of power only after <see cref="Sync"/>.</summary>
+    /// <summary>Writes the file completely or not at all, even if the process is killed. It survives a power loss only after <see cref="Sync"/>.</summary>
     public static void Write(IDisk disk, string directory, Guid topicId)
     {
         string path = Path.Combine(directory, FileName);

@@ -13,7 +13,7 @@ internal static class PropertiesFile
     {
         try
         {
-            // Trim the values, because a space that somebody left after an id is not part of it.
+            // Trim the values, because a stray space after an id is not part of it.
             return JavaProperties.Parse(disk.ReadFile(path)).ToDictionary(static pair => pair.Key, static pair => pair.Value.Trim(), StringComparer.Ordinal);
         }
         catch (FormatException malformed)

@@ -1,6 +1,6 @@
 namespace Barnabas.Storage.Disk;
 
-/// <summary>Tells temporary failures (a full disk, too many open files, a file in use) from a broken disk.</summary>
+/// <summary>Distinguishes transient failures (a full disk, too many open files, a file in use) from a broken disk.</summary>
 public static class DiskErrors
 {
     private const int NoSpace = 28;
@@ -20,6 +20,6 @@ public static class DiskErrors
     /// <summary>Whether the process or the system has reached its limit of open files. Nothing is wrong with the disk then.</summary>
     internal static bool IsOutOfFiles(this IOException exception) => exception.HResult is TooManyFilesOfProcess or TooManyFilesOfSystem or WindowsTooManyFiles;
 
-    /// <summary>Whether the failure is temporary and the disk itself is fine.</summary>
+    /// <summary>Whether the failure is transient and the disk itself is fine.</summary>
     internal static bool IsPassing(this IOException exception) => exception.IsDiskFull() || exception.IsOutOfFiles() || exception is FileInUseException;
 }

@@ -2,11 +2,11 @@ using System.Text;
 
 namespace Barnabas.Storage.Disk;
 
-/// <summary>Creates directories and reads and replaces small files on any disk. Changes survive a loss of power.</summary>
+/// <summary>Creates directories and reads and replaces small files on any disk. Changes survive a power loss.</summary>
 public static class DiskExtensions
 {
     /// <summary>
-    /// Creates a directory and any missing parents. Syncs their names too, because without them nothing in the directory would survive a loss of power.
+    /// Creates a directory and any missing parents. Syncs their names too, because without them nothing in the directory would survive a power loss.
     /// </summary>
     public static void EnsureDirectory(this IDisk disk, string path)
     {

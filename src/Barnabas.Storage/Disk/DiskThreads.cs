@@ -5,12 +5,12 @@ namespace Barnabas.Storage.Disk;
 /// <summary>Runs work that may wait for the disk, so that it blocks neither the network threads nor the thread pool. Thread-safe.</summary>
 /// <param name="threads">Starts the threads.</param>
 /// <param name="name">The name of the threads in debuggers and <c>top</c>.</param>
-/// <param name="limit">How many there may be. Called for each piece of work, so that the limit can change.</param>
+/// <param name="limit">The maximum number of threads. Called for each piece of work, so that the limit can change.</param>
 internal sealed class DiskThreads(Threads threads, string name, Func<int> limit)
 {
     private readonly Action<Action> _post = threads.Pool(name, limit);
 
-    /// <summary>Does the same work for each item, at most <paramref name="atOnce"/> at a time, on threads for just that.</summary>
+    /// <summary>Does the same work for each item, at most <paramref name="atOnce"/> at a time, on dedicated threads.</summary>
     /// <exception cref="AggregateException">The work failed for some of the items.</exception>
     public void ForEach<T>(IEnumerable<T> items, int atOnce, Action<T> work) => threads.ForEach(items, atOnce, work);
 

@@ -1,9 +1,9 @@
 namespace Barnabas.Storage.Disk;
 
 /// <summary>
-/// Keeps a network thread from waiting for the disk. Within <see cref="Refuse"/>, opening a file or reading bytes that are not in memory
-/// throws a <see cref="DiskWaitException"/> on that thread, and the caller repeats the whole operation on a thread that may wait. For reads
-/// only, because a write would be left half done.
+/// Keeps a network thread from waiting for the disk. Within <see cref="Refuse"/>, opening a file or reading bytes that are not in memory throws a
+/// <see cref="DiskWaitException"/> on that thread, and the caller retries the whole operation on a thread that may wait. For reads only, because a write would
+/// be left half done.
 /// </summary>
 internal static class DiskWaits
 {
@@ -17,8 +17,8 @@ internal static class DiskWaits
     public static Scope Refuse() => Set(refused: true);
 
     /// <summary>
-    /// Lets this thread wait again until the scope is disposed. For what follows from a read but is no part of it: a fetch can tell a leader that records are committed,
-    /// and whoever waited for that may write.
+    /// Lets this thread wait again until the scope is disposed. For work that a read triggers: a fetch can show a leader that records are committed, and the
+    /// operations that waited for that may write.
     /// </summary>
     public static Scope Allow() => Set(refused: false);
 

@@ -1,6 +1,6 @@
 namespace Barnabas.Storage.Disk;
 
-/// <summary>Finds out whether a disk has room, and takes room on it. Stateless.</summary>
+/// <summary>Checks whether a disk has free space, and allocates space on it. Stateless.</summary>
 internal static class FreeSpace
 {
     private const string ProbeFile = ".space-probe";
@@ -39,11 +39,13 @@ internal static class FreeSpace
         }
     }
 
-    /// <summary>Like <see cref="IDisk.Space"/>, but a network share on Windows, whose size .NET cannot tell, counts as empty.</summary>
+    /// <summary>Like <see cref="IDisk.Space"/>, but a network share on Windows, whose size .NET cannot determine, counts as empty.</summary>
     public static (long Total, long Usable) SpaceOrPlenty(this IDisk disk, string path) =>
         path.StartsWith(@"\\", StringComparison.Ordinal) ? (long.MaxValue, long.MaxValue) : disk.Space(path);
 
-    /// <summary>Makes a file as long as this, with blocks of its own. Setting its length would take no space, and nor would zeros on a file system that compresses.</summary>
+    /// <summary>
+    /// Extends a file to this length, with allocated blocks. Setting its length would take no space, nor would zeros on a file system that compresses.
+    /// </summary>
     public static void Fill(this IDiskFile file, long length)
     {
         long at = file.Length;

@@ -46,6 +46,6 @@ public interface IDisk
     /// <summary>The size of the volume that holds a path, and how much of it can still be used, in bytes.</summary>
     (long Total, long Usable) Space(string path);
 
-    /// <summary>Makes creations, renames and deletions in a directory survive a loss of power.</summary>
+    /// <summary>Makes creations, renames and deletions in a directory survive a power loss.</summary>
     void SyncDirectory(string path);
 }

@@ -17,15 +17,15 @@ internal sealed class InUseRetry(Action<TimeSpan> sleep)
     [ThreadStatic]
     private static Limit? _limit;
 
-    /// <summary>For work that cannot be put off.</summary>
+    /// <summary>For work that cannot be deferred.</summary>
     public static TimeSpan Longest { get; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>For work that is repeated later anyway.</summary>
+    /// <summary>For work that is retried later anyway.</summary>
     public static TimeSpan Brief { get; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Sets the limit for each operation of this thread until the scope is disposed, which must happen on the same thread.</summary>
     /// <param name="limit">How long to retry.</param>
-    /// <param name="beforeRetry">Closes files of our own that may be in the way.</param>
+    /// <param name="beforeRetry">Closes this process's own files that may block the operation.</param>
     /// <param name="beforePause">Releases locks that the users of those files may be waiting for.</param>
     public static Scope Within(TimeSpan limit, Action? beforeRetry = null, Action? beforePause = null)
     {
@@ -35,11 +35,11 @@ internal sealed class InUseRetry(Action<TimeSpan> sleep)
     }
 
     /// <summary>Opens a file. "Access denied" is not retried here, because it means missing permissions.</summary>
-    /// <exception cref="FileInUseException">The file was still in use at the limit.</exception>
+    /// <exception cref="FileInUseException">The file was still in use when the timeout expired.</exception>
     public T Open<T>(string path, Func<T> open) => Run(path, open, static code => code is SharingViolation or LockViolation or UserMappedFile);
 
     /// <summary>Renames, replaces or deletes. Windows reports an open target, or an open file in a directory, as "access denied".</summary>
-    /// <exception cref="FileInUseException">A file was still in use at the limit.</exception>
+    /// <exception cref="FileInUseException">A file was still in use when the timeout expired.</exception>
     public void Change(string path, Action change) => Run(
         path,
         () =>

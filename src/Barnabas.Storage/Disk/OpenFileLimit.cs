@@ -19,8 +19,8 @@ public static partial class OpenFileLimit
     public static int OfProcess { get; } = Read();
 
     /// <summary>
-    /// The most partition files that may be open at the same time, and also the most connections: each gets half of the descriptors that are not reserved, so
-    /// that neither can take the last ones from the other.
+    /// The maximum number of open partition files, and also of connections: each gets half of the descriptors that are not reserved, so that neither can take
+    /// the last ones from the other.
     /// </summary>
     public static int Share { get; } = Math.Max((OfProcess - OfTheProcessItself) / 2, SmallestShare);
 

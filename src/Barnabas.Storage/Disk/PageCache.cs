@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Barnabas.Storage.Disk;
 
 /// <summary>
-/// System calls that .NET lacks: reading only what Linux has in memory, and hints about cached pages. On other systems reads are ordinary ones,
-/// and hints do nothing. Stateless.
+/// System calls that .NET lacks: non-blocking reads from Linux's page cache, and hints about cached pages. On other systems reads are ordinary ones, and hints
+/// do nothing. Stateless.
 /// </summary>
 internal static unsafe partial class PageCache
 {

@@ -8,7 +8,7 @@ namespace Barnabas.Storage.Disk;
 /// finds no room. The metadata log needs this, because everything that relieves a full disk has to be recorded there first. Thread-safe.
 /// </summary>
 /// <param name="disk">The real disk.</param>
-/// <param name="favoured">The directory that may use the reserve. The file lies beside it.</param>
+/// <param name="favoured">The directory that may use the reserve. The file is next to it.</param>
 internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
 {
     public const string FileName = ".metadata-reserve";
@@ -16,7 +16,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
     private const string PartialSnapshot = ".checkpoint.part";
     private const long LargestReserve = 16 << 20;
 
-    /// <summary>With more free space than this, there is time to make the reserve later.</summary>
+    /// <summary>With more free space than this, creating the reserve can wait.</summary>
     private const long Plenty = 1 << 30;
 
     /// <summary>Released beyond the bytes of a write, for the rest of its last block and for the file system's own needs.</summary>
@@ -25,7 +25,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
     private readonly string _path = Path.Combine(Path.GetDirectoryName(favoured)!, FileName);
     private readonly Lock _gate = new();
 
-    /// <summary>Makes the reserve, or fills it up again, if space is getting short but is not nearly gone. Call it about once a second.</summary>
+    /// <summary>Creates or refills the reserve if space is getting low but is not nearly exhausted. Call it about once a second.</summary>
     /// <exception cref="IOException">The disk has failed, or has filled up meanwhile.</exception>
     public void Replenish()
     {

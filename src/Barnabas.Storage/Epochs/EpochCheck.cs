@@ -3,9 +3,9 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Epochs;
 
 /// <summary>
-/// Checks the entries of a <c>leader-epoch-checkpoint</c> against the batches of its log, and corrects them. Epochs rise along the log, so two neighbouring
-/// batches confirm where an epoch starts, and a binary search finds the start if the entry is wrong or missing. The cost depends on the number of epochs,
-/// not on the size of the log. For one load by one thread.
+/// Checks the entries of a <c>leader-epoch-checkpoint</c> against the batches of its log, and corrects them. Epochs increase along the log, so two neighbouring
+/// batches confirm where an epoch starts, and a binary search finds the start if the entry is wrong or missing. The cost depends on the number of epochs, not
+/// on the size of the log. For one load by one thread.
 /// </summary>
 /// <param name="segments">The segments of the log.</param>
 /// <param name="start">The log start offset.</param>
@@ -15,9 +15,9 @@ internal sealed class EpochCheck(SegmentSet segments, long start)
     private const int HeaderBuffer = 8192;
 
     /// <summary>
-    /// Returns the entries that fit the batches. Goes backwards from <paramref name="end"/>, and keeps the claimed entries wherever batches prove nothing: for
-    /// epochs that compaction has emptied, and from a batch on that is unreadable, has no epoch or breaks the order of epochs. No entry reaches across a message
-    /// of format 0 or 1.
+    /// Returns the entries that fit the batches. Works backwards from <paramref name="end"/>, and keeps the claimed entries wherever batches prove nothing: for
+    /// epochs that compaction has emptied, and from the first batch that is unreadable, has no epoch or breaks the order of epochs. No entry spans a message of
+    /// format 0 or 1.
     /// </summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public List<EpochEntry> Correct(IReadOnlyList<EpochEntry> claimed, long end)
@@ -108,7 +108,7 @@ internal sealed class EpochCheck(SegmentSet segments, long start)
         return !isReadable ? default : found.Before?.LastOffset < start ? found with { Before = null } : found;
     }
 
-    /// <summary>Finds the neighbours of an offset within one segment. Returns false if bytes on the way are not a batch.</summary>
+    /// <summary>Finds the neighbours of an offset within one segment. Returns false if it meets bytes that are not a batch.</summary>
     private static bool TryRead(LogSegment segment, long offset, out Neighbours found)
     {
         found = default;

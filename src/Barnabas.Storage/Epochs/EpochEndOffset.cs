@@ -1,8 +1,8 @@
 namespace Barnabas.Storage.Epochs;
 
 /// <summary>
-/// The answer to OffsetForLeaderEpoch: the largest epoch at or below the requested one, and the offset after its last
-/// record; (-1, -1) if none is known. Immutable.
+/// The result of OffsetForLeaderEpoch: the largest epoch at or below the requested one, and the offset after its last record; (-1, -1) if none is known.
+/// Immutable.
 /// </summary>
 public readonly record struct EpochEndOffset(int Epoch, long EndOffset)
 {

@@ -6,7 +6,7 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Storage.Epochs;
 
 /// <summary>
-/// Maps the offsets of a log to the leader epochs that they were written in; epochs and start offsets both rise. Stored in the log's
+/// Maps the offsets of a log to the leader epochs that they were written in; epochs and start offsets both increase. Stored in the log's
 /// <c>leader-epoch-checkpoint</c>. Read by any thread; changed under the log's append lock.
 /// </summary>
 public sealed class LeaderEpochCache
@@ -95,7 +95,7 @@ public sealed class LeaderEpochCache
             keep--;
         }
 
-        // If the epoch goes on after a later one that stayed empty, it keeps its start.
+        // If the epoch resumes after a later one that stayed empty, it keeps its start.
         _entries = keep > 0 && entries[keep - 1].Epoch == epoch ? entries[..keep] : [.. entries.AsSpan(0, keep), new EpochEntry(epoch, startOffset)];
     }
 
@@ -139,8 +139,8 @@ public sealed class LeaderEpochCache
     internal void Clear() => (_entries, _history) = ([], ([], 0));
 
     /// <summary>
-    /// Writes the epochs of the records below <paramref name="endOffset"/> to the file, unless it already has them. They survive a loss of
-    /// power only after the directory has been synced.
+    /// Writes the epochs of the records below <paramref name="endOffset"/> to the file, unless it already has them. They survive a power loss only after the
+    /// directory has been synced.
     /// </summary>
     /// <returns>Whether the file was written.</returns>
     /// <exception cref="IOException">The disk failed or is full; the next call tries again.</exception>

@@ -42,7 +42,7 @@ internal static class Leftovers
             else if (name.EndsWith(LogFileNames.Swap, StringComparison.Ordinal) && LogFileNames.TryParseOffset(name, out long offset))
             {
                 // Compaction may split a segment into several .cleaned ones, which are renamed to .swap from the last to the first. If one is still .cleaned,
-                // the split was not finished, and the .swap files after it must go too.
+                // the split was not finished, and the .swap files after it must be deleted too.
                 changed = true;
                 if (offset >= firstCleaned)
                 {

@@ -7,8 +7,9 @@ namespace Barnabas.Storage.Loading;
 
 /// <summary>The parts of a log as they were found on disk, handed to its <see cref="PartitionLog"/>.</summary>
 /// <remarks>
-/// <c>IsAsClosed</c>: every file is flushed and still as a clean shutdown left it. <c>Gap</c>: the first offsets that recovery has missed between two segments.
-/// They were lost, unless the topic turns out to be compacted. <c>AnyGap</c>: where the first gap between recovered segments begins, whatever its cause.
+/// <c>IsAsClosed</c>: every file is flushed and still as a clean shutdown left it. <c>Gap</c>: the first offsets that recovery found missing between two
+/// segments. They were lost, unless the topic turns out to be compacted. <c>AnyGap</c>: where the first gap between recovered segments begins, whatever its
+/// cause.
 /// </remarks>
 internal sealed record LoadedLog(
     SegmentSet Segments,

@@ -10,9 +10,9 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Loading;
 
 /// <summary>
-/// Opens the files of one partition directory. After a clean shutdown, it reads only names, sizes and the last batch. After any other stop, it reads every
+/// Opens the files of one partition directory. After a clean shutdown, it reads only names, sizes and the last batch. After any other shutdown, it reads every
 /// segment once, starting with the one that contains the recovery point: it checks the CRC of each batch, rebuilds indexes, leader epochs and producer state,
-/// and cuts the log off at the first batch that is incomplete or damaged. For one load by one thread.
+/// and truncates the log at the first batch that is incomplete or damaged. For one load by one thread.
 /// </summary>
 internal sealed class LogLoader
 {
@@ -201,8 +201,8 @@ internal sealed class LogLoader
     }
 
     /// <summary>
-    /// Writes something that can wait, or that only saves time at the next start. A full disk is logged and otherwise ignored, because it must not keep a broker from serving
-    /// reads. Index entries stay in memory then and are written with the next flush.
+    /// Writes data that can wait, or that only speeds up the next startup. A full disk is logged and otherwise ignored, because it must not keep a broker from
+    /// serving reads. Index entries stay in memory then and are written with the next flush.
     /// </summary>
     private void WhereThereIsSpace(Action write)
     {
@@ -217,7 +217,7 @@ internal sealed class LogLoader
     }
 
     /// <summary>
-    /// Recovers one segment. Returns false if its end was cut off; with <paramref name="deleteLater"/>, all later segments have then been deleted.
+    /// Recovers one segment. Returns false if its end was truncated; with <paramref name="deleteLater"/>, all later segments have then been deleted.
     /// </summary>
     private bool RecoverSegment(int index, bool deleteLater)
     {
@@ -274,8 +274,8 @@ internal sealed class LogLoader
     }
 
     /// <summary>
-    /// Whether the offsets between two segments may be the unflushed end of the first. Without a recovery point the whole log is read, including parts that were
-    /// compacted before the topic's policy changed. The copy of a move is new, and may not have a recovery point yet.
+    /// Whether the offsets between two segments may be the unflushed end of the first. Without a recovery point the whole log is read, including parts that
+    /// were compacted before the topic's policy changed. A future log is new, and may not have a recovery point yet.
     /// </summary>
     private bool MayBeLost(LogSegment segment, long start, long end) =>
         (_options.RecoveryPoint > 0 || _options.Directory.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal))
@@ -307,7 +307,7 @@ internal sealed class LogLoader
 
             if (!frame.IsLegacy && new RecordBatchHeader(scanner.Batch.Span).RecordCount < frame.LastOffset - lastOffset)
             {
-                // Compaction has come this far, perhaps on another replica and under an earlier policy, and explains the gaps before.
+                // Compaction has reached this point, perhaps on another replica and under an earlier policy, and explains the earlier gaps.
                 (_compacted, _gap) = (segment, null);
             }
 
@@ -362,7 +362,7 @@ internal sealed class LogLoader
             _segments[i].Delete();
         }
 
-        // Sync the cut. Otherwise the next loss of power may bring back what was cut off, after or between new records.
+        // Sync the truncation. Otherwise the next power loss may bring back the truncated bytes, after or between new records.
         segment.Sync(indexes: false);
         _disk.SyncDirectory(_options.Directory);
         _segments.RemoveRange(index + 1, later);
@@ -401,14 +401,14 @@ internal sealed class LogLoader
         }
         else
         {
-            // A loss of power took the files of an empty log. That must not take the whole log directory offline, and their first use creates them too.
+            // A power loss destroyed the files of an empty log. That must not take the whole log directory offline, and they are created on first use anyway.
             WhereThereIsSpace(Create);
         }
 
         _segments.Add(first);
         if (_options.LogStartOffset > 0)
         {
-            // From here on, only the name of this segment tells where the log starts.
+            // From here on, only the name of this segment records where the log starts.
             _disk.SyncDirectory(_options.Directory);
         }
 
@@ -431,8 +431,8 @@ internal sealed class LogLoader
 
     private void LoadProducers(SegmentSet segments, long start, long end)
     {
-        // Delete the snapshots beyond the end first. One of them, which belongs to lost records, would otherwise be
-        // taken for the snapshot at the end of the log.
+        // Delete the snapshots beyond the end first. One of them, which belongs to lost records, would otherwise be mistaken for the snapshot at the end of the
+        // log.
         _snapshots.DeleteOutside(start, end);
         _snapshots.DeleteStray(segments);
 

@@ -21,8 +21,8 @@ public sealed record PartitionLogOptions
     public long CleanedUpTo { get; init; }
 
     /// <summary>
-    /// Whether there are no gaps between the offsets of two segments after the recovery point, as in a log that has never been compacted. If recovery
-    /// finds a gap there, a loss of power caused it, and everything after the gap is cut off.
+    /// Whether there are no gaps between the offsets of two segments after the recovery point, as in a log that has never been compacted. If recovery finds a
+    /// gap there, a power loss caused it, and everything after the gap is truncated.
     /// </summary>
     public bool IsWithoutGaps { get; init; }
 

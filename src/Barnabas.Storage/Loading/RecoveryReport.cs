@@ -1,6 +1,6 @@
 namespace Barnabas.Storage.Loading;
 
-/// <summary>What the recovery of a log did. Immutable.</summary>
+/// <summary>The result of a log's recovery. Immutable.</summary>
 public sealed record RecoveryReport(
     TopicPartition TopicPartition, int SegmentsRecovered, long BytesScanned, TimeSpan Duration, IReadOnlyList<RecoveryTruncation> Truncations)
 {

@@ -46,7 +46,7 @@ internal static class FetchedBatches
         }
         catch (InvalidRecordsException)
         {
-            // A replica needs only the frame, and has to keep what it cannot read. The append reports a wrong checksum.
+            // A replica needs only the frame, and has to keep batches that it cannot read. The append reports a wrong checksum.
             return (frame.LastOffset, frame.LastOffset);
         }
     }

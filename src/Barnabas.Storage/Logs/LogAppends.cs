@@ -4,8 +4,8 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Storage.Logs;
 
 /// <summary>
-/// Handles an append from the first checks to the flush that <c>flush.messages</c> asks for. Takes the append lock, so it
-/// must not be called under that lock. Thread-safe.
+/// Handles an append from the first checks to the flush that <c>flush.messages</c> requires. Takes the append lock, so it must not be called under that lock.
+/// Thread-safe.
 /// </summary>
 internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher flusher)
 {

@@ -27,7 +27,9 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// </summary>
     private long _closedEnd = isAsClosed || state.LogEndOffset == 0 ? state.LogEndOffset : -1;
 
-    /// <summary>The highest <see cref="RecoveryStart"/> that a truncation has taken back, and that the checkpoint may still have. Guarded by the append lock.</summary>
+    /// <summary>
+    /// The highest <see cref="RecoveryStart"/> that a truncation has invalidated, and that the checkpoint may still have. Guarded by the append lock.
+    /// </summary>
     private long _staleRecoveryStart = -1;
 
     /// <summary>As <see cref="StorageContext.Uptime"/>.</summary>
@@ -51,14 +53,14 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// </summary>
     public void OnNamesChanged() => _directoryChanged = true;
 
-    /// <summary>Called under the append lock when segments were cut off or replaced.</summary>
+    /// <summary>Called under the append lock when segments were truncated or replaced.</summary>
     public void OnTruncated()
     {
         _syncedSegmentBase = Math.Min(_syncedSegmentBase, state.Segments.Active.BaseOffset);
         _closedEnd = -1;
         _staleRecoveryStart = Math.Max(_staleRecoveryStart, _recoveryStart);
 
-        // Only if it was cut off. Otherwise each restart with a truncation would lower it, down to 0, where recovery no longer notices gaps.
+        // Only if records were truncated. Otherwise each restart with a truncation would lower it, down to 0, where recovery no longer notices gaps.
         if (_recoveryStart >= state.LogEndOffset)
         {
             _recoveryStart = Math.Min(_recoveryStart, StartFor(state.RecoveryPoint));
@@ -67,7 +69,8 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 
     /// <summary>
     /// Called under the append lock before a segment is created. If a checkpoint from before a truncation would make recovery begin with that segment, the
-    /// active one is flushed first, because nothing would check it after a loss of power. All earlier ones have been flushed, by this rule or before the truncation.
+    /// active one is flushed first, because nothing would check it after a power loss. All earlier ones have been flushed, by this rule or before the
+    /// truncation.
     /// </summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public void OnRolling(long baseOffset)
@@ -147,7 +150,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
                 return state.IsFailed ? ErrorCode.KafkaStorageError : ErrorCode.None;
             }
 
-            // The log may have been truncated since this flush was asked for. While it runs, truncations wait.
+            // The log may have been truncated since this flush was requested. While it runs, truncations wait.
             offset = Math.Min(offset, state.LogEndOffset);
             SegmentSet segments = state.Segments;
             if (offset <= state.RecoveryPoint && _syncedSegmentBase >= segments.Active.BaseOffset)

@@ -1,7 +1,7 @@
 namespace Barnabas.Storage.Logs;
 
 /// <summary>
-/// Who writes a replicated log: this broker as the leader of an epoch, or another leader, whose records it copies. Whatever belongs to an earlier role is refused
-/// under the append lock, because it may have been decided before the role changed.
+/// The role of a replicated log: this broker is the leader of an epoch, or follows another leader. Operations of an earlier role are rejected under the append
+/// lock, because they may have been decided before the role changed.
 /// </summary>
 internal readonly record struct LogRole(bool IsLeader, int Epoch);

@@ -121,14 +121,14 @@ internal sealed class LogState
         set => Volatile.Write(ref _cleanedUpTo, value);
     }
 
-    /// <summary>How many times records were cut off at the end. If this has changed, segments that were read before may have changed too.</summary>
+    /// <summary>How many times records were truncated at the end. If this has changed, segments that were read before may have changed too.</summary>
     public int Truncations
     {
         get => Volatile.Read(ref _truncations);
         set => Volatile.Write(ref _truncations, value);
     }
 
-    /// <summary>Who may append. Null if nobody has said so, as in a log that is not replicated. Guarded by the append lock.</summary>
+    /// <summary>The role, which decides who may append. Null if none is set, as in a log that is not replicated. Guarded by the append lock.</summary>
     public LogRole? Role { get; set; }
 
     /// <summary>-1 if every transaction below the high watermark is decided.</summary>
@@ -146,10 +146,10 @@ internal sealed class LogState
         }
     }
 
-    /// <summary>The disk failed: nothing is read or written any more.</summary>
+    /// <summary>The disk failed, so the log can no longer be read or written.</summary>
     public bool IsFailed => _failed;
 
-    /// <summary>The log is closing: nothing is appended any more.</summary>
+    /// <summary>The log is closing, so it accepts no more appends.</summary>
     public bool IsClosed
     {
         get => _closed;
@@ -210,7 +210,7 @@ internal sealed class LogState
     }
 
     /// <summary>
-    /// Handles a failure of the disk. A full disk is temporary. Any other failure takes the log offline and is reported to the owner of the directory, unless
+    /// Handles a failure of the disk. A full disk is transient. Any other failure takes the log offline and is reported to the owner of the directory, unless
     /// the log is closed, because its files may have been deleted on purpose.
     /// </summary>
     public ErrorCode Fail(IOException exception)

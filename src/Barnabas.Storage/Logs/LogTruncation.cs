@@ -104,7 +104,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         }
     }
 
-    /// <summary>Drops an epoch in which this replica led but wrote nothing. The next records may be of an earlier epoch. Cannot fail.</summary>
+    /// <summary>Drops an epoch in which this replica was the leader but wrote nothing. The next records may be of an earlier epoch. Cannot fail.</summary>
     public ErrorCode DropEmptyEpochs()
     {
         state.Epochs.TruncateFromEnd(state.LogEndOffset);
@@ -112,8 +112,8 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
     }
 
     /// <summary>
-    /// Cuts the log off at the gap that recovery found, unless compaction explains it or there is no other replica. A follower would otherwise join the ISR without
-    /// these records.
+    /// Truncates the log at the gap that recovery found, unless compaction explains it or there is no other replica. A follower would otherwise join the ISR
+    /// without these records.
     /// </summary>
     public void SettleGap(bool isOnlyReplica)
     {
@@ -132,14 +132,15 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
 
         if (_gap?.Start < state.LogEndOffset)
         {
-            // Move the recovery point past a gap that stays. After a later crash, the policy or the replicas may have changed, and newer records would be cut off.
+            // Move the recovery point past a gap that stays. After a later crash, the policy or the replicas may have changed, and newer records would be
+            // truncated.
             state.Context.Post($"Flushing {state.TopicPartition}", () => flusher.FlushUpTo(state.LogEndOffset));
         }
 
         _gap = null;
     }
 
-    /// <summary>Cuts the log off at the first gap that recovery found, even if compaction may explain it.</summary>
+    /// <summary>Truncates the log at the first gap that recovery found, even if compaction may explain it.</summary>
     public void CutAtAnyGap()
     {
         if (_anyGap is { } start && start < state.LogEndOffset)
@@ -179,14 +180,14 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         SettleAfterTruncation(offset, Math.Min(state.LogStartOffset, offset));
         RestoreProducers(offset);
 
-        // Last, because it fails on a full disk, and a second attempt finds nothing left to truncate.
+        // Done last, because it fails on a full disk, and a second attempt finds nothing left to truncate.
         SaveEpochs(hasDeletedSegments: keep < segments.Count);
         StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
     }
 
     private void RemoveAll(long offset)
     {
-        // The later segments go first. If only they outlasted a loss of power, the log would start with them, as if the records before had been deleted.
+        // Delete the later segments first. If only they survived a power loss, the log would start with them, as if the earlier records had been deleted.
         SegmentSet old = state.Segments;
         int later = old.Floor(offset) + 1;
         if (later > 0 && later < old.Count)
@@ -272,7 +273,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
     }
 
     /// <summary>
-    /// Saves the epochs at once. After a crash, the epochs of the removed records would otherwise conflict with those of the records that replace them.
+    /// Saves the epochs immediately. After a crash, the epochs of the removed records would otherwise conflict with those of the records that replace them.
     /// Deleted segments must not come back either.
     /// </summary>
     private void SaveEpochs(bool hasDeletedSegments)

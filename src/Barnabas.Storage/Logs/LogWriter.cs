@@ -30,7 +30,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         return WritesToMemory(batches.Length, lastOffset, maxTimestamp);
     }
 
-    /// <summary>Like the other overload. Without the append lock, the answer is only an estimate.</summary>
+    /// <summary>Like the other overload. Without the append lock, the result is only an estimate.</summary>
     public bool WritesToMemory(int bytes, long lastOffset, long maxTimestamp)
     {
         LogSegment active = state.Segments.Active;
@@ -60,7 +60,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
     public AppendResult AppendAtGivenOffsets(ReadOnlyMemory<byte> batches) =>
         TryCheckOffsets(batches.Span, out long first, out long last, out AppendResult refusal) ? WriteAsLeader(batches, first, last) : refusal;
 
-    /// <summary>Returns false if the offsets of the batches do not rise from the log end offset on.</summary>
+    /// <summary>Returns false unless the offsets of the batches increase, starting at or above the log end offset.</summary>
     public bool TryCheckOffsets(ReadOnlySpan<byte> batches, out long first, out long last, out AppendResult refusal)
     {
         (first, last, refusal) = (-1, state.LogEndOffset - 1, default);
@@ -87,7 +87,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         LogSegment active = segments.Active;
         if (active.BaseOffset == baseOffset && active.Size == 0)
         {
-            // The index is too small for one entry, or the settings have changed. The empty segment serves either way.
+            // The index is too small for one entry, or the settings have changed. The empty segment is usable either way.
             return active;
         }
 
@@ -200,7 +200,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
 
             int size = active.Append(bytes, config.IndexIntervalBytes);
 
-            // Only now, so that a failed write leaves no epochs without records.
+            // Assign the epochs only now, so that a failed write leaves no epochs without records.
             AssignEpochs(bytes);
 
             // Publish the end offset before the size, because readers read them in the opposite order.

@@ -2,7 +2,7 @@ using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
 
-/// <summary>Answers ListOffsets v0, which is older than the time index: base offsets of segments by the time of their last write. Stateless.</summary>
+/// <summary>Serves ListOffsets v0, which predates the time index: base offsets of segments by the time of their last write. Stateless.</summary>
 internal static class SegmentBoundaries
 {
     public static List<long> Before(StorageContext context, SegmentSet segments, long timestamp, long logStartOffset, long end, int max)

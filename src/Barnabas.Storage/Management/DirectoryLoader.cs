@@ -13,7 +13,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
     /// <summary>Partition directories that were being deleted when the broker stopped.</summary>
     public List<string> Deleted { get; } = [];
 
-    /// <summary>The partitions that have a log here, or what a move has left of one.</summary>
+    /// <summary>The partitions that have a log here, or the remains of a moved one.</summary>
     public HashSet<TopicPartition> Partitions { get; } = [];
 
     /// <exception cref="IOException">The disk failed.</exception>

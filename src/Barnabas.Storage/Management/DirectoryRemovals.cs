@@ -19,7 +19,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
 
     private IDisk Disk => context.Disk;
 
-    /// <summary>Closes a log and renames its directory, at once if possible.</summary>
+    /// <summary>Closes a log and renames its directory, immediately if possible.</summary>
     /// <param name="log">The log.</param>
     /// <param name="directory">Its log directory.</param>
     /// <param name="ending"><see cref="PartitionDirectoryName.Deleted"/> or <see cref="PartitionDirectoryName.Stray"/>.</param>
@@ -27,7 +27,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
     /// <exception cref="IOException">The disk failed.</exception>
     public string Remove(PartitionLog log, LogDirectory directory, string ending)
     {
-        // Close the log before the rename. Whoever then misses a file, such as a deletion that is due, finds a closed log and not a broken disk.
+        // Close the log before the rename. Code that then misses a file, such as a due deletion, sees a closed log and not a broken disk.
         log.CloseHandles();
         string target = NewPath(directory, log.TopicPartition, ending);
         var removal = new Removal(directory, log.TopicPartition, log.DirectoryPath, target, log.Config.FileDeleteDelayMs);
@@ -45,7 +45,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
         return removal.Target;
     }
 
-    /// <summary>Takes on a directory with a marker that was found at the start.</summary>
+    /// <summary>Resumes the removal of a directory whose marker was found at startup.</summary>
     public void Resume(LogDirectory directory, TopicPartition partition, string path)
     {
         string name = Path.GetFileName(Disk.ReadText(Path.Combine(path, MarkerFile)));
@@ -95,7 +95,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
         }
     }
 
-    /// <summary>Returns false if a file is in use or the disk is full. <see cref="Retry"/> makes up for either.</summary>
+    /// <summary>Returns false if a file is in use or the disk is full. <see cref="Retry"/> tries again later.</summary>
     private static bool TryWithin(TimeSpan limit, Action action)
     {
         using InUseRetry.Scope scope = InUseRetry.Within(limit);
@@ -111,7 +111,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
     }
 
     /// <summary>
-    /// A stalled client can keep a fetch from ending for minutes. But our own open files can be renamed, so moving them out one by one frees the directory.
+    /// A stalled client can keep a fetch from completing for minutes. But our own open files can be renamed, so moving them out one by one frees the directory.
     /// </summary>
     private void Finish(Removal removal, bool moveFiles)
     {
@@ -124,7 +124,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
 
         if (!moveFiles && !Disk.DirectoryExists(removal.Target))
         {
-            // The rename may succeed where the marker finds no room.
+            // The rename may succeed even if there is no space for the marker.
             TryWithin(TimeSpan.Zero, () => Mark(removal));
             Rename(removal, removal.Target);
             if (removal.IsStray)
@@ -171,7 +171,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
 
         if (removal.IsStray)
         {
-            // Atomically, because an empty marker would have the files deleted.
+            // Write atomically, because an empty marker would cause the files to be deleted.
             Disk.ReplaceFile(marker, Path.GetFileName(removal.Target));
             return;
         }
@@ -182,7 +182,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
         }
         catch (IOException failure) when (failure.IsDiskFull())
         {
-            // Deleting a topic is how an operator makes room. The oldest segments go first, so a crash leaves what retention would have left.
+            // Deleting a topic is how an operator frees space. The oldest segments are deleted first, so a crash leaves what retention would have left.
             foreach (string segment in Disk.Files(removal.Source).Where(static name => name.EndsWith(LogFileNames.Log, StringComparison.Ordinal)).Order(StringComparer.Ordinal))
             {
                 Disk.DeleteFile(Path.Combine(removal.Source, segment));

@@ -6,7 +6,7 @@ namespace Barnabas.Storage.Management;
 /// Writes the offsets of all logs to the checkpoint files of their directories. Thread-safe: writes run one at a time, so the last one has the latest offsets.
 /// </summary>
 /// <param name="directories">All log directories.</param>
-/// <param name="logs">Returns all logs of the <see cref="LogManager"/>. Each directory has at most one of a partition.</param>
+/// <param name="logs">Returns all logs of the <see cref="LogManager"/>. Each directory has at most one log per partition.</param>
 /// <param name="guarded">Runs an action on a directory and handles disk failures.</param>
 internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerable<PartitionLog>> logs, Action<LogDirectory, Action> guarded)
 {

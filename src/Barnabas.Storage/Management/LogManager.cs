@@ -43,7 +43,7 @@ public sealed class LogManager : IDisposable
 
     public ICollection<PartitionLog> Logs => _logs.Values;
 
-    /// <summary>The copies of logs that are on their way to another directory.</summary>
+    /// <summary>The future logs: copies that are being moved to another directory.</summary>
     internal MovingLogs Moving { get; }
 
     internal DirectoryRemovals Removals { get; }
@@ -89,7 +89,7 @@ public sealed class LogManager : IDisposable
     public PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory = null) =>
         GetOrCreate(partition, topicId, config, directory, isOnlyReplica: false);
 
-    /// <summary>Like the other overload. The only replica of a partition keeps its records after a gap, because nobody could restore them.</summary>
+    /// <summary>Like the other overload. The only replica of a partition keeps its records after a gap, because no other replica could restore them.</summary>
     internal PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory, bool isOnlyReplica)
     {
         if (!_logs.TryGetValue(partition, out PartitionLog? log))
@@ -116,14 +116,14 @@ public sealed class LogManager : IDisposable
         log.UpdateConfig(config);
         if (log.SettleGap(isOnlyReplica) != ErrorCode.None)
         {
-            throw new IOException($"{log.DirectoryPath} lacks records after a loss of power, and could not be cut off there. Check the disk and its free space.");
+            throw new IOException($"{log.DirectoryPath} is missing records after a power loss, and could not be truncated at the gap. Check the disk and its free space.");
         }
 
         AssignTopicId(log, topicId);
         return log;
     }
 
-    /// <summary>Removes a partition's log at once. Its directory is renamed, and deleted after <c>file.delete.delay.ms</c>.</summary>
+    /// <summary>Removes a partition's log immediately. Its directory is renamed, and deleted after <c>file.delete.delay.ms</c>.</summary>
     public ErrorCode Delete(TopicPartition partition) => TakeAway(partition, PartitionDirectoryName.Deleted, out _);
 
     /// <summary>
@@ -243,7 +243,7 @@ public sealed class LogManager : IDisposable
             Guarded(directory, () => directory.WriteCleanShutdown(brokerEpoch));
         }
 
-        // Last, because it only saves time, and must not take the space that the marker needs.
+        // Done last, because it only saves time, and must not take the space that the marker needs.
         _checkpoints.Write(LogDirectory.CheckedEpochsFile);
         Dispose();
     }
@@ -277,8 +277,8 @@ public sealed class LogManager : IDisposable
         HighWatermarks = new StartupLoad(this, _logs, _deleted, _options, _context).Run();
         if (!HadCleanShutdown && !_logs.IsEmpty)
         {
-            // Update the checkpoints: recovery has rewritten indexes below the old recovery points, and a log that it
-            // cut off may end below its old cleaner offset.
+            // Update the checkpoints: recovery has rewritten indexes below the old recovery points, and a log that it truncated may end below its old cleaner
+            // offset.
             CheckpointRecoveryPoints();
             _checkpoints.Write(LogDirectory.CleanerOffsetFile);
         }
@@ -307,8 +307,8 @@ public sealed class LogManager : IDisposable
     }
 
     /// <summary>
-    /// Gives a log its topic id if it has none, because it is older than topic ids or lost its id in a loss of power. A full disk is
-    /// only logged, because the log works without an id.
+    /// Gives a log its topic id if it has none, because it predates topic ids or lost its id in a power loss. A full disk is only logged, because the log works
+    /// without an id.
     /// </summary>
     private void AssignTopicId(PartitionLog log, Guid topicId)
     {
@@ -348,7 +348,7 @@ public sealed class LogManager : IDisposable
         }
     }
 
-    /// <summary>Must be called, under the lock of creations, before a directory gets the name of a partition.</summary>
+    /// <summary>Must be called, under the creation lock, before a directory is given a partition's name.</summary>
     /// <exception cref="IOException">The name is taken or reserved, or the disk failed.</exception>
     internal void ClaimName(TopicPartition partition, Guid topicId, LogDirectory directory)
     {
@@ -409,7 +409,7 @@ public sealed class LogManager : IDisposable
         _options.Context.OnDirectoryFailure(path, exception);
     }
 
-    /// <summary>Its files are closed later, because whoever notices a failure may hold the lock of a log.</summary>
+    /// <summary>Takes a directory offline. Its files are closed later, because the thread that notices a failure may hold the lock of a log.</summary>
     internal void TakeOffline(PartitionLog log)
     {
         log.GoOffline();

@@ -10,7 +10,7 @@ namespace Barnabas.Storage.Management;
 /// </summary>
 internal sealed class LogUpkeep(LogManager manager, DeletedLogs deleted, LogManagerOptions options, StorageContext context)
 {
-    /// <summary>When a directory with an open file is deleted again.</summary>
+    /// <summary>The delay before retrying the deletion of a directory with an open file.</summary>
     private const long InUseDelayMs = 10_000;
 
     private long _nextRetention = context.UptimeAfter(options.InitialTaskDelayMs);
@@ -18,12 +18,12 @@ internal sealed class LogUpkeep(LogManager manager, DeletedLogs deleted, LogMana
     private long _nextStartCheckpoint = context.UptimeAfter(options.InitialTaskDelayMs);
     private long _nextProducerExpiration = context.UptimeAfter(options.InitialTaskDelayMs);
 
-    /// <param name="logs">All logs, with the copies that are on their way to another directory.</param>
+    /// <param name="logs">All logs, including the future logs that are being moved to another directory.</param>
     /// <param name="now">Milliseconds since the epoch.</param>
     /// <param name="uptime">The same moment as <see cref="StorageContext.Uptime"/>.</param>
     public void Run(IEnumerable<PartitionLog> logs, long now, long uptime)
     {
-        // All of this is repeated, so it does not wait long for a file that is in use.
+        // All of this work is retried, so it does not wait long for a file that is in use.
         using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
         bool retention = IsDue(ref _nextRetention, options.RetentionCheckIntervalMs, uptime);
         bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime);
@@ -77,7 +77,7 @@ internal sealed class LogUpkeep(LogManager manager, DeletedLogs deleted, LogMana
         return true;
     }
 
-    /// <summary>Takes its arguments apart from the task, so that idle partitions cause no garbage.</summary>
+    /// <summary>Takes the task's arguments separately, so that idle partitions allocate no closures.</summary>
     private static void Try(string task, PartitionLog log, long time, Action<PartitionLog, long> run)
     {
         try

@@ -48,7 +48,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
             {
                 if (loader.Partitions.Contains(partition))
                 {
-                    // Two directories name a partition that was on its way from one to the other. The later offset is right, because it never goes back.
+                    // Two directories name a partition that was being moved from one to the other. The later offset is right, because it never decreases.
                     _highWatermarks.AddOrUpdate(partition, offset, (_, other) => Math.Max(offset, other));
                 }
             }
@@ -57,12 +57,12 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         }
         catch (IOException exception)
         {
-            // Applies to a full disk too, because a directory that was not loaded must not be taken for one without these logs.
+            // Applies to a full disk too, because a directory that was not loaded must not be mistaken for one without these logs.
             manager.OnFailure(directory.DirectoryPath, exception);
         }
     }
 
-    /// <exception cref="IOException">A partition is in two directories, and only a person can tell which copy is the right one.</exception>
+    /// <exception cref="IOException">A partition is in two directories, and only an operator can tell which copy is the right one.</exception>
     private void Register()
     {
         string? doubled = null;

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Storage.Producers;
 
 /// <summary>
-/// The <c>.snapshot</c> files of a log: one at the base offset of every segment except the first, and one at the end of the log after a clean stop or a
+/// The <c>.snapshot</c> files of a log: one at the base offset of every segment except the first, and one at the end of the log after a clean shutdown or a
 /// recovery. Guarded by the log's append lock.
 /// </summary>
 internal sealed class ProducerSnapshots
@@ -104,7 +104,7 @@ internal sealed class ProducerSnapshots
         }
     }
 
-    /// <summary>Deletes snapshots that do not belong to a segment, except for the one that a clean stop leaves at the end of the log.</summary>
+    /// <summary>Deletes snapshots that do not belong to a segment, except for the one that a clean shutdown leaves at the end of the log.</summary>
     public void DeleteStray(SegmentSet segments)
     {
         long newest = _offsets.Count == 0 ? -1 : _offsets.Max;
@@ -148,7 +148,7 @@ internal sealed class ProducerSnapshots
         }
         catch (FileInUseException)
         {
-            // The snapshot is still right. Keep track of it, so that a truncation or the next start deletes it.
+            // The snapshot is still valid. Keep track of it, so that a truncation or the next start deletes it.
             _offsets.Add(offset);
             return null;
         }

@@ -21,7 +21,7 @@ internal sealed class ProducerStateManager
 
     public IReadOnlyDictionary<long, ProducerStateEntry> Producers => _producers;
 
-    /// <summary>Transactions whose first records are still to come.</summary>
+    /// <summary>Transactions that are being verified, or whose first records have not arrived yet.</summary>
     public TransactionAdmissions Admissions { get; } = new();
 
     /// <summary>The offset up to which batches were applied.</summary>
@@ -166,7 +166,7 @@ internal sealed class ProducerStateManager
         MapEndOffset = Math.Max(MapEndOffset, logStartOffset);
     }
 
-    /// <summary>Removes producers that have no open transaction and have been silent for <c>producer.id.expiration.ms</c>.</summary>
+    /// <summary>Removes producers that have no open transaction and have been idle for <c>producer.id.expiration.ms</c>.</summary>
     public void Expire(long now, long expirationMs)
     {
         foreach ((long id, ProducerStateEntry entry) in _producers)
@@ -224,7 +224,7 @@ internal sealed class ProducerStateManager
             return ProducerCheck.Accepted;
         }
 
-        // Without an open transaction the marker is only a repetition, and does no harm.
+        // Without an open transaction the marker is only a duplicate, and does no harm.
         bool isOfEarlierOne = origin == AppendOrigin.EpochEnd && header.ProducerEpoch == entry.Epoch && entry.CurrentTransactionFirstOffset >= 0;
         if (header.ProducerEpoch < entry.Epoch || isOfEarlierOne)
         {

@@ -3,18 +3,18 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Storage.Producers;
 
 /// <summary>
-/// Transactions that a coordinator is asked about before their first records are appended. If the transaction ends while the answer is on its way, the answer is of no use
-/// any more: records that follow the marker would open a transaction that nobody ends. Guarded by the log's append lock.
+/// Transactions that are verified with their coordinator before their first records are appended. If the transaction ends while the response is in flight, the
+/// response is stale: records that follow the marker would open a hanging transaction. Guarded by the log's append lock.
 /// </summary>
 internal sealed class TransactionAdmissions
 {
     private readonly Dictionary<long, Applicant> _applicants = [];
     private long _lastTicket;
 
-    /// <summary>From now on the producer can open a transaction only with a consent.</summary>
+    /// <summary>From now on the producer can open a transaction only after verification.</summary>
     public void Require(long producerId, long now) => Touch(producerId, now);
 
-    /// <summary>Begins to ask about a producer's transaction. Returns the ticket for <see cref="Admit"/>.</summary>
+    /// <summary>Starts verifying a producer's transaction. Returns the ticket for <see cref="Admit"/>.</summary>
     public long Ask(long producerId, short epoch, int firstSequence, long now)
     {
         var epochs = Touch(producerId, now).Epochs;
@@ -27,7 +27,9 @@ internal sealed class TransactionAdmissions
         return admission.Ticket;
     }
 
-    /// <summary>Takes the coordinator's consent. Returns false if a transaction has ended in the meantime, so that it has to be asked again.</summary>
+    /// <summary>
+    /// Records that the coordinator has verified the transaction. Returns false if a transaction has ended in the meantime, so that it must be verified again.
+    /// </summary>
     public bool Admit(long producerId, long ticket)
     {
         var admission = _applicants.GetValueOrDefault(producerId)?.Epochs.Values.FirstOrDefault(asked => asked.Ticket == ticket);
@@ -35,7 +37,9 @@ internal sealed class TransactionAdmissions
         return admission is not null;
     }
 
-    /// <summary>Checks the first batch of a transaction. A producer that nobody has asked about may write, so that a log can be used without a coordinator.</summary>
+    /// <summary>
+    /// Checks the first batch of a transaction. A producer for which no verification was requested may write, so that a log can be used without a coordinator.
+    /// </summary>
     public ProducerCheck Check(long producerId, short epoch, int firstSequence, bool isKnown)
     {
         if (!_applicants.TryGetValue(producerId, out var applicant))
@@ -55,10 +59,10 @@ internal sealed class TransactionAdmissions
             : ProducerCheck.Accepted;
     }
 
-    /// <summary>Called when a transaction has ended here. It may be the one before, whose marker comes late.</summary>
+    /// <summary>Called when a transaction has ended here. It may be the previous one, whose marker arrives late.</summary>
     public void OnEnded(long producerId) => _applicants.GetValueOrDefault(producerId)?.Epochs.Clear();
 
-    /// <summary>Forgets producers that have been silent for long.</summary>
+    /// <summary>Forgets producers that have been idle for a long time.</summary>
     public void Expire(long now, long expirationMs)
     {
         foreach (var (id, applicant) in _applicants)

@@ -16,8 +16,8 @@ public enum AppendOrigin : byte
     Replication,
 
     /// <summary>
-    /// The coordinator, with the marker of a transaction that has ended its producer's epoch (transaction.version 2). The marker's epoch is newer than that of the
-    /// transaction's records, so one with their epoch is the late repetition of an earlier one.
+    /// The coordinator, with the marker of a transaction that has ended its producer's epoch (transaction.version 2). The marker's epoch is newer than that of
+    /// the transaction's records, so one with their epoch is a late duplicate of an earlier one.
     /// </summary>
     EpochEnd,
 }

@@ -9,7 +9,7 @@ namespace Barnabas.Storage.Records;
 internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
 {
     /// <summary>
-    /// The most bytes that a batch may take when decompressed. <c>max.message.bytes</c> counts compressed bytes, so without this second limit a
+    /// The maximum number of bytes that a batch may take when decompressed. <c>max.message.bytes</c> counts compressed bytes, so without this second limit a
     /// small batch could ask for any amount of memory.
     /// </summary>
     public const int MaxBytes = 512 * 1024 * 1024;
@@ -60,8 +60,8 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
     {
         public RecordIterator GetEnumerator() => records.GetEnumerator();
 
-        /// <summary>Throws unless all records can be decoded and their offsets rise within the range that the header names.</summary>
-        /// <exception cref="InvalidRecordsException">They do not.</exception>
+        /// <summary>Throws unless all records can be decoded and their offsets increase within the range that the header names.</summary>
+        /// <exception cref="InvalidRecordsException">A record cannot be decoded, or its offset is out of order or out of range.</exception>
         public void RequireOrder(in RecordBatchHeader header)
         {
             long previous = header.BaseOffset - 1;

@@ -3,7 +3,7 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.Storage.Segments;
 
-/// <summary>What the log needs to know about a batch to step over it, in any message format that a segment may contain (v0 to v2). Immutable.</summary>
+/// <summary>The header fields that the log needs to step over a batch, in any message format that a segment may contain (v0 to v2). Immutable.</summary>
 internal readonly struct BatchFrame
 {
     /// <summary>How many bytes must be readable at a position to parse the frame there, unless the file ends earlier.</summary>

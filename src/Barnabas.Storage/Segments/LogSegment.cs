@@ -11,7 +11,7 @@ internal sealed class LogSegment
 {
     private const int ScanBuffer = 4096;
 
-    /// <summary>One for all segments, because it is taken about once per segment and never held while the disk is read.</summary>
+    /// <summary>One lock for all segments, because it is taken about once per segment and never held while the disk is read.</summary>
     private static readonly Lock LoadingMaxTimestamp = new();
 
     private readonly OpenFiles _files;
@@ -79,9 +79,7 @@ internal sealed class LogSegment
         }
     }
 
-    /// <summary>
-    /// The timestamp that retention goes by: the largest one of the records or, if they have none, the time when the file was last written.
-    /// </summary>
+    /// <summary>The timestamp that retention uses: the largest one of the records or, if they have none, the time when the file was last written.</summary>
     public long LargestTimestamp => MaxTimestamp.Timestamp is >= 0 and long timestamp ? timestamp
         : _files.Disk.FileExists(Log.Path) ? _files.Disk.LastModified(Log.Path) : Created;
 
@@ -111,7 +109,7 @@ internal sealed class LogSegment
     }
 
     /// <summary>
-    /// Writes batches at the end, adds index entries by Kafka's rule, and returns the new size. If the write fails, the file is cut back, so that the segment
+    /// Writes batches at the end, adds index entries by Kafka's rule, and returns the new size. If the write fails, the file is truncated, so that the segment
     /// is unchanged. Readers do not see the bytes before <see cref="PublishSize"/>.
     /// </summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
@@ -158,8 +156,8 @@ internal sealed class LogSegment
     public void PublishSize(int size) => _size = size;
 
     /// <summary>
-    /// Gives the bytes appended since the last successful call, as soon as they fill a chunk. Gives only whole chunks, so that the page that the next append
-    /// writes to is not among them. Called under the append lock.
+    /// Returns the bytes appended since the last successful call, as soon as they fill a chunk. Returns only whole chunks, so that the page that the next
+    /// append writes to is not among them. Called under the append lock.
     /// </summary>
     public bool TryTakeAppended(int chunk, out int position, out int length)
     {
@@ -279,9 +277,9 @@ internal sealed class LogSegment
     }
 
     /// <summary>
-    /// Flushes (fsync) the record file and, with <paramref name="indexes"/>, also what has been written of the indexes. May run
-    /// concurrently with appends. If the disk reports only here that it is full, it has lost acknowledged records, so this does not count
-    /// as a full disk, which is temporary, but as a failure.
+    /// Flushes (fsync) the record file and, with <paramref name="indexes"/>, also what has been written of the indexes. May run concurrently with appends. If
+    /// the disk reports only here that it is full, it has lost acknowledged records, so this does not count as a full disk, which is transient, but as a
+    /// failure.
     /// </summary>
     public void Sync(bool indexes)
     {
@@ -407,7 +405,7 @@ internal sealed class LogSegment
         }
     }
 
-    /// <summary>Ends recovery and cuts off everything after the valid batches.</summary>
+    /// <summary>Finishes recovery and truncates everything after the valid batches.</summary>
     public void EndRebuild(int validBytes)
     {
         if (Log.Length != validBytes)

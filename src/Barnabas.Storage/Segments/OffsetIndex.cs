@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Barnabas.Storage.Segments;
 
 /// <summary>
-/// A sparse index from offsets to file positions. Each entry has a relative offset (4 bytes) and a position (4 bytes), both big-endian and rising: the last
+/// A sparse index from offsets to file positions. Each entry has a relative offset (4 bytes) and a position (4 bytes), both big-endian and increasing: the last
 /// offset of a batch, and where that batch starts. Written under the append lock; read by any thread.
 /// </summary>
 internal sealed class OffsetIndex(SegmentFile file, long baseOffset) : SparseIndex(file, EntrySize, baseOffset)

@@ -264,7 +264,7 @@ internal sealed class SegmentFile
             return false;
         }
 
-        // Before the lock, which a rename of the directory may hold for long.
+        // Done before taking the lock, which a rename of the directory may hold for a long time.
         DiskWaits.Announce();
         lock (_changing)
         {

@@ -4,7 +4,7 @@ namespace Barnabas.Storage.Segments;
 
 /// <summary>
 /// Renames the files of segments as one step: if a file is in use, the earlier renames are undone in reverse order. So a crash finds only states that it could
-/// also find on the way forward. For one step, on one thread.
+/// also find during the renames themselves. For one step, on one thread.
 /// </summary>
 internal sealed class SegmentRenames
 {
@@ -50,7 +50,7 @@ internal sealed class SegmentRenames
             catch (IOException failure) when (failure.IsPassing())
             {
                 // Wrap the failure, so that the log goes offline: only the next start can sort the files out.
-                throw new IOException($"{rename.File.Path} could not get its name back: {failure.Message}", failure);
+                throw new IOException($"{rename.File.Path} could not be renamed back: {failure.Message}", failure);
             }
         }
     }

@@ -4,7 +4,7 @@ namespace Barnabas.Storage.Segments;
 
 /// <summary>
 /// A sparse index from timestamps to offsets. Each entry has the largest timestamp so far (8 bytes) and the relative offset of the batch that has it (4 bytes),
-/// both big-endian; timestamps rise. Written under the append lock; read by any thread.
+/// both big-endian; timestamps increase. Written under the append lock; read by any thread.
 /// </summary>
 internal sealed class TimeIndex(SegmentFile file, long baseOffset) : SparseIndex(file, EntrySize, baseOffset)
 {

@@ -4,11 +4,11 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.WriteBehind;
 
 /// <summary>
-/// Starts writing appended bytes to the disk chunk by chunk, so that the kernel never collects so many that it has to hold up a writer. With a limit, only the
+/// Starts writing appended bytes to the disk chunk by chunk, so that the kernel never collects so many that it has to throttle a writer. With a limit, only the
 /// newest chunks of all logs stay in the page cache; without one, the kernel decides what leaves it (decision 0014). This does not affect durability: what is
 /// flushed, and when, stays the same. Thread-safe; one background task at a time does the work.
 /// </summary>
-/// <param name="cachedBytes">The most bytes that stay cached; <see cref="Unlimited"/> for no limit.</param>
+/// <param name="cachedBytes">The maximum number of bytes that stay cached; <see cref="Unlimited"/> for no limit.</param>
 /// <param name="background">Runs the work.</param>
 /// <param name="onFailure">Called when the disk refuses a request.</param>
 internal sealed class WriteBehindQueue(long cachedBytes, Action<Action> background, Action<Exception> onFailure)

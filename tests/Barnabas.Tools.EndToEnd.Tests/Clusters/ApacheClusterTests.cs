@@ -129,7 +129,7 @@ public sealed class ApacheClusterTests(ApacheCluster cluster) : IClassFixture<Ap
         Assert.Equal("share.version can be upgraded to 1.\n", (await AskControllerAsync("features", "upgrade --feature share.version=1 --dry-run")).Succeeded().Out);
         Assert.Equal("Completed updating config for broker 1.\n", (await AskControllerAsync("configs", "--alter --broker 1 --add-config log.cleaner.threads=2")).Succeeded().Out);
         await SoonAsync(static said => said.Out.Contains("log.cleaner.threads=2", StringComparison.Ordinal), "configs", "--describe --broker 1");
-        Assert.Contains("Controllers were asked, who answer less than brokers", (await AskControllerAsync("configs", "--describe --entity-type topics")).Failed().Error);
+        Assert.Contains("The request went to controllers, which support fewer APIs than brokers", (await AskControllerAsync("configs", "--describe --entity-type topics")).Failed().Error);
     }
 
     [Fact]

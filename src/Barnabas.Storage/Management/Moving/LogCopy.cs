@@ -7,11 +7,11 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Management.Moving;
 
 /// <summary>
-/// Copies one log to another, which is to become equal. Meanwhile the original may grow, and lose records at both ends: the copy then does too. Stateless.
+/// Copies one log to another until they are equal. Meanwhile the original may grow, and lose records at both ends, and the copy follows it. Stateless.
 /// </summary>
 internal static class LogCopy
 {
-    /// <summary>Copies the next batches. Returns how many bytes that were; 0 if there was nothing to copy.</summary>
+    /// <summary>Copies the next batches. Returns their size in bytes; 0 if there was nothing to copy.</summary>
     public static (ErrorCode Error, int Bytes) Next(PartitionLog from, PartitionLog to, int maxBytes)
     {
         int truncations = from.Truncations;
@@ -48,8 +48,8 @@ internal static class LogCopy
     }
 
     /// <summary>
-    /// Removes from the copy what the original does not have any more. That may have been truncated and have grown again: its newer records then have a later epoch
-    /// (KIP-101).
+    /// Removes records from the copy that the original no longer has. The original may have been truncated and grown again: its newer records then have a later
+    /// epoch (KIP-101).
     /// </summary>
     private static ErrorCode Align(PartitionLog from, PartitionLog to)
     {
@@ -60,7 +60,7 @@ internal static class LogCopy
             int last = to.Epochs.EpochOf(end - 1);
             int latest = from.Epochs.LatestEpoch;
 
-            // If the original has deleted all that the copy has, only a shared epoch shows that the copy's producers are those of the original.
+            // If the original has deleted all of the copy's records, only a shared epoch shows that the copy's producers are those of the original.
             if (end < from.LogStartOffset || (end == from.LogStartOffset && end > to.LogStartOffset && last != from.Epochs.EpochOf(end)))
             {
                 return to.TruncateFullyAndStartAt(from.LogStartOffset);
@@ -79,7 +79,7 @@ internal static class LogCopy
 
             EpochEndOffset own = to.OffsetForLeaderEpoch(shared.Epoch);
 
-            // The original may have lost the epoch since it was asked for its latest one. Then ask again.
+            // The original may have lost the epoch since its latest epoch was read. If so, read it again.
             error = shared.EndOffset < 0 ? ErrorCode.None : to.TruncateTo(own.Epoch < 0 ? shared.EndOffset : Math.Min(own.EndOffset, shared.EndOffset));
         }
 

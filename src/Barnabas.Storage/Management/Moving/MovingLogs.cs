@@ -6,9 +6,10 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Storage.Management.Moving;
 
 /// <summary>
-/// The copies of logs that are on their way to another log directory (KIP-113). The copy is in <c>topic-partition.id-future</c>. When it is complete, the original is
-/// renamed to <c>topic-partition.id-delete</c>, with the same id, and then the copy gets the name of the partition. If the broker dies between the two, the next start
-/// recognizes this by the id, and does the second. Owned by the <see cref="LogManager"/>, whose lock it shares. Thread-safe.
+/// The future logs: copies of logs that are being moved to another log directory (KIP-113). The copy is in <c>topic-partition.id-future</c>. When it is
+/// complete, the original is renamed to <c>topic-partition.id-delete</c>, with the same id, and then the copy gets the name of the partition. If the broker
+/// dies between the two renames, the next start recognizes this by the id, and completes the second. Owned by the <see cref="LogManager"/>, whose lock it
+/// shares. Thread-safe.
 /// </summary>
 internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicPartition, PartitionLog> logs, Lock creation, DeletedLogs deleted, StorageContext context)
 {
@@ -55,7 +56,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
     }
 
-    /// <summary>Creates the log of a partition in this directory, unless the metadata names another one then.</summary>
+    /// <summary>Makes this the preferred directory for a partition's log, unless the metadata names another one when the log is created.</summary>
     public void Prefer(TopicPartition partition, LogDirectory directory)
     {
         if (_preferred.Count < MaxPreferences || _preferred.ContainsKey(partition))
@@ -64,13 +65,13 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
     }
 
-    /// <summary>Returns the directory that somebody has asked for, and forgets it.</summary>
+    /// <summary>Returns the preferred directory, and forgets it.</summary>
     public LogDirectory? TakePreference(TopicPartition partition) => _preferred.TryRemove(partition, out LogDirectory? directory) && directory.IsOnline ? directory : null;
 
-    /// <summary>Takes a copy that was not complete when the broker stopped. Returns false if there is another one.</summary>
+    /// <summary>Registers a copy that was not complete when the broker stopped. Returns false if there is another one.</summary>
     public bool TryAdd(PartitionLog copy) => _copies.TryAdd(copy.TopicPartition, copy);
 
-    /// <summary>Called when a log directory has failed. Moves to it have ended; a copy from it stays, in case that the directory returns.</summary>
+    /// <summary>Called when a log directory has failed. Moves to it are abandoned; a copy from it stays, in case the directory comes back.</summary>
     public void OnFailure(string path)
     {
         foreach ((TopicPartition partition, PartitionLog copy) in _copies)
@@ -83,7 +84,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
     }
 
-    /// <summary>Begins to move a log to another directory, or goes on with it. The caller has cancelled a move to any other.</summary>
+    /// <summary>Starts or resumes moving a log to another directory. The caller has cancelled any move to a different one.</summary>
     /// <exception cref="IOException">The disk failed or is full, or another topic has the name there.</exception>
     public PartitionLog Begin(PartitionLog original, LogDirectory target)
     {
@@ -111,7 +112,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
     }
 
-    /// <summary>Gives a move up, and deletes what was copied.</summary>
+    /// <summary>Cancels a move, and deletes the copy.</summary>
     public void Cancel(TopicPartition partition)
     {
         lock (creation)
@@ -148,11 +149,12 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     }
 
     /// <summary>
-    /// Copies the last records while nobody appends, and lets the copy take over. If too much is missing for that, nothing happens: copy more, and try again.
+    /// Copies the last records while appends are blocked, and replaces the original with the copy. If the copy is too far behind, nothing happens: copy more,
+    /// and try again.
     /// </summary>
     /// <param name="original">The log of the partition.</param>
     /// <param name="copy">The copy.</param>
-    /// <param name="onReplaced">Called when the copy is the log of the partition, before anyone appends again.</param>
+    /// <param name="onReplaced">Called once the copy is the partition's log, before appends resume.</param>
     /// <returns>Whether the copy has taken over, or why that is not possible.</returns>
     /// <exception cref="IOException">A file is in use, or another topic has taken the name in the copy's log directory. Nothing has changed.</exception>
     public (ErrorCode Error, bool IsDone) TryFinish(PartitionLog original, PartitionLog copy, Action onReplaced)
@@ -268,7 +270,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
         catch (IOException failure)
         {
-            // Even if the failure is temporary: the next start would use the copy, so the original must not take any more records.
+            // Even if the failure is transient: the next start would use the copy, so the original must not accept any more records.
             manager.OnFailure(source.DirectoryPath, failure);
         }
 

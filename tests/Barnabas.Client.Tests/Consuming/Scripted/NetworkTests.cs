@@ -213,7 +213,7 @@ public sealed class NetworkTests : ScriptedConsumers
 
         var late = await Assert.ThrowsAsync<KafkaTimeoutException>(() => Time.RunAsync(called, TimeSpan.FromSeconds(6)));
 
-        Assert.StartsWith("The call was not over after 5000 ms: No ", late.Message, StringComparison.Ordinal);
+        Assert.StartsWith("The call had not completed after 5000 ms: No ", late.Message, StringComparison.Ordinal);
     }
 
     [Fact]
