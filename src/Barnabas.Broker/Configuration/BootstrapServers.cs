@@ -5,7 +5,9 @@ using Barnabas.Network.Serving;
 
 namespace Barnabas.Broker.Configuration;
 
-/// <summary>Tells whether <c>controller.quorum.bootstrap.servers</c> names only the node itself, as in Apache Kafka's own <c>server.properties</c>. Stateless.</summary>
+/// <summary>
+/// Checks whether <c>controller.quorum.bootstrap.servers</c> names only the node itself, as in Apache Kafka's own <c>server.properties</c>. Stateless.
+/// </summary>
 internal static class BootstrapServers
 {
     public static ListenerEndpoint[] Of(BrokerConfiguration configuration) =>
@@ -19,7 +21,7 @@ internal static class BootstrapServers
         _ => true,
     };
 
-    /// <summary>Whether every server is this node, for certain. May ask the name service.</summary>
+    /// <summary>Whether every server is definitely this node. May do a DNS lookup.</summary>
     public static bool AreThisNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count > 0 || (!NameAnotherNode(configuration) && Of(configuration).All(server =>
         configuration.Listeners.Concat(configuration.AdvertisedListeners).Any(listener => listener.Host.Equals(server.Host, StringComparison.OrdinalIgnoreCase))
         || IsThisMachine(server.Host)));

@@ -58,7 +58,9 @@ internal static class BrokerConfigurationRules
         }
     }
 
-    /// <summary>Drops errors that mention a key with an invalid value: the value itself is already reported, and these errors only follow from it.</summary>
+    /// <summary>
+    /// Drops errors that mention a key with an invalid value: the value itself is already reported, and these errors are only its consequences.
+    /// </summary>
     public static IEnumerable<string> WithoutFollowing(ConfigLayers layers, IEnumerable<string> errors) => layers.Unreadable.Count == 0
         ? errors
         : errors.Where(error => !error.Split(' ', ',', '=', '"', '(', ')').Any(word => layers.Unreadable.Contains(word.TrimEnd('.', ':'))));

@@ -3,8 +3,8 @@ using Barnabas.Network.Security;
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>
-/// The configured texts of a broker in layers, from highest to lowest precedence: dynamic values for this broker, dynamic values for the whole cluster, and the
-/// configuration file. If no layer sets a key, the default of <see cref="ConfigTable.Broker"/> applies. Immutable.
+/// The configured string values of a broker in layers, from highest to lowest precedence: dynamic values for this broker, dynamic values for the whole cluster,
+/// and the configuration file. If no layer sets a key, the default of <see cref="ConfigTable.Broker"/> applies. Immutable.
 /// </summary>
 internal sealed class ConfigLayers
 {

@@ -6,7 +6,7 @@ using Barnabas.Protocol.Java;
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>
-/// Converts texts to values and back. Depending on the type of its key, a value is a <see cref="bool"/>, <see cref="int"/>, <see cref="short"/>,
+/// Converts strings to values and back. Depending on the type of its key, a value is a <see cref="bool"/>, <see cref="int"/>, <see cref="short"/>,
 /// <see cref="long"/>, <see cref="double"/>, <see cref="string"/> (also for classes and passwords) or a list of strings.
 /// </summary>
 public static class ConfigValue

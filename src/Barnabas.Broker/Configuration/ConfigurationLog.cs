@@ -53,7 +53,7 @@ public static partial class ConfigurationLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "A dynamic value cannot be used on this node: {Error}")]
     private static partial void DynamicValueInvalid(ILogger logger, string error);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Topic {Topic} sets what Kafka 4 has dropped and what has no effect: {Keys}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Topic {Topic} sets keys that Kafka 4 has dropped, which have no effect: {Keys}")]
     private static partial void TopicKeysDropped(ILogger logger, string topic, string keys);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Configuration keys that were set dynamically, but have no effect on a running broker yet: {Keys}")]

@@ -16,7 +16,7 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
 
     public BrokerConfiguration Value => _value;
 
-    /// <summary>Says why the running broker could not follow a dynamic change; null if it could.</summary>
+    /// <summary>Returns why the running broker could not apply a dynamic change; null if it could.</summary>
     internal Func<BrokerConfiguration, string?> FaultOf { get; set; } = static _ => null;
 
     public void OnMetadataChange(MetadataChange change)

@@ -62,7 +62,7 @@ internal static class GroupConfigurationRules
 
         if (!Enum.IsDefined((CompressionCodec)Math.Clamp(configuration.OffsetsTopicCompressionCodec, byte.MinValue, byte.MaxValue)))
         {
-            yield return $"offsets.topic.compression.codec: {configuration.OffsetsTopicCompressionCodec} is the number of no codec";
+            yield return $"offsets.topic.compression.codec: {configuration.OffsetsTopicCompressionCodec} is not the id of a codec";
         }
     }
 }

@@ -1,6 +1,6 @@
 namespace Barnabas.Broker.Configuration;
 
-/// <summary>The <c>barnabas.metrics.*</c> keys. Not a record, whose text would show the token. Immutable.</summary>
+/// <summary>The <c>barnabas.metrics.*</c> keys. Not a record, because its ToString would show the token. Immutable.</summary>
 internal sealed class MonitoringSettings(Func<string, object?> valueOf)
 {
     public int MaxSeries => (int)valueOf("barnabas.metrics.max.series")!;

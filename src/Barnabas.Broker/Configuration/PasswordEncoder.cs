@@ -12,7 +12,7 @@ internal sealed class PasswordEncoder(BrokerConfiguration configuration) : IPass
     private const string Derivation = "PBKDF2WithHmac";
     private const int SaltBytes = 256;
 
-    /// <summary>Whoever can write a znode must not be able to keep a broker busy for minutes.</summary>
+    /// <summary>Someone who can write a znode must not be able to keep a broker busy for minutes.</summary>
     private const int MaxIterations = 1_000_000;
 
     public static bool IsPassword(string key) => ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition) && definition.IsSensitive;

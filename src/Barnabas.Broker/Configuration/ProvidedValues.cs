@@ -6,10 +6,10 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>Applies the <see cref="ConfigProviders"/> of a broker's file to its values. Stateless.</summary>
 internal static class ProvidedValues
 {
-    /// <summary>Neither PEM nor JAAS text, so whatever needs the value fails, instead of falling back to an older one or to a default.</summary>
+    /// <summary>Neither PEM nor JAAS text, so anything that needs the value fails, instead of falling back to an older one or to a default.</summary>
     private const string Unresolved = "[unresolved]";
 
-    /// <summary>Returns the values, and what is wrong with the references that lead nowhere, by key.</summary>
+    /// <summary>Returns the values, and the errors of unresolved references by key.</summary>
     public static Dictionary<string, string> OfFile(IReadOnlyDictionary<string, string> file, out Dictionary<string, string> faults) =>
         Resolve(file, file, static key => !ConfigProviders.Owns(key), out faults);
 

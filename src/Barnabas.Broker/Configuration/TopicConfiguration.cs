@@ -24,7 +24,7 @@ public sealed class TopicConfiguration
         UncleanLeaderElectionEnable = (bool)_values["unclean.leader.election.enable"]!;
     }
 
-    /// <summary>The texts that were set for the topic itself.</summary>
+    /// <summary>The string values that were set for the topic itself.</summary>
     public IReadOnlyDictionary<string, string> Overrides { get; }
 
     /// <summary>The settings that the logs of the topic's partitions use.</summary>

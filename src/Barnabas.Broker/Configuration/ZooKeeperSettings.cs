@@ -32,7 +32,7 @@ internal readonly struct ZooKeeperSettings(ConfigLayers layers)
     /// <summary>The metadata.version with which a migration begins; null if the protocol between the brokers has none.</summary>
     public MetadataVersion? ProtocolVersion => MetadataVersion.FromName(string.Join('.', Protocol.Split('.').Take(2)));
 
-    /// <summary>Where the metadata is offered to ZooKeeper's clients; null for nowhere.</summary>
+    /// <summary>Where the metadata is offered to ZooKeeper's clients; null if it is not.</summary>
     public ListenerEndpoint? Endpoint => layers[EndpointKey] is string { Length: > 0 } text ? ListenerText.TryParse($"ZOOKEEPER://{text}") : null;
 
     private string Protocol => (string)layers[ProtocolKey]!;

@@ -30,7 +30,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
         return RefusalOf(context, query) is not ErrorCode.None and var refusal ? new(new HistoryReport(refusal, [], []).ToResponse()) : AnswerAsync(context, query);
     }
 
-    /// <summary>A producer id is no resource, so its events are filtered by their topics instead.</summary>
+    /// <summary>A producer id is not a resource, so its events are filtered by their topics instead.</summary>
     private static ErrorCode RefusalOf(RequestContext context, HistoryQuery query) => query.Kind switch
     {
         _ when !Enum.IsDefined(query.Kind) => ErrorCode.InvalidRequest,
@@ -41,7 +41,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
         _ => ErrorCode.None,
     };
 
-    /// <summary>Every broker reports the controller's decisions, which count once.</summary>
+    /// <summary>Every broker reports the controller's decisions, so duplicates are dropped.</summary>
     private static List<HistoryEvent> Newest(IEnumerable<HistoryEvent> events)
     {
         HashSet<HistoryEvent> decisions = [];

@@ -23,7 +23,7 @@ public sealed class AlterConfigsHandler(
 {
     private readonly AlterationCheck _check = new(identity, image, configuration, loggers);
 
-    /// <summary>Whether brokers pass requests on to this handler, after they have checked what concerns themselves.</summary>
+    /// <summary>Whether this is the controller's handler, to which brokers forward requests after checking their own part.</summary>
     internal bool IsOfController
     {
         init => _check.IsOfController = value;

@@ -13,11 +13,12 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.DynamicConfigs;
 
 /// <summary>
-/// Checks alter requests before they go to the controller: the client's rights, their form, and the values for a broker, which only that broker can check. Thread-safe.
+/// Checks alter requests before they go to the controller: the client's permissions, the request's form, and the values for a broker, which only that broker
+/// can check. Thread-safe.
 /// </summary>
 internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImage> image, Func<BrokerConfiguration> configuration, LoggerConfigs loggers)
 {
-    /// <summary>Whether this is the controller's check, which leaves it to each broker whether a value suits it.</summary>
+    /// <summary>Whether this is the controller's check, which leaves the validation of broker values to each broker.</summary>
     public bool IsOfController { get; set; }
 
     /// <inheritdoc cref="CurrentConfiguration.FaultOf"/>

@@ -6,7 +6,9 @@ using Barnabas.Metadata.Security;
 
 namespace Barnabas.Broker.DynamicConfigs;
 
-/// <summary>The rights to configurations. Topics and groups have their own; those of brokers, loggers and client metrics belong to the cluster. Stateless.</summary>
+/// <summary>
+/// The permissions on configurations. Topics and groups have their own; those of brokers, loggers and client metrics belong to the cluster. Stateless.
+/// </summary>
 internal static class ConfigRights
 {
     public static ApiError Check(RequestContext context, AclOperation operation, ConfigResource resource) => resource.Type switch

@@ -8,7 +8,7 @@ namespace Barnabas.Broker.DynamicConfigs;
 /// <summary>The quotas of users and client ids.</summary>
 internal sealed class QuotasPart(NodeContext node, Func<MetadataImage> image) : NodePart
 {
-    /// <summary>What the clients of this node have used.</summary>
+    /// <summary>The quota usage of this node's clients.</summary>
     public ClientQuotas Clients { get; } = new(image, node.Configuration.QuotaWindowNum, node.Configuration.QuotaWindowMs, node.Threads, node.Time);
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => [new DescribeClientQuotasHandler(image), new AlterClientQuotasHandler(site.Controller)];

@@ -120,7 +120,7 @@ public sealed class FetchContext
         return _cacheToOpenIn.TryCreate(Partitions, _request.UsesTopicIds, _request.IsFromFollower, _request.Principal)?.Id ?? FetchSession.InvalidId;
     }
 
-    /// <summary>Session ids can be guessed, and whoever could change a follower's session could report offsets in its name.</summary>
+    /// <summary>Session ids can be guessed, and anyone who could change a follower's session could report offsets in its name.</summary>
     private static FetchSession? FindOwn(FetchSessionCache cache, FetchSessionRequest request) =>
         cache.Find(request.SessionId) is { } session && session.Owner == request.Principal && session.IsFromFollower == request.IsFromFollower ? session : null;
 }

@@ -26,7 +26,7 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
     /// <summary>Whether the session belongs to a follower. When the cache is full, consumers do not take the slots of followers.</summary>
     public bool IsFromFollower { get; } = isFromFollower;
 
-    /// <summary>The principal who opened the session.</summary>
+    /// <summary>The principal that opened the session.</summary>
     internal string? Owner { get; init; }
 
     public long CreatedMs { get; } = createdMs;
@@ -72,7 +72,7 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
 
     public void Advance() => Epoch = NextEpoch(Epoch);
 
-    /// <summary>Epochs of a living session run from 1 to 2^31-1 and start again at 1.</summary>
+    /// <summary>Epochs of a live session run from 1 to 2^31-1 and start again at 1.</summary>
     public static int NextEpoch(int epoch) => epoch switch
     {
         < 0 => FinalEpoch,

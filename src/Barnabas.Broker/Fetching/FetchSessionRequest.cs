@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Barnabas.Broker.Fetching;
 
-/// <summary>The session part of a fetch request: which session, at which epoch, and what to add to it and to take from it. Immutable.</summary>
+/// <summary>The session part of a fetch request: which session, at which epoch, and what to add to it and to remove from it. Immutable.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FetchSessionRequest(
     int SessionId,
@@ -12,6 +12,6 @@ public sealed record FetchSessionRequest(
     IReadOnlyList<FetchedPartition> Partitions,
     IReadOnlyList<FetchKey> Forgotten)
 {
-    /// <summary>The principal who fetches.</summary>
+    /// <summary>The principal that fetches.</summary>
     internal string? Principal { get; init; }
 }

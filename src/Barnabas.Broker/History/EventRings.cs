@@ -2,7 +2,7 @@ using Barnabas.Protocol.History;
 
 namespace Barnabas.Broker.History;
 
-/// <summary>The last events of many subjects, within a memory budget. The subject that has been quiet for longest is forgotten first. Thread-safe.</summary>
+/// <summary>The latest events of many subjects, within a memory budget. The subject that has been quiet the longest is evicted first. Thread-safe.</summary>
 internal sealed class EventRings(int budgetBytes)
 {
     public const int EventsPerSubject = 64;

@@ -3,7 +3,9 @@ using Barnabas.Protocol.History;
 
 namespace Barnabas.Broker.History;
 
-/// <summary>Puts the controller's decisions about topics into words. The metadata log records no reasons, so they are read from the state of the brokers. Pure.</summary>
+/// <summary>
+/// Describes the controller's decisions about topics. The metadata log records no reasons, so they are inferred from the state of the brokers. Pure.
+/// </summary>
 internal static class TopicEvents
 {
     /// <summary>The partitions that existed before a change and are different after it.</summary>

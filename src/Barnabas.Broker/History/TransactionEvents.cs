@@ -2,7 +2,7 @@ using Barnabas.Coordination.Transactions;
 
 namespace Barnabas.Broker.History;
 
-/// <summary>Puts the changes of a transactional id into words. Pure.</summary>
+/// <summary>Describes the state changes of a transactional id. Pure.</summary>
 internal static class TransactionEvents
 {
     /// <summary>Returns null for the steps of a transaction that commits, which would push out everything else.</summary>

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Hosting;
 
-/// <summary>Log messages about a broker's start and stop.</summary>
+/// <summary>Log messages about a broker's startup and shutdown.</summary>
 internal static partial class BrokerLog
 {
     /// <summary>The name of the logger for the node as a whole.</summary>

@@ -7,5 +7,5 @@ namespace Barnabas.Broker.Hosting;
 /// <param name="Identity">The node and its cluster.</param>
 /// <param name="MetadataDirectoryId">The directory of the metadata log.</param>
 /// <param name="Bootstrap">The first metadata records of a new cluster.</param>
-/// <param name="Voters">The voters for as long as the metadata log names none. Empty if the node has to learn them from a leader.</param>
+/// <param name="Voters">The voters to use until the metadata log has some. Empty if the node has to learn them from a leader.</param>
 internal sealed record PreparedNode(BrokerIdentity Identity, Guid MetadataDirectoryId, IReadOnlyList<VersionedRecord> Bootstrap, IReadOnlyList<int> Voters);

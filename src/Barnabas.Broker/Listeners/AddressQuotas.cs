@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Listeners;
 
 /// <summary>
-/// The quota <c>connection_creation_rate</c> of each address (KIP-612). Apache Kafka's controllers also accept a host name, which stands for all addresses that it
-/// has when the quotas change. Thread-safe.
+/// The quota <c>connection_creation_rate</c> of each address (KIP-612). Apache Kafka's controllers also accept a host name, which stands for all addresses that
+/// it resolves to when the quotas change. Thread-safe.
 /// </summary>
 internal sealed partial class AddressQuotas(Threads threads, ILogger logger) : IMetadataPublisher
 {

@@ -6,7 +6,8 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Listeners;
 
 /// <summary>
-/// Tells a client that has asked the wrong broker who leads the partition and where, so that it can try again without a metadata request (KIP-951). Thread-safe.
+/// Tells a client that contacted the wrong broker which broker leads the partition and where it is, so that the client can retry without a metadata request
+/// (KIP-951). Thread-safe.
 /// </summary>
 internal sealed class LeaderHints(Func<MetadataImage> image)
 {

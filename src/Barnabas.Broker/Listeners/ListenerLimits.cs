@@ -7,7 +7,7 @@ namespace Barnabas.Broker.Listeners;
 /// <summary>Translates the configuration into the limits of a socket server. Stateless.</summary>
 internal static class ListenerLimits
 {
-    /// <param name="configuration">With its dynamic values.</param>
+    /// <param name="configuration">The configuration, including its dynamic values.</param>
     /// <param name="addresses">Null for the listeners of a controller, to which these quotas do not apply.</param>
     public static SocketServerOptions Of(BrokerConfiguration configuration, AddressQuotas? addresses) => new()
     {

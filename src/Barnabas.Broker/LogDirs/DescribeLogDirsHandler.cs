@@ -76,7 +76,7 @@ public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfigura
         return result;
     }
 
-    /// <summary>The copy of a log that is on its way to another directory is a replica of its own, and lags behind the log.</summary>
+    /// <summary>The copy of a log that is being moved to another directory is a replica of its own, and lags behind the log.</summary>
     private DescribeLogDirsResponse.DescribeLogDirsPartition Describe(PartitionLog log)
     {
         bool isCopy = logs.Moving.Find(log.TopicPartition) == log;

@@ -12,7 +12,7 @@ namespace Barnabas.Broker.Maintenance;
 /// </summary>
 internal sealed partial class CleanerLoop(LogManager logs, CurrentConfiguration configuration, Threads threads, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
-    /// <summary>A back-off of 0 would keep a processor busy with looking for logs to compact.</summary>
+    /// <summary>A backoff of 0 would keep a processor busy looking for logs to compact.</summary>
     private const long ShortestBackoffMs = 10;
 
     /// <summary>About 25 days. A much longer delay would exceed the limit of a timer.</summary>

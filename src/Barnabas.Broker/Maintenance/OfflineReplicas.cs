@@ -7,15 +7,9 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.Maintenance;
 
 /// <summary>
-/// Looks after the replicas that have no usable log. Those whose log could not be created are tried again, those on a failed disk give up their roles, and a broker
-/// that stays in the way of a new leader is stopped. Owned by the storage loop.
+/// Handles the replicas that have no usable log. Those whose log could not be created are retried, those on a failed disk give up their roles, and a broker
+/// that blocks the election of a new leader is stopped. Owned by the storage loop.
 /// </summary>
-/// <param name="options">The broker's id, clock and limit.</param>
-/// <param name="table">The replicas.</param>
-/// <param name="withdrawn">Those that are being handed over.</param>
-/// <param name="logs">Knows which directories have failed.</param>
-/// <param name="metadata">Publishes replicas again.</param>
-/// <param name="stop">Ends the broker.</param>
 internal sealed class OfflineReplicas(
     BrokerOptions options, PartitionTable table, WithdrawnReplicas withdrawn, LogManager logs, INodeMetadata metadata, Action<IOException> stop)
 {
@@ -31,7 +25,7 @@ internal sealed class OfflineReplicas(
             waiting = [.. waiting, .. failed.Where(static partition => partition.Role.LeaderId >= 0).Select(static partition => (partition.TopicId, partition.Id.Partition))];
         }
 
-        // A broker with a full disk still serves reads, so it stops only if that is the one way to a new leader.
+        // A broker with a full disk still serves reads, so it stops only if that is the only way to get a new leader.
         var full = metadata.Image.Features.MetadataVersion.SupportsDirectoryAssignment
             ? []
             : withdrawn.Unwritable.Select(id => table.FindTopic(id.Topic, Guid.Empty)?.Find(id.Partition)).OfType<Partition>();

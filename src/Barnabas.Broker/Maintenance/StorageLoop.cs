@@ -64,7 +64,7 @@ internal sealed partial class StorageLoop(LogManager logs, Func<Task> tryAgain, 
         }
     }
 
-    /// <summary>One step that fails must not skip the others. Its work is still due, so the next round tries again.</summary>
+    /// <summary>One step that fails must not skip the others. Its work is still due, so the next round retries it.</summary>
     private void Try(Action step)
     {
         try

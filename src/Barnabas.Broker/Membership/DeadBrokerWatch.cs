@@ -8,17 +8,11 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Membership;
 
 /// <summary>
-/// Notices at once when the process of another broker has ended, long before its session does. Each controller keeps an idle connection to every broker. When it
-/// closes, and the port refuses the next one, nobody is there any more, and the active controller can fence the broker. That is safe even if it is wrong: a broker
-/// that lives has itself unfenced with its next heartbeat. A broker that is frozen or cut off keeps its session. Used by the metadata loop, until disposed.
+/// Detects that another broker's process has exited, long before its session expires. Each controller keeps an idle connection to every broker. If it closes
+/// and the port refuses the next one, the broker is gone, and the active controller can fence it. A false alarm is safe: a live broker is unfenced by its next
+/// heartbeat. A broker that is frozen or cut off keeps its session. <c>fence</c> fences a broker in the given epoch if this node is the active controller, and
+/// returns whether it is. Used by the metadata loop, until disposed.
 /// </summary>
-/// <param name="nodeId">This node, which watches only others.</param>
-/// <param name="listenerName">By which brokers reach each other.</param>
-/// <param name="dialer">Opens the connections.</param>
-/// <param name="fence">Fences a broker in the given epoch, if this node is the active controller. Returns whether it is.</param>
-/// <param name="threads">For the connections.</param>
-/// <param name="time">For pauses.</param>
-/// <param name="logger">For what it finds.</param>
 internal sealed partial class DeadBrokerWatch(
     int nodeId, string listenerName, IBrokerDialer dialer, Func<int, long, Task<bool>> fence, Threads threads, TimeProvider time, ILogger logger)
     : IMetadataPublisher, IDisposable
@@ -104,7 +98,7 @@ internal sealed partial class DeadBrokerWatch(
 
     private async Task WatchAsync(int brokerId, long epoch, Endpoint endpoint, CancellationToken ending)
     {
-        // An address that never worked from here says nothing by refusing.
+        // A refusal means nothing if the address has never been reachable from here.
         bool hasWorked = false;
         int shortInARow = 0;
         while (!ending.IsCancellationRequested)
@@ -138,7 +132,7 @@ internal sealed partial class DeadBrokerWatch(
             }
             catch (IOException)
             {
-                // It may be cut off or slow, which its session is for.
+                // It may be cut off or slow; the session timeout handles that.
             }
             catch (OperationCanceledException)
             {

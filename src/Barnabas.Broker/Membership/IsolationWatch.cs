@@ -3,9 +3,10 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Membership;
 
 /// <summary>
-/// Sends clients away from a broker that has heard from neither the controller nor a follower for most of a session. Others are about to lead its partitions,
-/// and a lost connection is the one thing that makes every client ask elsewhere. After two sessions it leaves its clients alone: it may be the last
-/// broker alive. Runs on a timer, until disposed.
+/// Disconnects the clients of a broker that has heard from neither the controller nor a follower for most of a session. Others are about to lead its
+/// partitions, and a lost connection is the one thing that makes every client try another broker. After two sessions it leaves its clients alone: it may be the
+/// last broker alive. <c>signsOfLife</c> changes whenever another node is heard from, and <c>mayBeReplaced</c> is true if this broker leads a partition that
+/// another could lead. Runs on a timer, until disposed.
 /// </summary>
 internal sealed partial class IsolationWatch : IAsyncDisposable
 {
@@ -22,12 +23,6 @@ internal sealed partial class IsolationWatch : IAsyncDisposable
     /// <summary>Counted in ticks, so that a broker that was frozen gets time to hear from the others.</summary>
     private long _silentMs;
 
-    /// <param name="signsOfLife">Changes whenever another node is heard from.</param>
-    /// <param name="mayBeReplaced">Whether this broker leads a partition that another one could lead.</param>
-    /// <param name="disconnect">Closes the connections of all clients.</param>
-    /// <param name="sessionMs"><c>broker.session.timeout.ms</c></param>
-    /// <param name="time">For the timer.</param>
-    /// <param name="logger">For the warning.</param>
     public IsolationWatch(Func<long> signsOfLife, Func<bool> mayBeReplaced, Action disconnect, int sessionMs, TimeProvider time, ILogger logger)
     {
         (_signsOfLife, _mayBeReplaced, _disconnect, _sessionMs, _logger) = (signsOfLife, mayBeReplaced, disconnect, sessionMs, logger);
@@ -66,7 +61,7 @@ internal sealed partial class IsolationWatch : IAsyncDisposable
         _disconnect();
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The check whether this broker is cut off has failed, and will be repeated")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Checking whether this broker is cut off failed and will be retried")]
     private partial void LogFailed(Exception failure);
 
     [LoggerMessage(

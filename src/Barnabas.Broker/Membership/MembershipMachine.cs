@@ -4,7 +4,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Membership;
 
 /// <summary>
-/// A broker's way into the cluster and out of it as a state machine (KIP-631). It does no I/O and reads no clock. Depending on <see cref="State"/>, its owner
+/// The state machine by which a broker joins and leaves the cluster (KIP-631). It does no I/O and reads no clock. Depending on <see cref="State"/>, its owner
 /// registers the broker or sends a heartbeat, passes in the response and the time, and gets back how long to wait before the next request.
 /// </summary>
 internal sealed class MembershipMachine(MembershipOptions options)
@@ -25,13 +25,13 @@ internal sealed class MembershipMachine(MembershipOptions options)
     /// <summary>The epoch of the latest registration; -1 before the first.</summary>
     public long BrokerEpoch { get; private set; } = -1;
 
-    /// <summary>What keeps the broker from getting further. If it has <see cref="MembershipState.Left"/>, this is why it gave up.</summary>
+    /// <summary>What keeps the broker from making progress. If it has <see cref="MembershipState.Left"/>, this is why it gave up.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>Whether the broker wants to stay fenced, because it is not ready to serve clients.</summary>
     public bool WantsFence => !_isReady;
 
-    /// <summary>Times are measured from any moment, and this is the first.</summary>
+    /// <summary>Starts the machine. Times are relative to an arbitrary origin.</summary>
     public void Start(TimeSpan now) => _lastProgress = now;
 
     /// <summary>The broker is ready to serve clients.</summary>
@@ -65,7 +65,7 @@ internal sealed class MembershipMachine(MembershipOptions options)
             case ErrorCode.None:
                 return State == MembershipState.Leaving ? WhileLeaving(response, now) : WhileStaying(response, now);
             case ErrorCode.BrokerIdNotRegistered or ErrorCode.StaleBrokerEpoch when State == MembershipState.Leaving:
-                // The cluster counts on this broker for nothing any more.
+                // The cluster no longer relies on this broker for anything.
                 (State, Problem) = (MembershipState.Left, null);
                 return TimeSpan.Zero;
             case ErrorCode.BrokerIdNotRegistered or ErrorCode.StaleBrokerEpoch when !isIdRegistered:
@@ -76,11 +76,13 @@ internal sealed class MembershipMachine(MembershipOptions options)
         }
     }
 
-    /// <summary>No controller has answered.</summary>
+    /// <summary>No controller has responded.</summary>
     /// <remarks>A broker that is joining or leaving retries only if another controller could take over.</remarks>
     public TimeSpan OnSilence(string reason, TimeSpan now, bool isOnlyController = false) => Fail(reason, now, isFinal: isOnlyController);
 
-    /// <summary>Errors that somebody has to correct. All others pass: a controller is elected, or the session of the broker's previous process ends.</summary>
+    /// <summary>
+    /// Errors that an operator has to fix. All others are transient: a controller gets elected, or the session of the broker's previous process expires.
+    /// </summary>
     private static bool IsFinal(ErrorCode error) =>
         error is ErrorCode.InconsistentClusterId or ErrorCode.InvalidRegistration or ErrorCode.UnsupportedVersion or ErrorCode.ClusterAuthorizationFailed;
 
@@ -123,7 +125,7 @@ internal sealed class MembershipMachine(MembershipOptions options)
         return TimeSpan.Zero;
     }
 
-    /// <summary>The first retry comes at once, because most obstacles have gone by then.</summary>
+    /// <summary>The first retry is immediate, because most problems have cleared by then.</summary>
     private TimeSpan Pause()
     {
         _attempts++;

@@ -8,10 +8,10 @@ internal sealed record MembershipOptions
     /// <summary>broker.heartbeat.interval.ms</summary>
     public required TimeSpan HeartbeatInterval { get; init; }
 
-    /// <summary>initial.broker.registration.timeout.ms: a start fails if the broker gets no further for so long.</summary>
+    /// <summary>initial.broker.registration.timeout.ms: startup fails if the broker makes no progress for this long.</summary>
     public required TimeSpan JoinLimit { get; init; }
 
-    /// <summary>broker.session.timeout.ms: a broker that is stopping waits no longer for a controller, because by then it is fenced anyway.</summary>
+    /// <summary>broker.session.timeout.ms: a broker that is stopping waits at most this long for a controller, because by then it is fenced anyway.</summary>
     public required TimeSpan LeaveLimit { get; init; }
 
     public static MembershipOptions Of(BrokerConfiguration configuration) => new()

@@ -1,6 +1,6 @@
 namespace Barnabas.Broker.Membership;
 
-/// <summary>Where a broker is on its way into the cluster and out of it.</summary>
+/// <summary>The stages of a broker's joining and leaving the cluster.</summary>
 internal enum MembershipState
 {
     /// <summary>The broker wants to register, for the first time or because the cluster has forgotten it.</summary>

@@ -11,15 +11,15 @@ namespace Barnabas.Broker.Fetching;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct FetchLimits(int MaxBytes, int MinBytes, IsolationLevel Isolation, bool AtLeastOneBatch, int ReplicaId)
 {
-    /// <summary>The registration in which a follower fetches; -1 if it does not say.</summary>
+    /// <summary>The follower's broker epoch; -1 if the request has none.</summary>
     internal long ReplicaEpoch { get; init; } = -1;
 
-    /// <summary>Where the consumer is; empty if it does not say.</summary>
+    /// <summary>The consumer's rack; empty if the request has none.</summary>
     internal string? Rack { get; init; }
 
-    /// <summary>Whether the consumer knows that it may read from a replica that does not lead (KIP-392).</summary>
+    /// <summary>Whether the consumer supports reading from a follower (KIP-392).</summary>
     internal bool MayReadFollowers { get; init; }
 
-    /// <summary>Says which partitions the fetcher may not read; null if it may read all.</summary>
+    /// <summary>Determines which partitions the fetcher may not read; null if it may read all.</summary>
     internal FetchRights? Rights { get; init; }
 }

@@ -25,7 +25,7 @@ public readonly record struct FetchPartitionResult(
     /// <summary>The broker from which the consumer should read instead (KIP-392), or null.</summary>
     internal int? PreferredReplica { get; init; }
 
-    /// <summary>Whether the records are for a follower, and count towards a limit.</summary>
+    /// <summary>Whether the records are for a follower, and count towards the replication throttle.</summary>
     internal bool IsThrottled { get; init; }
 
     public static FetchPartitionResult Failed(ErrorCode error) =>

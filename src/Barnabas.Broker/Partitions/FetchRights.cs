@@ -5,11 +5,11 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// Checks the topics of one fetch that is not a follower's. Those that only its session names are checked too, so a right that is taken away ends with the next
-/// request. Owned by the request.
+/// Authorizes the topics of one fetch that is not from a follower. Topics that are only in its session are checked too, so a revoked permission takes effect
+/// with the next request. Owned by the request.
 /// </summary>
 /// <param name="context">The request.</param>
-/// <param name="claimsToFollow">Whether it has a replica id without the right to one. It then gets nothing.</param>
+/// <param name="claimsToFollow">Whether the request has a replica id without permission to use one. It then gets nothing.</param>
 internal sealed class FetchRights(RequestContext context, bool claimsToFollow)
 {
     private readonly Dictionary<(string?, Guid), ErrorCode> _topics = [];

@@ -22,7 +22,7 @@ public sealed class FetchWait : IDisposable
 
     public Task Ended => _ended.Task;
 
-    /// <summary>Whether the time of the poll is up.</summary>
+    /// <summary>Whether the poll has timed out.</summary>
     public bool IsExpired { get; private set; }
 
     /// <summary>Counts new readable bytes of a watched partition. Returns true if the poll now has enough, and <see cref="End"/> should be called.</summary>
@@ -32,7 +32,7 @@ public sealed class FetchWait : IDisposable
 
     public void Dispose() => _timer.Dispose();
 
-    /// <summary>Ends the poll as if its time were up.</summary>
+    /// <summary>Ends the poll as if it had timed out.</summary>
     internal void Expire()
     {
         IsExpired = true;

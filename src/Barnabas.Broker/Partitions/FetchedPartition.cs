@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Barnabas.Broker.Fetching;
 
 /// <summary>
-/// What a fetcher requests from one partition and, in a session, what it was last told about it. Owned by the request that created it, or by its
+/// What a fetcher requests from one partition and, in a session, the state that it was last sent. Owned by the request that created it, or by its
 /// <see cref="FetchSession"/> (under the session's lock) once it is in one.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
@@ -24,7 +24,7 @@ public sealed class FetchedPartition(FetchKey key)
 
     public int MaxBytes { get; set; }
 
-    /// <summary>Where the records of a follower begin; -1 for consumers.</summary>
+    /// <summary>The follower's log start offset; -1 for consumers.</summary>
     internal long LogStartOffset { get; set; } = -1;
 
     /// <summary>Whether the session's last response had a lower high watermark.</summary>

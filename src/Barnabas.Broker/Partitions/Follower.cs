@@ -2,27 +2,27 @@ namespace Barnabas.Broker.Partitions;
 
 /// <summary>What a leader knows about one follower, from its fetches. Owned by its <see cref="LeaderState"/>.</summary>
 /// <param name="brokerId">The follower.</param>
-/// <param name="caughtUpMs">When the leader epoch began, for a member of the ISR, which gets its time to come back; otherwise <see cref="Never"/>.</param>
+/// <param name="caughtUpMs">The start of the leader epoch for a member of the ISR, which gives it time to come back; otherwise <see cref="Never"/>.</param>
 internal sealed class Follower(int brokerId, long caughtUpMs)
 {
     public const long Unknown = -1;
 
-    /// <summary>Long before any time, because a clock may begin at 0.</summary>
+    /// <summary>Far in the past, because a clock may start at 0.</summary>
     public const long Never = long.MinValue / 2;
 
-    /// <summary>Where the log of the leader ended at the follower's last fetch.</summary>
+    /// <summary>The leader's log end offset at the follower's last fetch.</summary>
     private long _leaderEndThen;
 
     private long _lastFetchMs = Never;
 
     public int BrokerId { get; } = brokerId;
 
-    /// <summary>The offset that the follower asked for last: it has everything below. Unknown before its first fetch in this leader epoch.</summary>
+    /// <summary>The follower's last fetch offset: it has everything below. Unknown before its first fetch in this leader epoch.</summary>
     public long End { get; private set; } = Unknown;
 
     public long LogStart { get; private set; } = Unknown;
 
-    /// <summary>The registration in which it fetched last; <see cref="Unknown"/> if its version does not say.</summary>
+    /// <summary>The broker epoch of its last fetch; <see cref="Unknown"/> if that version of Fetch has none.</summary>
     public long BrokerEpoch { get; private set; } = Unknown;
 
     /// <summary>Whether its broker has withdrawn the replica: it may fetch, but it can neither join the ISR nor be waited for.</summary>
@@ -48,7 +48,7 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
         _lastFetchMs = nowMs;
     }
 
-    /// <summary>Called when it leaves the ISR. It does not join again before its next fetch: it may never send one.</summary>
+    /// <summary>Called when the follower leaves the ISR. It does not rejoin before its next fetch, because it may never send one.</summary>
     public void OnLeft() => (End, CaughtUpMs, _lastFetchMs) = (Unknown, Never, Never);
 
     public bool IsCaughtUp(long leaderEnd, long nowMs, long maxLagMs) => End == leaderEnd || nowMs - CaughtUpMs <= maxLagMs;

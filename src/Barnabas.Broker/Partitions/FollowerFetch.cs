@@ -1,4 +1,4 @@
 namespace Barnabas.Broker.Partitions;
 
-/// <summary>What a fetch tells the leader about the follower that sent it: which broker, in which registration, and what it has.</summary>
+/// <summary>What a fetch tells the leader about the follower that sent it: its broker id, its broker epoch and its position in the log.</summary>
 internal readonly record struct FollowerFetch(int BrokerId, long BrokerEpoch, long Offset, long LogStart);

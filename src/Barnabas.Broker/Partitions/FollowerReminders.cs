@@ -1,11 +1,10 @@
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// Makes followers ask for partitions that wait for their first fetch in a leader epoch. An earlier request of the follower may still wait for records of other
-/// partitions, so it is answered early, again and again until the follower knows of the partition. One timer serves all partitions of the broker. Thread-safe.
+/// Prompts followers to fetch partitions that are waiting for their first fetch in a leader epoch. An earlier request of the follower may still be waiting for
+/// records of other partitions, so it is completed early, repeatedly, until the follower knows of the partition. One timer serves all partitions of the broker.
+/// Thread-safe.
 /// </summary>
-/// <param name="hurry">Makes a follower send its next request now.</param>
-/// <param name="time">For the timer.</param>
 internal sealed class FollowerReminders(Action<int> hurry, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
@@ -54,7 +53,7 @@ internal sealed class FollowerReminders(Action<int> hurry, TimeProvider time) : 
         int[] followers;
         lock (_gate)
         {
-            // One partition that still waits is reason enough, so the others are not looked at before their turn.
+            // One waiting partition is reason enough, so the others are not checked before their turn.
             foreach (var (follower, partitions) in _waiting.ToArray())
             {
                 while (partitions.TryPeek(out var partition) && !partition.Awaits(follower))

@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Partitions;
 /// <summary>Explains changes of the ISR in the node's history. Stateless.</summary>
 internal static class IsrHistory
 {
-    /// <summary>Notes how far behind the followers are that a leader has just proposed to remove.</summary>
+    /// <summary>Records the lag of the followers that a leader has just proposed to remove.</summary>
     public static void OnProposed(this NodeHistory history, TopicPartition id, LeaderState leader, long nowMs, long maxLagMs)
     {
         foreach (var follower in leader.Leaving)

@@ -6,18 +6,15 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// The leader's view of a partition: what the followers have, what is committed, and who is in sync. A pure machine, which lives for one leader epoch. Owned by the
-/// partition, which calls it under its lock.
+/// The leader's view of a partition: what the followers have, what is committed, and who is in sync. A pure state machine that lives for one leader epoch. No
+/// follower joins the ISR before it has reached <c>epochStart</c>, the epoch's first offset. Owned by the partition, which calls it under its lock.
 /// </summary>
-/// <param name="brokerId">This broker.</param>
-/// <param name="leaderEpoch">The epoch.</param>
-/// <param name="epochStart">Where it begins in the log. Nobody joins the ISR below it.</param>
 internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart)
 {
     private Follower[] _followers = [];
     private ImmutableArray<int> _isr = [];
 
-    /// <summary>Members of the ISR that is proposed and may be valid already.</summary>
+    /// <summary>Members of the proposed ISR, which the controller may have accepted already.</summary>
     private ImmutableArray<int> _proposedIsr = [];
 
     private IsrChange? _pending;
@@ -26,7 +23,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>The ISR that the controller has confirmed.</summary>
     public ImmutableArray<int> Isr => _isr;
 
-    /// <summary>The end of this broker's log, as far as its records are as durable as configured.</summary>
+    /// <summary>The offset up to which this broker's records are as durable as configured.</summary>
     public long End { get; private set; }
 
     /// <summary><c>min.insync.replicas</c>, limited to the number of replicas. Nothing more is committed while the ISR is smaller.</summary>
@@ -43,8 +40,8 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     public bool IsReplicated => _followers.Length > 0;
 
     /// <summary>
-    /// Applies a change in the metadata, unless the controller has told this leader of it or of a later one already. The proposal that may be on its way stands until
-    /// then: the controller may accept it at any time.
+    /// Applies a metadata change, unless this leader already has it, or a later one, from the controller. A proposal in flight stays pending until then,
+    /// because the controller may accept it at any time.
     /// </summary>
     public void Apply(PartitionRegistration partition, long nowMs)
     {
@@ -59,7 +56,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             Confirm(partition.Isr);
         }
 
-        // ZooKeeper has the replicas in another znode, so they can change within an epoch.
+        // ZooKeeper keeps the replicas in a separate znode, so they can change within an epoch.
         _followers =
         [
             .. partition.Replicas.Where(replica => replica != brokerId).Select(
@@ -73,7 +70,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
 
     public void OnAppended(long end) => End = Math.Max(End, end);
 
-    /// <summary>Returns false if the fetch comes from a broker that has no replica, or from an earlier life of one.</summary>
+    /// <summary>Returns false if the fetch comes from a broker that has no replica, or from an earlier incarnation of one.</summary>
     public bool OnFetch(FollowerFetch fetch, long leaderEnd, long nowMs)
     {
         if (Array.Find(_followers, follower => follower.BrokerId == fetch.BrokerId) is not { } follower
@@ -87,12 +84,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     }
 
     /// <summary>
-    /// Returns the offset below which every record is on all in-sync replicas, or -1 if that cannot be said now. While a change of the ISR is pending, the larger ISR
-    /// counts, and so does a follower that is about to join.
+    /// Returns the offset below which every record is on all in-sync replicas, or -1 if that is not known yet. While a change of the ISR is pending, the larger
+    /// ISR counts, and so does a follower that is about to join. For <paramref name="activeEpochOf"/>, see <see cref="Propose"/>.
     /// </summary>
-    /// <param name="nowMs">The time.</param>
-    /// <param name="maxLagMs"><c>replica.lag.time.max.ms</c></param>
-    /// <param name="activeEpochOf">Returns the epoch of a broker's registration, or null if it may not be in sync: see <see cref="Propose"/>.</param>
     public long CommittedEnd(long nowMs, long maxLagMs, Func<int, long?> activeEpochOf)
     {
         if (!HasEnoughInSync)
@@ -120,14 +114,12 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>Followers that the pending proposal removes from the ISR.</summary>
     public IEnumerable<Follower> Leaving => _followers.Where(follower => _pending is not null && _isr.Contains(follower.BrokerId) && !_proposedIsr.Contains(follower.BrokerId));
 
-    /// <summary>Followers in the ISR from which a consumer could read an offset, with the ends of their logs.</summary>
+    /// <summary>Followers in the ISR from which a consumer could read an offset, with their log end offsets.</summary>
     public IEnumerable<(int BrokerId, long End)> Having(long offset) => _followers
         .Where(follower => _isr.Contains(follower.BrokerId) && follower.LogStart <= offset && offset <= follower.End)
         .Select(static follower => (follower.BrokerId, follower.End));
 
-    /// <summary>Where the records begin that every reachable replica still has.</summary>
-    /// <param name="logStart">Where they begin here.</param>
-    /// <param name="activeEpochOf">Tells which brokers are reachable.</param>
+    /// <summary>The lowest log start offset among the reachable replicas. <paramref name="activeEpochOf"/> determines which brokers are reachable.</summary>
     public long LowWatermark(long logStart, Func<int, long?> activeEpochOf)
     {
         foreach (var follower in _followers)
@@ -142,16 +134,10 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     }
 
     /// <summary>
-    /// Proposes to add the followers that have everything committed, or to remove those that have been behind for too long. Returns null if there is nothing to change,
-    /// or if an earlier proposal is not decided yet.
+    /// Proposes to add the followers that have everything committed, or to remove those that have been behind for too long. Returns null if there is nothing to
+    /// change, or if an earlier proposal is still pending. <paramref name="activeEpochOf"/> returns a broker's epoch, or null if the broker is fenced, shutting
+    /// down or unknown, and so may not join. <paramref name="selfEpoch"/> is this broker's epoch.
     /// </summary>
-    /// <param name="highWatermark">What is committed.</param>
-    /// <param name="nowMs">The time.</param>
-    /// <param name="maxLagMs"><c>replica.lag.time.max.ms</c></param>
-    /// <param name="activeEpochOf">
-    /// Returns the epoch of a broker's registration, or null if the broker is fenced, shutting down or unknown, and so may not join.
-    /// </param>
-    /// <param name="selfEpoch">The epoch of this broker's registration.</param>
     public IsrChange? Propose(long highWatermark, long nowMs, long maxLagMs, Func<int, long?> activeEpochOf, long selfEpoch)
     {
         if (_pending is not null)
@@ -174,7 +160,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         return _pending = new(leaderEpoch, _partitionEpoch, [.. proposed.Select(member => (member, EpochOf(member, selfEpoch)))]);
     }
 
-    /// <summary>Takes the controller's answer to a proposal. Returns whether it has to be sent again.</summary>
+    /// <summary>Handles the controller's response to a proposal. Returns whether the proposal has to be resent.</summary>
     public bool OnAnswer(IsrChange change, ErrorCode error, ImmutableArray<int> isr, int partitionEpoch)
     {
         if (_pending != change)
@@ -193,7 +179,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
 
                 return false;
             case ErrorCode.IneligibleReplica or ErrorCode.OperationNotAttempted:
-                // It is certain that nothing was changed. A refused follower may be shutting down, so nothing waits for it until it has fetched again.
+                // The ISR is definitely unchanged. A rejected follower may be shutting down, so nothing waits for it until it has fetched again.
                 foreach (var refused in _followers.Where(follower => _proposedIsr.Contains(follower.BrokerId) && !_isr.Contains(follower.BrokerId)))
                 {
                     refused.OnLeft();
@@ -203,7 +189,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
                 return false;
             case ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.FencedLeaderEpoch or ErrorCode.InvalidUpdateVersion
                 or ErrorCode.InvalidRequest or ErrorCode.NewLeaderElected:
-                // The controller knows more than this broker, so the metadata will tell. Until then the larger ISR counts.
+                // The controller knows more than this broker, so wait for the metadata. Until then the larger ISR counts.
                 return false;
             default:
                 return true;

@@ -7,8 +7,9 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// Who leads a partition, and what is committed. While this broker leads, also what the followers have, and who waits for them. Owned by its <see cref="Partition"/>.
-/// Thread-safe, with one short lock, which is taken before the append lock of the log, never after it. Whoever waits continues after the lock is released.
+/// A partition's leader and high watermark and, while this broker leads, the followers' progress and the requests that wait for them. Owned by its
+/// <see cref="Partition"/>. Thread-safe, with one short lock, which is taken before the append lock of the log, never after it. Waiters continue after the lock
+/// is released.
 /// </summary>
 internal sealed class Leadership(Partition partition, ReplicationContext context)
 {
@@ -33,7 +34,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
     public bool HasEnoughInSync => _hasEnoughInSync;
 
-    /// <summary>Begins with what was committed when the broker stopped.</summary>
+    /// <summary>Starts from the high watermark at the broker's last shutdown.</summary>
     public void Begin(long highWatermark)
     {
         _highWatermark = highWatermark;
@@ -67,7 +68,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         return isNew;
     }
 
-    /// <summary>Leaves the partition to another leader, or to none, and ends all waits with this outcome.</summary>
+    /// <summary>Gives up leadership, and completes all waits with the given outcome.</summary>
     public void Leave(PartitionRole role, ErrorCode outcome)
     {
         List<ReplicationWait>? waits;
@@ -148,7 +149,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
     }
 
-    /// <summary>Waits until no reachable replica has records below an offset. Returns the first offset that one of them has.</summary>
+    /// <summary>Waits until no reachable replica has records below an offset. Returns their lowest log start offset.</summary>
     public async Task<(ErrorCode Error, long LowWatermark)> WhenDeletedAsync(long offset, TimeSpan limit)
     {
         Task<ErrorCode> ended;
@@ -176,10 +177,10 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         return (error, error == ErrorCode.None ? offset : -1);
     }
 
-    /// <summary>Takes what a fetch says about the follower that sent it. Returns false if that broker is no follower in its current registration.</summary>
+    /// <summary>Updates a follower's state from its fetch. Returns false if the sender is not a follower, or its broker epoch is stale.</summary>
     public bool OnFetch(FollowerFetch fetch, long logEnd)
     {
-        // The leader may not have heard from the successor of a replaced process yet, but the metadata knows it.
+        // The leader may not have heard from the successor of a replaced process yet, but the metadata already has it.
         if (fetch.BrokerEpoch != Follower.Unknown && fetch.BrokerEpoch < context.ActiveEpochOf(fetch.BrokerId) && !context.BrokerEpochsMayFall)
         {
             return false;
@@ -200,7 +201,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         return isKnown;
     }
 
-    /// <summary>Returns the broker from which a consumer in a rack should read an offset, or null if from this one.</summary>
+    /// <summary>Returns the broker from which a consumer in a rack should read an offset, or null for this broker.</summary>
     public int? ReplicaNear(string rack, long offset)
     {
         if (context.ReplicaNear is not { } choose)
@@ -235,7 +236,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Removes followers from the ISR that have been behind for too long.</summary>
     public void CheckFollowers() => Change(static _ => { });
 
-    /// <summary>Takes the controller's answer to a proposed ISR. Returns whether it has to be proposed again.</summary>
+    /// <summary>Handles the controller's response to a proposed ISR. Returns whether it has to be proposed again.</summary>
     public bool OnIsrAnswer(IsrChange change, ErrorCode error, ImmutableArray<int> isr, int partitionEpoch)
     {
         bool again = false;
@@ -243,10 +244,10 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         return again;
     }
 
-    /// <summary>Takes over what the leader of an epoch says is committed. Returns false if this broker does not follow that leader any more.</summary>
-    /// <param name="leaderEpoch">The leader's epoch.</param>
-    /// <param name="highWatermark">What it says.</param>
-    /// <param name="moved">Whether that is more than before.</param>
+    /// <summary>
+    /// Adopts the high watermark of the leader of an epoch; <paramref name="moved"/> is set if it has advanced. Returns false if this broker no longer follows
+    /// that leader.
+    /// </summary>
     public bool TryTakeFromLeader(int leaderEpoch, long highWatermark, out bool moved)
     {
         lock (_gate)
@@ -257,7 +258,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
     }
 
-    /// <summary>Called after a truncation. Only that of a follower can lower the high watermark, after an unclean election.</summary>
+    /// <summary>Called after a truncation. Only a follower's truncation can lower the high watermark, after an unclean election.</summary>
     public void OnTruncated()
     {
         lock (_gate)
@@ -266,7 +267,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
     }
 
-    /// <summary>Tells a log that has taken the place of another what is committed.</summary>
+    /// <summary>Sets the high watermark of a log that has replaced another.</summary>
     public void OnLogReplaced()
     {
         lock (_gate)
@@ -283,7 +284,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
     }
 
-    /// <summary>Changes what the leader knows, and then does what follows from it: more records may be committed, and the ISR may have to change.</summary>
+    /// <summary>Changes the leader's state and applies the consequences: more records may be committed, and the ISR may have to change.</summary>
     private void Change(Action<LeaderState?> change)
     {
         bool moved = false;
@@ -350,8 +351,8 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     private long LowWatermarkOf(LeaderState leading) => leading.LowWatermark(partition.Log.LogStartOffset, context.ActiveEpochOf);
 
     /// <summary>
-    /// Advances the high watermark, and returns false if it is already there or beyond. The log is told first, and under the lock: otherwise, if two appends end at once,
-    /// it could keep the lower value, and read_committed consumers would not see the last records until the next append.
+    /// Advances the high watermark, and returns false if it is already there or beyond. The log is updated first, and under the lock: otherwise, if two appends
+    /// finish at the same time, it could keep the lower value, and read_committed consumers would not see the last records until the next append.
     /// </summary>
     private bool TryAdvance(long to)
     {

@@ -7,8 +7,8 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// Reads a partition for consumers and followers. Consumers see what is committed, and with read_committed what is decided; followers see all of the leader's log.
-/// Stateless.
+/// Reads a partition for consumers and followers. Consumers read up to the high watermark, or with read_committed up to the last stable offset; followers see
+/// all of the leader's log. Stateless.
 /// </summary>
 internal static class PartitionReading
 {
@@ -45,7 +45,7 @@ internal static class PartitionReading
             return new(ErrorCode.None, partition.HighWatermark, partition.Log.LastStableOffset, partition.Log.LogStartOffset, RecordData.Empty) { PreferredReplica = near };
         }
 
-        // Read before the records: whoever gets all of them has caught up with this end, not with what is appended meanwhile.
+        // Read this before the records: a follower that gets all of them has caught up with this end offset, not with what is appended meanwhile.
         long logEnd = partition.Log.LogEndOffset;
         long highWatermark = partition.HighWatermark;
         long stable = Math.Min(partition.Log.LastStableOffset, highWatermark);
@@ -78,7 +78,7 @@ internal static class PartitionReading
 
         if (read.FirstEntryIncomplete && limits.AtLeastOneBatch)
         {
-            // The first batch does not fit completely. Without records the client simply asks again, but it would treat an incomplete batch as an error.
+            // The first batch does not fit completely. Without records the client simply fetches again, but it would treat an incomplete batch as an error.
             read.Records?.Dispose();
             return new(ErrorCode.None, highWatermark, stable, read.LogStartOffset, RecordData.Empty);
         }
@@ -90,11 +90,11 @@ internal static class PartitionReading
         };
     }
 
-    /// <summary>Answers ListOffsets. The latest offset depends on the isolation level: it is the offset up to which this client may read.</summary>
+    /// <summary>Serves ListOffsets. The latest offset depends on the isolation level: it is the offset up to which this client may read.</summary>
     public static TimestampOffset OffsetFor(Partition partition, long timestamp, IsolationLevel isolation)
     {
         long bound = isolation == IsolationLevel.ReadCommitted ? partition.Log.LastStableOffset : partition.HighWatermark;
-        // A new leader may know less of what is committed than the last one, and must not name an earlier end than that did.
+        // A new leader's high watermark may be behind the previous leader's, and the latest offset must never go backwards.
         var uncertain = partition.HighWatermark < partition.Role.EpochStart ? ErrorCode.OffsetNotAvailable : ErrorCode.None;
         if (timestamp == ListOffsetsTimestamp.Latest)
         {

@@ -2,7 +2,7 @@ namespace Barnabas.Broker.Partitions;
 
 /// <summary>Whether this broker leads a partition or follows another one, and in which leader epoch. Immutable.</summary>
 /// <param name="LeaderId">The broker that leads, or -1.</param>
-/// <param name="LeaderEpoch">The epoch; -1 before the metadata has named one.</param>
+/// <param name="LeaderEpoch">The epoch; -1 until the metadata has one.</param>
 /// <param name="IsLeader">Whether that is this broker.</param>
 internal sealed record PartitionRole(int LeaderId, int LeaderEpoch, bool IsLeader)
 {

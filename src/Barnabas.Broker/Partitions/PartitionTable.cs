@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Partitions;
 
 /// <summary>
 /// The partitions that this broker hosts, by topic name and by topic id. Only the metadata publisher writes it; all handlers read it without a lock (at most
-/// two look-ups, no allocation).
+/// two lookups, no allocation).
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PartitionTable
@@ -14,11 +14,11 @@ public sealed class PartitionTable
     private readonly ConcurrentDictionary<string, HostedTopic> _byName = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Guid, HostedTopic> _byId = new();
 
-    /// <summary>In the order of their ids' hashes, which is the same in every process; that of names is not.</summary>
+    /// <summary>Ordered by the hashes of the topic ids, which, unlike those of names, are the same in every process.</summary>
     internal IEnumerable<HostedTopic> Topics => _byId.Values;
 
     /// <summary>
-    /// Tells whether a topic that is not here has that partition on other brokers. Clients that look for it here have old metadata, and should fetch it again.
+    /// Whether a partition that is not hosted here exists on other brokers. Clients that look for it here have stale metadata, and should refresh it.
     /// </summary>
     internal Func<string?, Guid, int, bool> IsElsewhere { get; set; } = static (_, _, _) => false;
 

@@ -6,7 +6,8 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// Limits how fast the replicas of some partitions are copied (KIP-73). Whoever copies asks before, and leaves out what has to rest. Thread-safe.
+/// Limits how fast the replicas of some partitions are copied (KIP-73). Callers check it before they copy, and skip the partitions that are throttled.
+/// Thread-safe.
 /// </summary>
 internal sealed class ReplicationThrottle(SampledRate rate, TimeProvider time)
 {
@@ -21,14 +22,14 @@ internal sealed class ReplicationThrottle(SampledRate rate, TimeProvider time)
         set => Volatile.Write(ref _limit, value);
     }
 
-    /// <summary>The partitions that are limited, by topic; null for all of a topic.</summary>
+    /// <summary>The throttled partitions by topic; null means all partitions of the topic.</summary>
     public FrozenDictionary<string, FrozenSet<int>?> Topics
     {
         get => _topics;
         set => _topics = value;
     }
 
-    /// <summary>Whether a partition is limited.</summary>
+    /// <summary>Whether a partition is throttled.</summary>
     public bool Covers(TopicPartition id) =>
         Limit < long.MaxValue && _topics.TryGetValue(id.Topic, out var partitions) && partitions?.Contains(id.Partition) != false;
 
@@ -40,7 +41,7 @@ internal sealed class ReplicationThrottle(SampledRate rate, TimeProvider time)
         }
     }
 
-    /// <summary>Returns for how long nothing more may be copied, in milliseconds; 0 if it may.</summary>
+    /// <summary>Returns how long copying has to pause, in milliseconds; 0 if it may continue.</summary>
     public long RestMs()
     {
         long limit = Limit;

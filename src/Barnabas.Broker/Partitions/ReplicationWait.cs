@@ -3,17 +3,14 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// A producer with acks=all that waits until its records are on all in-sync replicas. It continues on the thread that noticed this, which is the one that serves the
-/// slowest follower. Thread-safe.
+/// A producer with acks=all that waits until the high watermark reaches <c>offset</c>, so that its records are on all in-sync replicas. It continues on the
+/// thread that noticed this, which is the one that serves the slowest follower. Thread-safe.
 /// </summary>
 internal sealed class ReplicationWait : IDisposable
 {
     private readonly TaskCompletionSource<ErrorCode> _ended = new();
     private readonly ITimer _timer;
 
-    /// <param name="offset">The high watermark that it waits for.</param>
-    /// <param name="limit">How long.</param>
-    /// <param name="time">For that.</param>
     public ReplicationWait(long offset, TimeSpan limit, TimeProvider time)
     {
         Offset = offset;

@@ -5,7 +5,9 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Partitions;
 
-/// <summary>Kafka's BrokerTopicMetrics, counted per batch and only while somebody listens. The series of a topic end with the topic. Thread-safe.</summary>
+/// <summary>
+/// Kafka's BrokerTopicMetrics, counted per batch and only while there is a listener. A topic's series are removed with the topic. Thread-safe.
+/// </summary>
 internal sealed class TrafficMetrics
 {
     private const string Prefix = "kafka.server.brokertopicmetrics.";

@@ -1,8 +1,8 @@
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// What waits for the high watermark of a partition: the sizes of the appended batches, for long polls that wait for a number of bytes, and producers with acks=all.
-/// Owned by the partition, which calls it under its lock.
+/// Tracks what waits for the high watermark of a partition: the sizes of the appended batches, for long polls that wait for a number of bytes, and producers
+/// with acks=all. Owned by the partition, which calls it under its lock.
 /// </summary>
 internal sealed class UncommittedRecords
 {
@@ -38,7 +38,7 @@ internal sealed class UncommittedRecords
         return reached;
     }
 
-    /// <summary>Forgets the sizes, and returns all waits, because this broker does not lead any more.</summary>
+    /// <summary>Clears the sizes, and returns all waits, because this broker is no longer the leader.</summary>
     public List<ReplicationWait>? Clear()
     {
         _appended.Clear();

@@ -5,8 +5,8 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// The replicas that this broker reports to the controller as if their disk had failed, so that they leave the ISR and others lead. Each set has one writer; any
-/// thread may read them.
+/// The replicas that this broker reports to the controller as if their disk had failed, so that they leave the ISR and other replicas take the lead. Each set
+/// has one writer; any thread may read them.
 /// </summary>
 internal sealed class WithdrawnReplicas
 {
@@ -45,8 +45,8 @@ internal sealed class WithdrawnReplicas
     }
 
     /// <summary>
-    /// The replicas that have left <see cref="Tiered"/> since the last call. However briefly they were in it, the controller may have asked meanwhile, and then
-    /// takes them for lost until it is told otherwise.
+    /// The replicas that have left <see cref="Tiered"/> since the last call. However briefly they were in it, the controller may have asked in the meantime,
+    /// and then considers them lost until it is told otherwise.
     /// </summary>
     public ImmutableHashSet<TopicPartition> TakeNoLongerTiered() => Interlocked.Exchange(ref _noLongerTiered, []);
 

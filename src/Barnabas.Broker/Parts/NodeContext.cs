@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Parts;
 
-/// <summary>What all parts of a node share. Thread-safe, but for <see cref="NewRandom"/>, which belongs to the start.</summary>
+/// <summary>What all parts of a node share. Thread-safe, except for <see cref="NewRandom"/>, which is only for startup.</summary>
 internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration current, BrokerIdentity identity, NodeHistory history, Random random)
 {
     private readonly Completion _failed = new(options.Threads);
@@ -39,7 +39,7 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
     public Instruments Instruments { get; } = new(
         new(Instruments.MeterName, null, [new("cluster.id", identity.ClusterId), new("node.id", identity.NodeId)]), options.Configuration.Monitoring.MaxSeries);
 
-    /// <summary>True from the end of the start to the beginning of the stop.</summary>
+    /// <summary>True from the end of startup to the beginning of shutdown.</summary>
     public bool IsRunning
     {
         get => _isRunning;
@@ -48,19 +48,19 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
 
     public Task Failed => _failed.Task;
 
-    /// <summary>Reports that the node cannot go on. Its owner stops it.</summary>
+    /// <summary>Reports that the node cannot continue. Its owner stops it.</summary>
     public void Fail(Exception reason) => _failed.Fail(reason);
 
     public Random NewRandom() => new(random.Next());
 
-    /// <summary>Subscribes to what happens while the node runs, as opposed to what it catches up with at its start or from a snapshot.</summary>
+    /// <summary>Subscribes to changes that happen while the node runs, but not to those that it catches up on at startup or from a snapshot.</summary>
     public IMetadataPublisher OnNews(Action<MetadataChange> receive) => new NewsSubscriber(this, receive);
 
     private sealed class NewsSubscriber(NodeContext node, Action<MetadataChange> receive) : IMetadataPublisher
     {
         public void OnMetadataChange(MetadataChange change)
         {
-            // A snapshot comes as a change from nothing, in which every topic looks new.
+            // A snapshot arrives as a change from the empty image, in which every topic looks new.
             if (node.IsRunning && !change.Delta.Image.IsEmpty)
             {
                 receive(change);

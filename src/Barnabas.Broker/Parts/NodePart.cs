@@ -5,8 +5,8 @@ using Barnabas.Broker.Requests;
 namespace Barnabas.Broker.Parts;
 
 /// <summary>
-/// One feature of a node, with its handlers, metadata subscribers, metrics and lifetime. Parts start in the order of their list and end in reverse, so a part may use those
-/// before it for as long as it lives.
+/// One feature of a node, with its handlers, metadata subscribers, metrics and lifetime. Parts start in the order of their list and stop in reverse, so a part
+/// may use those before it for as long as it lives.
 /// </summary>
 internal abstract class NodePart : IAsyncDisposable
 {
@@ -24,10 +24,10 @@ internal abstract class NodePart : IAsyncDisposable
     {
     }
 
-    /// <summary>What only a clean stop does, such as finishing requests or handing over. The part is disposed right afterwards.</summary>
+    /// <summary>The work of a clean shutdown, such as finishing requests or handing over leadership. The part is disposed right afterwards.</summary>
     public virtual Task StopAsync() => Task.CompletedTask;
 
-    /// <summary>Breaks off what others would see of the node, as a crash does. Called on all parts before the first is disposed.</summary>
+    /// <summary>Cuts the node off from the outside, as a crash would. Called on all parts before the first is disposed.</summary>
     public virtual Task KillAsync() => Task.CompletedTask;
 
     /// <summary>Called after a stop, a kill or a failed start, even if this part has not started.</summary>

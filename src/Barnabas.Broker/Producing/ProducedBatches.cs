@@ -6,8 +6,8 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.Producing;
 
 /// <summary>
-/// The response to one produce request while it comes about: appends may still wait for the disk, and with acks=all the records for the followers. Owned by the request;
-/// each append fills in its own part.
+/// The response to one produce request while it is being built: appends may still be waiting for the disk and, with acks=all, for the followers. Owned by the
+/// request; each append fills in its own part.
 /// </summary>
 internal sealed class ProducedBatches
 {
@@ -24,11 +24,10 @@ internal sealed class ProducedBatches
     /// <summary>Whether the producer also waits for other brokers.</summary>
     public bool IsReplicated => _replicated is not null;
 
-    /// <summary>Takes the result of an append to one partition, now or when it ends.</summary>
-    /// <param name="answer">The partition's part of the response.</param>
-    /// <param name="partition">The partition.</param>
-    /// <param name="appended">The append.</param>
-    /// <param name="mustBeCommitted">Whether the records have to be on all in-sync replicas.</param>
+    /// <summary>
+    /// Fills in a partition's part of the response when its append completes. With <paramref name="mustBeCommitted"/>, the records also have to reach all
+    /// in-sync replicas.
+    /// </summary>
     public void Add(ProduceResponse.PartitionProduceResponse answer, Partition partition, ValueTask<AppendResult> appended, bool mustBeCommitted)
     {
         Replicated? replicated = mustBeCommitted ? new(answer, partition) : null;
@@ -50,7 +49,7 @@ internal sealed class ProducedBatches
     /// <summary>Waits for the appends. Their bytes are not needed any more afterwards.</summary>
     public Task FinishAsync() => _unfinished is null ? Task.CompletedTask : Task.WhenAll(_unfinished);
 
-    /// <summary>Waits until everything that was appended is on all in-sync replicas, or tells why it is not.</summary>
+    /// <summary>Waits until everything that was appended is on all in-sync replicas, or reports why not.</summary>
     public async Task CommitAsync(TimeSpan limit)
     {
         var waits = _replicated!.ConvertAll(replicated => replicated.Appended is { } appended ? replicated.Partition.WhenCommittedAsync(appended, limit) : new(ErrorCode.None));

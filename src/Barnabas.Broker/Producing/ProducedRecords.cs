@@ -53,7 +53,7 @@ internal static class ProducedRecords
             case RecordBatchFault.None or RecordBatchFault.LegacyMagic:
                 return (ErrorCode.InvalidRecord, $"Produce requests with version {version} are only allowed to contain exactly one record batch per partition");
             case var fault:
-                return (fault.ToErrorCode(), $"What follows the record batch is not valid: {fault}");
+                return (fault.ToErrorCode(), $"The data after the record batch is not valid: {fault}");
         }
 
         bool isZstd = new RecordBatchHeader(records.Span).Attributes.Codec == CompressionCodec.Zstd;

@@ -5,8 +5,8 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// AlterPartition (KIP-497): the leader of a partition reports which replicas are in sync. v3 adds the epochs of the replicas' brokers, so that a replica that has
-/// restarted meanwhile is refused (KIP-903). Brokers that send earlier versions than v2 cannot be in a cluster of Kafka 3.3 or newer. Thread-safe.
+/// AlterPartition (KIP-497): the leader of a partition reports which replicas are in sync. v3 adds the replicas' broker epochs, so that a replica that has
+/// restarted meanwhile is refused (KIP-903). Brokers that send versions before v2 cannot be in a cluster of Kafka 3.3 or newer. Thread-safe.
 /// </summary>
 internal sealed class AlterPartitionHandler(IClusterController controller) : ControllerApiHandler<AlterPartitionRequest, AlterPartitionResponse>
 {

@@ -6,8 +6,8 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// AlterReplicaLogDirs (KIP-113): moves replicas to other log directories of this broker. The answer says whether the moves have started; DescribeLogDirs tells how far
-/// they are. Thread-safe.
+/// AlterReplicaLogDirs (KIP-113): moves replicas to other log directories of this broker. The response says whether the moves have started; DescribeLogDirs
+/// shows their progress. Thread-safe.
 /// </summary>
 internal sealed class AlterReplicaLogDirsHandler(ReplicaMoves moves) : ApiHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>
 {

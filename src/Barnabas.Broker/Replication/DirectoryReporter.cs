@@ -32,7 +32,7 @@ internal sealed partial class DirectoryReporter(
             return;
         }
 
-        // ZooKeeper knows no directories, so after a migration every replica is news.
+        // ZooKeeper does not record directories, so after a migration every replica has to be reported.
         bool isFirst = !Interlocked.Exchange(ref _hasDirectories, true);
         if ((isFirst && !change.Delta.Image.IsEmpty ? WholeImage.AsChange(change.Image) : change).Delta.Topics is { } topics)
         {
@@ -47,11 +47,11 @@ internal sealed partial class DirectoryReporter(
             }
         }
 
-        // A new active controller begins with a change, so this is also the time to try again.
+        // A new active controller starts with a metadata change, so this is also the time to retry.
         ReportAll();
     }
 
-    /// <summary>Tells where the log of a partition is now.</summary>
+    /// <summary>Reports the current directory of a partition's log.</summary>
     public void Report(Partition partition)
     {
         _unreported.Enqueue((partition.TopicId, partition.Id));
@@ -87,7 +87,7 @@ internal sealed partial class DirectoryReporter(
         _ = ReportAsync(epoch, replicas);
     }
 
-    /// <summary>Only the table still knows the logs of a failed directory, and the controller must hear of those above all.</summary>
+    /// <summary>Only the table still knows the logs of a failed directory, and the controller needs to know about those most of all.</summary>
     private Guid? DirectoryOf(Guid topicId, TopicPartition id)
     {
         var log = logs.Get(id) ?? table.FindTopic(id.Topic, topicId)?.Find(id.Partition)?.Log;

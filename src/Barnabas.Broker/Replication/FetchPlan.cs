@@ -4,8 +4,8 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// What a follower asks one leader for: builds the requests of a fetch session (KIP-227), which name only the partitions that have changed, and keeps those apart that
-/// had an error. A pure machine, with one request at a time. Owned by the fetcher, which calls it under its lock.
+/// Builds a follower's requests to one leader. They form a fetch session (KIP-227), so they list only the partitions that have changed. Partitions with errors
+/// are paused. A pure state machine, with one request at a time. Owned by the fetcher, which calls it under its lock.
 /// </summary>
 internal sealed class FetchPlan(FetchPlanOptions options)
 {
@@ -26,12 +26,14 @@ internal sealed class FetchPlan(FetchPlanOptions options)
 
     public int Count => _partitions.Count;
 
-    /// <summary>When the first partition that is paused may be asked for again, or null.</summary>
+    /// <summary>When the first paused partition may be fetched again, or null.</summary>
     public long? NextDueMs => _paused.TryPeek(out _, out long due) ? due : null;
 
     public FollowedPartition? Find(Guid topicId, int index) => _partitions.GetValueOrDefault((topicId, index));
 
-    /// <summary>Finds the partition that an answer is for. Null if it was added after the request: the answer is then from an earlier leader epoch.</summary>
+    /// <summary>
+    /// Finds the partition that a response is for. Null if it was added after the request, because the response is then from an earlier leader epoch.
+    /// </summary>
     public FollowedPartition? FindAsked(Guid topicId, int index) => Find(topicId, index) is { WasAsked: true } asked ? asked : null;
 
     /// <summary>Adds a partition, or replaces it if its leader epoch has changed.</summary>
@@ -50,7 +52,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         }
     }
 
-    /// <summary>Asks for other records of a partition from now on.</summary>
+    /// <summary>Changes a partition's fetch position.</summary>
     public void Move(FollowedPartition partition, long offset, int lastEpoch, long logStart)
     {
         partition.Failures = 0;
@@ -64,7 +66,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         }
     }
 
-    /// <summary>Leaves a partition out for a while that had an error. The others go on.</summary>
+    /// <summary>Pauses a partition after an error. The others continue.</summary>
     public void Pause(FollowedPartition partition, long nowMs)
     {
         LeaveSession(partition);
@@ -72,12 +74,12 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         _paused.Enqueue(partition, nowMs + pause);
     }
 
-    /// <summary>Leaves a partition out because it is throttled or withdrawn, until <see cref="Next"/> is told that more may be.</summary>
+    /// <summary>Suspends a throttled or withdrawn partition until <see cref="Next"/> finds that it may be fetched again.</summary>
     public void Rest(FollowedPartition partition, long nowMs, long restMs)
     {
         if (_changed is [.., var last] && last == partition)
         {
-            // Otherwise a request could name it twice, if the rest ends before the next one.
+            // Otherwise a request could list it twice, if it resumes before the next request.
             _changed.RemoveAt(_changed.Count - 1);
         }
 
@@ -86,9 +88,9 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         _paused.Enqueue(partition, nowMs + Math.Min(restMs, LongestRestMs));
     }
 
-    /// <summary>Returns the next request, or null if there is nothing to ask for.</summary>
-    /// <param name="nowMs">The time.</param>
-    /// <param name="restMsOf">For how much longer a partition that rests has to.</param>
+    /// <summary>
+    /// Returns the next request, or null if there is nothing to fetch. <paramref name="restMsOf"/> returns how much longer a suspended partition has to wait.
+    /// </summary>
     public FetchRequest? Next(long nowMs, Func<FollowedPartition, long>? restMsOf = null)
     {
         while (_paused.TryPeek(out var waiting, out long due) && due <= nowMs)
@@ -106,7 +108,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         }
 
         bool isFull = _sessionId == NoSession;
-        // The leader serves partitions in this order until the answer is full. In a session it takes care itself that none of them starves.
+        // The leader serves partitions in this order until the response is full. In a session the leader itself makes sure that none of them starves.
         var named = _changed.Where(partition => partition.IsChanged && IsFollowed(partition)).OrderBy(partition => isFull ? partition.LastMove : 0).ToArray();
         if (_inSession == 0 && named.Length == 0)
         {
@@ -114,7 +116,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             return null;
         }
 
-        // A partition that was replaced is both forgotten and named.
+        // A partition that was replaced is listed both as forgotten and as requested.
         HashSet<(Guid, int)> kept = _forgotten.Count == 0 ? [] : [.. named.Select(static partition => (partition.TopicId, partition.Index))];
         var request = new FetchRequest
         {
@@ -144,7 +146,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         return request;
     }
 
-    /// <summary>Takes the session of an answer. Returns false if the session is lost; the next request then opens another.</summary>
+    /// <summary>Updates the session from a response. Returns false if the session is lost; the next request then opens another.</summary>
     public bool OnAnswer(FetchResponse response)
     {
         if (response.ErrorCode != ErrorCode.None)
@@ -157,14 +159,14 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         _sessionEpoch = _sessionId == NoSession ? FirstEpoch : NextEpoch(_sessionEpoch);
         if (_sessionId == NoSession)
         {
-            // The leader has no room for sessions, so that each request names everything.
+            // The leader has no room for sessions, so each request lists all partitions.
             ForgetSession();
         }
 
         return true;
     }
 
-    /// <summary>Called when a request was not answered. Nobody knows whether the session has it.</summary>
+    /// <summary>Called when a request got no response. It is unknown whether the leader applied it to the session.</summary>
     public void OnFailure()
     {
         (_sessionId, _sessionEpoch) = (NoSession, FirstEpoch);

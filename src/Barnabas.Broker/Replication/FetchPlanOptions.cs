@@ -2,13 +2,13 @@ using Barnabas.Storage;
 
 namespace Barnabas.Broker.Replication;
 
-/// <summary>What the requests of a follower have in common. Immutable.</summary>
+/// <summary>The settings shared by a follower's fetch requests. Immutable.</summary>
 internal sealed record FetchPlanOptions
 {
     /// <summary>This broker.</summary>
     public required int BrokerId { get; init; }
 
-    /// <summary>Returns the epoch of its registration.</summary>
+    /// <summary>Returns this broker's epoch.</summary>
     public required Func<long> BrokerEpoch { get; init; }
 
     /// <summary>Whether this broker has withdrawn its replica of a partition.</summary>
@@ -29,6 +29,6 @@ internal sealed record FetchPlanOptions
     /// <summary><c>replica.fetch.backoff.ms</c>: the longest pause of a partition with errors.</summary>
     public int BackoffMs { get; init; } = 1000;
 
-    /// <summary>The first pause. Most errors are over in a moment, because the leader learns of its leadership later than this broker.</summary>
+    /// <summary>The first backoff. Most errors clear quickly: the leader has only learned of its leadership later than this broker.</summary>
     public int FirstBackoffMs { get; init; } = 10;
 }

@@ -6,10 +6,10 @@ using Barnabas.Storage.Logs;
 
 namespace Barnabas.Broker.Replication;
 
-/// <summary>What a follower does with its log when the leader has answered: append, truncate or start over. Without I/O beside that of the log. Stateless.</summary>
+/// <summary>Applies a leader's response to a follower's log: appends, truncates or starts over. Does no I/O except on the log. Stateless.</summary>
 internal static class FollowerLog
 {
-    /// <summary>Returns what to ask the leader of an epoch for first.</summary>
+    /// <summary>Returns the first fetch position for the leader of an epoch.</summary>
     public static FollowedPartition Begin(Partition partition, int leaderEpoch)
     {
         long? unconfirmed = UnconfirmedIn(partition, from: 0);
@@ -22,7 +22,7 @@ internal static class FollowerLog
         };
     }
 
-    /// <summary>Takes the leader's answer to a fetch, unless that is OffsetOutOfRange: see <see cref="AlignEnd"/>.</summary>
+    /// <summary>Applies the leader's fetch response, unless it is OffsetOutOfRange: see <see cref="AlignEnd"/>.</summary>
     public static ErrorCode Take(Partition partition, FollowedPartition followed, FetchResponse.PartitionData data)
     {
         if (data.ErrorCode != ErrorCode.None)
@@ -43,7 +43,7 @@ internal static class FollowerLog
             var own = partition.Log.OffsetForLeaderEpoch(data.DivergingEpoch.Epoch);
             long shared = Math.Min(own.Epoch >= 0 ? own.EndOffset : partition.Log.LogEndOffset, data.DivergingEpoch.EndOffset);
 
-            // The logs may have diverged even earlier, among the records that the leader has deleted: see EndIfUnverifiable. Not so if exactly the
+            // The logs may have diverged even earlier, among the records that the leader has deleted: see EndIfUnverifiable. That is not the case if only the
             // uncommitted records differ, as after an ordinary election.
             var truncated = shared <= data.LogStartOffset && shared > partition.Log.LogStartOffset && shared != partition.HighWatermark
                 ? partition.StartOverAsFollower(shared, followed.LeaderEpoch)
@@ -57,13 +57,13 @@ internal static class FollowerLog
     }
 
     /// <summary>
-    /// The leader has nothing at the end of this log. Truncates the log if the leader's ends earlier, because that was elected uncleanly. Returns null if it does not:
-    /// then it begins later, see <see cref="AlignStart"/>.
+    /// Handles a fetch offset that is out of the leader's range. Truncates the log if the leader's log ends earlier, as after an unclean election. Otherwise
+    /// returns null: the leader's log then starts later, see <see cref="AlignStart"/>.
     /// </summary>
     public static ErrorCode? AlignEnd(Partition partition, FollowedPartition followed, long leaderEnd) =>
         leaderEnd < partition.Log.LogEndOffset ? partition.TruncateAsFollower(leaderEnd, followed.LeaderEpoch) : null;
 
-    /// <summary>Starts over where the log of the leader begins, if the records before that were deleted while this follower was away.</summary>
+    /// <summary>Starts over at the leader's log start offset, if the records before that were deleted while this follower was away.</summary>
     public static ErrorCode AlignStart(Partition partition, FollowedPartition followed, long leaderStart)
     {
         if (followed.UnconfirmedFrom < leaderStart)
@@ -75,7 +75,7 @@ internal static class FollowerLog
         return leaderStart > partition.Log.LogEndOffset ? partition.StartOverAsFollower(leaderStart, followed.LeaderEpoch) : ErrorCode.None;
     }
 
-    /// <summary>Asks for what comes next, now that the log has changed.</summary>
+    /// <summary>Moves the fetch position after the log has changed.</summary>
     public static void Proceed(FetchPlan plan, Partition partition, FollowedPartition followed)
     {
         followed.UnconfirmedFrom = followed.UnconfirmedFrom is { } from ? UnconfirmedIn(partition, from) : null;
@@ -92,8 +92,8 @@ internal static class FollowerLog
     }
 
     /// <summary>
-    /// Messages of formats v0 and v1 have no epoch by which the leader could notice that the logs have diverged. Returns the first of them that is not known to be
-    /// committed, or null if the log does not end with such messages.
+    /// Messages of formats v0 and v1 have no epoch that would let the leader detect that the logs have diverged. Returns the first of them that is not known to
+    /// be committed, or null if the log does not end with such messages.
     /// </summary>
     private static long? UnconfirmedIn(Partition partition, long from)
     {
@@ -102,8 +102,8 @@ internal static class FollowerLog
     }
 
     /// <summary>
-    /// Compares the unconfirmed records with the leader's, and truncates the log where they differ. Truncating at the high watermark without asking would lose
-    /// committed records if this replica had to lead next.
+    /// Compares the unconfirmed records with the leader's, and truncates the log where they differ. Truncating at the high watermark without comparing would
+    /// lose committed records if this replica had to lead next.
     /// </summary>
     private static ErrorCode Confirm(Partition partition, FollowedPartition followed, long from, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data)
     {
@@ -113,7 +113,7 @@ internal static class FollowerLog
             return error;
         }
 
-        // An answer may also be empty because of a size limit or a throttle.
+        // A response may also be empty because of a size limit or a throttle.
         if (FetchedBatches.HasBatch(records.Span[shared..]) || (records.IsEmpty && data.HighWatermark <= from))
         {
             error = partition.TruncateAsFollower(end, followed.LeaderEpoch);
@@ -125,14 +125,14 @@ internal static class FollowerLog
             error = partition.AppendAsFollower(default, followed.LeaderEpoch, Math.Min(data.HighWatermark, end), data.LogStartOffset);
         }
 
-        // After an error, the same offset is asked for again.
+        // After an error, the same offset is fetched again.
         followed.UnconfirmedFrom = error == ErrorCode.None ? end : from;
         return error;
     }
 
     /// <summary>
-    /// DeleteRecords can leave the start of the leader's log within a batch. A follower whose log ends there gets the whole batch, so its log has to begin with the batch.
-    /// Returns the offset of that, or null if the log and the records fit together.
+    /// DeleteRecords can leave the start of the leader's log within a batch. A follower whose log ends there gets the whole batch, so its log has to begin with
+    /// the batch. Returns the batch's base offset, or null if the log and the records fit together.
     /// </summary>
     private static long? FirstOffsetBefore(Partition partition, ReadOnlyMemory<byte> records, long leaderStart)
     {
@@ -143,8 +143,8 @@ internal static class FollowerLog
     }
 
     /// <summary>
-    /// A leader that has deleted all that this log holds cannot tell where the two diverged. The records go either way, but the sequences and open transactions of
-    /// those that were never committed must not stay. Returns the end of the log if it may have such records, otherwise null.
+    /// A leader that has deleted every offset in this log cannot tell where the two diverged. The records are dropped either way, but the sequences and open
+    /// transactions of those that were never committed must not remain. Returns the end of the log if it may have such records, otherwise null.
     /// </summary>
     private static long? EndIfUnverifiable(Partition partition, FollowedPartition followed, long leaderStart)
     {

@@ -4,15 +4,15 @@ using Barnabas.Broker.Fetching;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// The long polls of followers, by broker. A follower cannot ask for a partition that it has just been given while an earlier request waits for records, so whoever
-/// waits for that follower ends the request. Thread-safe.
+/// The long polls of followers, by broker. A follower cannot fetch a newly assigned partition while an earlier request waits for records, so anything that
+/// waits for that follower completes the request early. Thread-safe.
 /// </summary>
 internal sealed class FollowerPolls
 {
     private readonly ConcurrentDictionary<(int BrokerId, FetchWait Poll), bool> _polls = new();
     private long _fetches;
 
-    /// <summary>How many requests all followers together have sent.</summary>
+    /// <summary>The total number of requests from all followers.</summary>
     public long Fetches => Volatile.Read(ref _fetches);
 
     public void CountFetch() => Interlocked.Increment(ref _fetches);
@@ -21,7 +21,7 @@ internal sealed class FollowerPolls
 
     public void Remove(int brokerId, FetchWait poll) => _polls.TryRemove((brokerId, poll), out _);
 
-    /// <summary>Answers a follower's requests now, with whatever there is.</summary>
+    /// <summary>Completes a follower's pending requests now, with whatever records are available.</summary>
     public void Hurry(int brokerId)
     {
         foreach (var ((follower, poll), _) in _polls)

@@ -5,8 +5,8 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// Knows which log directories are full: from the first append that one refuses until it has room again. <see cref="OnRefused"/> is thread-safe; the rest belongs
-/// to the storage loop.
+/// Tracks which log directories are full: from the first append that fails in one until it has room again. <see cref="OnRefused"/> is thread-safe; the rest
+/// belongs to the storage loop.
 /// </summary>
 internal sealed class FullDisks(LogManager logs, IDisk disk)
 {
@@ -15,10 +15,10 @@ internal sealed class FullDisks(LogManager logs, IDisk disk)
 
     public static string DirectoryOf(PartitionLog log) => Path.GetDirectoryName(log.DirectoryPath)!;
 
-    /// <summary>Called when a log has refused an append.</summary>
+    /// <summary>Called when an append has failed.</summary>
     public void OnRefused(PartitionLog log) => _refusing.TryAdd(DirectoryOf(log), true);
 
-    /// <summary>Returns the directories that had no room at the last call either. A shorter shortage is over before another broker could take over.</summary>
+    /// <summary>Returns the directories that had no room at the last call either. A shorter outage would end before another broker could take over.</summary>
     public HashSet<string> Check()
     {
         var before = _withoutRoom;

@@ -10,20 +10,15 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// Takes the ISRs that leaders of this broker propose to the active controller, one request at a time, each with everything that has come together. Thread-safe.
+/// Sends the ISR changes that this broker's leaders propose to the active controller. One request is in flight at a time, and carries all proposals that have
+/// accumulated. Thread-safe.
 /// </summary>
-/// <param name="brokerId">This broker.</param>
-/// <param name="brokerEpoch">Returns the epoch of its registration.</param>
-/// <param name="controller">Decides.</param>
-/// <param name="threads">For pauses.</param>
-/// <param name="time">For pauses.</param>
-/// <param name="logger">For changes and refusals.</param>
 internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch, IClusterController controller, Threads threads, TimeProvider time, ILogger logger)
     : IDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Keeps a failure that repeats from flooding the log.</summary>
+    /// <summary>Keeps a repeated failure from flooding the log.</summary>
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -31,12 +26,13 @@ internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch,
     private Dictionary<Partition, IsrChange> _waiting = [];
     private bool _isSending;
 
-    /// <summary>Sends a proposal soon. Never waits.</summary>
+    /// <summary>Queues a proposal. Never waits.</summary>
     public void Add(Partition partition, IsrChange change)
     {
         lock (_gate)
         {
-            // Replaces an earlier proposal, which the metadata has overtaken: the controller's answer to that would be taken for one to this.
+            // Replaces an earlier proposal that the metadata has superseded: the controller's response to that one would be mistaken for the response to this
+            // one.
             _waiting[partition] = change;
             if (_isSending)
             {
@@ -113,12 +109,12 @@ internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch,
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Proposing changes of the ISR has failed unexpectedly; the broker tries again. If this repeats, please report it")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Proposing changes of the ISR failed unexpectedly; retrying. If this repeats, please report it")]
     private partial void LogFailed(Exception failure);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} is in sync on brokers {Isr} (partition epoch {PartitionEpoch})")]
     private partial void LogChanged(TopicPartition partition, string isr, int partitionEpoch);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The controller could not be told which replicas are in sync, and is told again: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The controller could not be told which replicas are in sync; retrying: {Reason}")]
     private partial void LogUnavailable(string reason);
 }

@@ -4,7 +4,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Replication;
 
-/// <summary>Puts the ISRs that leaders propose into a request for the controller, and tells the leaders what it has answered. Stateless.</summary>
+/// <summary>Builds the request to the controller from the proposed ISRs, and passes its response to the leaders. Stateless.</summary>
 internal static class IsrRequests
 {
     public static AlterPartitionRequest Create(int brokerId, long brokerEpoch, IReadOnlyDictionary<Partition, IsrChange> proposals) => new()
@@ -27,10 +27,10 @@ internal static class IsrRequests
         ],
     };
 
-    /// <summary>Passes on what the controller says about the proposals of a request. Returns those that have to be sent again.</summary>
-    /// <param name="proposals">What was asked.</param>
-    /// <param name="response">The controller's response.</param>
-    /// <param name="onAccepted">Called with each decision that has changed an ISR.</param>
+    /// <summary>
+    /// Passes the controller's response on to the proposals, and calls <paramref name="onAccepted"/> for each changed ISR. Returns the proposals that have to
+    /// be resent.
+    /// </summary>
     public static List<KeyValuePair<Partition, IsrChange>> Take(
         IReadOnlyDictionary<Partition, IsrChange> proposals, AlterPartitionResponse response, Action<Partition, AlterPartitionResponse.PartitionData>? onAccepted = null)
     {

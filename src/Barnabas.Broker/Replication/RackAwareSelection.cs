@@ -2,19 +2,18 @@ using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Replication;
 
-/// <summary>Chooses the replica from which a consumer should read, one in its own rack (KIP-392, <c>RackAwareReplicaSelector</c>). Stateless.</summary>
+/// <summary>Chooses the replica from which a consumer should read, preferring its own rack (KIP-392, <c>RackAwareReplicaSelector</c>). Stateless.</summary>
 internal static class RackAwareSelection
 {
-    /// <summary>Names under which <c>replica.selector.class</c> asks for it.</summary>
+    /// <summary>The value of <c>replica.selector.class</c> that selects it.</summary>
     private const string ClassName = "RackAwareReplicaSelector";
 
     public static bool IsNamed(string? selectorClass) => selectorClass?.EndsWith(ClassName, StringComparison.Ordinal) == true;
 
-    /// <summary>Returns the follower with the most records in the consumer's rack, or null if the consumer should read from the leader.</summary>
-    /// <param name="cluster">Knows the racks.</param>
-    /// <param name="rack">That of the consumer.</param>
-    /// <param name="leaderId">The leader.</param>
-    /// <param name="followers">The followers that have what the consumer asks for, with the ends of their logs.</param>
+    /// <summary>
+    /// Returns the follower with the most records in the consumer's rack, or null if the consumer should read from the leader. <paramref name="followers"/> are
+    /// those that have the requested offset, with their log end offsets.
+    /// </summary>
     public static int? Choose(ClusterImage cluster, string rack, int leaderId, IEnumerable<(int BrokerId, long End)> followers)
     {
         if (cluster.Broker(leaderId)?.Rack == rack)

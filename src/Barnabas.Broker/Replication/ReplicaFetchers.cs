@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// The fetchers of this broker, <c>num.replica.fetchers</c> for each leader that it follows. They come and go with the partitions that have to be copied. Used by the
-/// metadata loop only, until disposed.
+/// The fetchers of this broker, <c>num.replica.fetchers</c> for each leader that it follows. They come and go with the partitions that have to be replicated.
+/// Used by the metadata loop only, until disposed.
 /// </summary>
 internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads threads, TimeProvider time, Random random, ILogger logger) : IAsyncDisposable
 {
@@ -17,15 +17,17 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
     private readonly Dictionary<Partition, (int Leader, int Number)> _places = [];
     private readonly List<Task> _ending = [];
 
-    /// <summary>In ZooKeeper a leader's address goes with its session, and may come back without a change of the partition.</summary>
+    /// <summary>In ZooKeeper a leader's address disappears with its session, and may come back without a change of the partition.</summary>
     private readonly HashSet<Partition> _withoutAddress = [];
 
     private int _perLeader = options.FetchersPerLeader;
 
-    /// <summary>The end of the fetchers whose partitions others have taken over within a leader epoch, where the log cannot tell the two apart.</summary>
+    /// <summary>
+    /// Completes when the replaced fetchers have stopped. Others took over their partitions within a leader epoch, so the log cannot tell old from new.
+    /// </summary>
     private Task _replaced = Task.CompletedTask;
 
-    /// <summary>Copies a partition from its leader from now on; from nobody, if it has none.</summary>
+    /// <summary>Starts fetching a partition from its leader, if it has one.</summary>
     public void Follow(Partition partition, ClusterImage cluster)
     {
         Unfollow(partition);
@@ -56,7 +58,7 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
         fetcher.Follow(partition, role.LeaderEpoch);
     }
 
-    /// <summary>Stops to copy a partition. An answer that is on its way is refused by the log, whose role has changed.</summary>
+    /// <summary>Stops fetching a partition. A response in flight is rejected by the log, whose role has changed.</summary>
     public void Unfollow(Partition partition)
     {
         _withoutAddress.Remove(partition);
@@ -66,7 +68,7 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
         }
     }
 
-    /// <summary>Follows leaders that have moved to another address, and closes the connections that are of no use any more.</summary>
+    /// <summary>Follows leaders that have moved to another address, and closes the connections that are no longer needed.</summary>
     public void Settle(ClusterImage cluster)
     {
         foreach (var partition in _withoutAddress.ToArray())

@@ -13,7 +13,7 @@ internal sealed record ReplicaFetchersOptions
 
     public required FetchPlanOptions Plan { get; init; }
 
-    /// <summary>Limits what they copy; null if nothing does.</summary>
+    /// <summary>The replication throttle; null for none.</summary>
     public ReplicationThrottle? Throttle { get; init; }
 
     /// <summary><c>num.replica.fetchers</c></summary>

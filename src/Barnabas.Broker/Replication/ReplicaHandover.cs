@@ -7,15 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// Takes replicas that cannot be written out of the way of those that can, and keeps the controller informed of all <see cref="WithdrawnReplicas"/>. Owned by the
-/// storage loop.
+/// Withdraws replicas that cannot be written, so that the others can take over, and keeps the controller informed of all <see cref="WithdrawnReplicas"/>. Owned
+/// by the storage loop.
 /// </summary>
-/// <param name="brokerId">This broker.</param>
-/// <param name="table">The replicas.</param>
-/// <param name="disks">Knows which disks are full.</param>
-/// <param name="withdrawn">Receives the decision.</param>
-/// <param name="report">Makes the broker tell the controller again how these replicas are.</param>
-/// <param name="logger">For each handover.</param>
 internal sealed partial class ReplicaHandover(
     int brokerId, PartitionTable table, FullDisks disks, WithdrawnReplicas withdrawn, Action<IEnumerable<(Guid TopicId, TopicPartition Id)>> report, ILogger logger)
 {
@@ -29,7 +23,7 @@ internal sealed partial class ReplicaHandover(
     /// <param name="waiting">The replicas whose log could not be created.</param>
     public void Check(TopicsImage topics, IEnumerable<(Guid TopicId, int Partition)> waiting)
     {
-        // Only as leaders, and so one after the other: if all replicas without a log counted as lost, none would dare to begin with an empty one.
+        // Only as leaders, and so one after the other: if all replicas without a log counted as lost, none would be allowed to start with an empty one.
         var withoutLog = from replica in waiting
                          where topics.Partition(replica.TopicId, replica.Partition)?.Leader == brokerId
                          select new TopicPartition(topics.Find(replica.TopicId)!.Name, replica.Partition);

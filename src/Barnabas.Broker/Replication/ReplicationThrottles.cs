@@ -10,8 +10,8 @@ using Barnabas.Metadata.Images;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// The limits of what this broker copies. As a subscriber of the metadata, after <see cref="CurrentConfiguration"/>, it takes them from the dynamic configuration of
-/// brokers and topics. Thread-safe.
+/// The replication throttles of this broker. As a metadata subscriber, after <see cref="CurrentConfiguration"/>, it takes them from the dynamic configuration
+/// of brokers and topics. Thread-safe.
 /// </summary>
 internal sealed class ReplicationThrottles(CurrentConfiguration configuration, TimeProvider time) : IMetadataPublisher
 {
@@ -19,13 +19,13 @@ internal sealed class ReplicationThrottles(CurrentConfiguration configuration, T
     private const string FollowerReplicas = "follower.replication.throttled.replicas";
     private const string AllReplicas = "*";
 
-    /// <summary>What followers get from this broker.</summary>
+    /// <summary>Throttles what this broker sends to followers.</summary>
     public ReplicationThrottle Leader { get; } = new(RateOfReplication(configuration.Value), time);
 
-    /// <summary>What this broker gets from leaders.</summary>
+    /// <summary>Throttles what this broker fetches from leaders.</summary>
     public ReplicationThrottle Follower { get; } = new(RateOfReplication(configuration.Value), time);
 
-    /// <summary>What moves between the log directories of this broker. Applies to all partitions.</summary>
+    /// <summary>Throttles moves between the log directories of this broker. Applies to all partitions.</summary>
     public ReplicationThrottle Directories { get; } = new(
         new(configuration.Value.AlterLogDirsQuotaWindowNum, configuration.Value.AlterLogDirsQuotaWindowMs), time);
 
@@ -70,7 +70,7 @@ internal sealed class ReplicationThrottles(CurrentConfiguration configuration, T
         }
     }
 
-    /// <summary>Reads pairs of partition and broker.</summary>
+    /// <summary>Parses a list of partition and broker id pairs.</summary>
     private FrozenSet<int> PartitionsOf(string[] replicas)
     {
         string ending = string.Create(CultureInfo.InvariantCulture, $":{configuration.Value.NodeId}");

@@ -26,17 +26,20 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
         return answer.IsCompletedSuccessfully ? new(answer.Result) : AwaitAsync(answer);
     }
 
-    /// <summary>Answers the request. Runs on the thread that received it and serves other connections too, unless <see cref="MayWaitForDisk"/> is true.</summary>
+    /// <summary>
+    /// Handles the request. Runs on the thread that received it and serves other connections too, unless <see cref="MayWaitForDisk"/> is true.
+    /// </summary>
     protected abstract ValueTask<TResponse?> AnswerAsync(RequestContext context, TRequest request);
 
     /// <summary>Whether <see cref="AnswerAsync"/> may have to wait for a disk and so needs a thread of its own.</summary>
     protected virtual bool MayWaitForDisk(RequestContext context, TRequest request) => false;
 
     /// <summary>
-    /// Checks the rights that the whole request needs, before anything else happens; called only if there is an authorizer. A handler whose parts succeed or fail
-    /// one by one says here which right each needs, and checks it with the part. A handler that says nothing serves only super users.
+    /// Checks the permissions that the whole request needs, before anything else happens; called only if there is an authorizer. A handler whose parts succeed
+    /// or fail individually documents here which permission each needs, and checks it with that part. A handler that does not override this serves only super
+    /// users.
     /// </summary>
-    /// <returns>The refusal, or null to go on.</returns>
+    /// <returns>The error response, or null to continue.</returns>
     private protected virtual TResponse? Authorize(RequestContext context, TRequest request) =>
         context.Authorizer!.IsSuperUser(context.Connection) ? null : throw new ConnectionRefusedException("only super users may send this request");
 

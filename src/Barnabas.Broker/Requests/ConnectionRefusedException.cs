@@ -1,4 +1,4 @@
 namespace Barnabas.Broker.Requests;
 
-/// <summary>Thrown if the only answer that the protocol allows is to close the connection. The log gets the message.</summary>
+/// <summary>Thrown if the only reaction that the protocol allows is to close the connection. The message is logged.</summary>
 public sealed class ConnectionRefusedException(string message) : Exception(message);

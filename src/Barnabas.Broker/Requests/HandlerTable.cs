@@ -2,7 +2,7 @@ using Barnabas.Protocol.Apis;
 
 namespace Barnabas.Broker.Requests;
 
-/// <summary>The APIs that a listener answers and lists in ApiVersions. Immutable.</summary>
+/// <summary>The APIs that a listener serves and lists in ApiVersions. Immutable.</summary>
 public sealed class HandlerTable
 {
     private readonly IApiHandler?[] _byKey;

@@ -5,7 +5,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Topics;
 
-/// <summary>AlterPartitionReassignments (KIP-455): v1 can forbid that the number of replicas changes (KIP-860). Thread-safe.</summary>
+/// <summary>AlterPartitionReassignments (KIP-455): v1 can forbid changing the replication factor (KIP-860). Thread-safe.</summary>
 internal sealed class AlterPartitionReassignmentsHandler(IClusterController controller, TimeProvider time)
     : ApiHandler<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>
 {

@@ -7,7 +7,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Topics;
 
-/// <summary>CreatePartitions (KIP-195): the versions differ in their encoding and in how quotas act. Thread-safe.</summary>
+/// <summary>CreatePartitions (KIP-195): the versions differ in their encoding and in how quotas apply. Thread-safe.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CreatePartitionsHandler(IActiveController controller, TimeProvider time) : ApiHandler<CreatePartitionsRequest, CreatePartitionsResponse>
 {

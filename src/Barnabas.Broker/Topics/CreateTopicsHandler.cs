@@ -34,7 +34,7 @@ public sealed class CreateTopicsHandler(IActiveController controller, TimeProvid
         return response;
     }
 
-    /// <summary>A broker creates the topics of its coordinators in its own name.</summary>
+    /// <summary>A broker creates the topics of its coordinators on its own behalf.</summary>
     private static bool MayCreateAll(RequestContext context, CreateTopicsRequest request) =>
         context.Has(Right.CreateInCluster) || (request.Topics.TrueForAll(static topic => TopicName.IsInternal(topic.Name)) && context.Has(Right.ClusterAction));
 

@@ -74,7 +74,7 @@ public sealed class MetadataHandler(
         if (IsForAll(context.ApiVersion, request))
         {
             response.Topics.EnsureCapacity(current.Topics.ByName.Count);
-            // The order is that of the hashes, and only those of ids are the same in every process.
+            // Topics are ordered by hash, and only the hashes of ids are the same in every process.
             foreach (var topic in current.Topics.ById.Values)
             {
                 if (context.Has(Right.DescribeTopic, topic.Name))

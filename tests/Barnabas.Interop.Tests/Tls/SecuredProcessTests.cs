@@ -55,7 +55,7 @@ public sealed class SecuredProcessTests(TlsBrokers files) : IClassFixture<TlsBro
         Assert.Equal(renewed, await ShownAsync(_httpPort));
 
         await IssueAsync($"{store}.other", "/CN=other");
-        Assert.Contains("has another subject", (await ReloadAsync($"{store}.other")).Failed().All);
+        Assert.Contains("has a different subject", (await ReloadAsync($"{store}.other")).Failed().All);
         Assert.Equal(renewed, await ShownAsync(_port));
 
         Task<ToolResult> ReloadAsync(string path) =>

@@ -1,6 +1,6 @@
 namespace Barnabas.Broker.Configuration.Constraints;
 
-/// <summary>A text. The parameters say whether it may be empty or null.</summary>
+/// <summary>A string. The parameters say whether it may be empty or null.</summary>
 public sealed record TextConstraint(bool EmptyAllowed, bool NullAllowed = false) : ConfigConstraint
 {
     public override string Description => EmptyAllowed ? "non-null string" : "non-empty string";
