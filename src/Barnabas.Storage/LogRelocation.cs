@@ -13,7 +13,7 @@ namespace Barnabas.Storage;
 internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher flusher, LogCompaction compaction)
 {
     /// <summary>Runs an action while the log is quiesced: no append, flush or compaction runs. Reads continue.</summary>
-    public T WhileStill<T>(Func<T> action) => flusher.WhileStill(() =>
+    public T WhileQuiesced<T>(Func<T> action) => flusher.WhileQuiesced(() =>
     {
         lock (state.AppendLock)
         {
@@ -81,7 +81,7 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher
     /// Takes over the state that the copied records do not carry: the role, the log start and end offsets, and how far the log is committed and compacted.
     /// Called while the original is quiesced.
     /// </summary>
-    public ErrorCode Succeed(LogState original)
+    public ErrorCode TakeOverFrom(LogState original)
     {
         lock (state.AppendLock)
         {

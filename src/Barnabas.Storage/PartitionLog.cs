@@ -255,10 +255,10 @@ public sealed class PartitionLog
 
     /// <summary>Finishes the recovery, now that the log has its topic's real cleanup policy. Call it before the log is used.</summary>
     internal ErrorCode SettleGap(bool isOnlyReplica) =>
-        _truncation.HasGap ? Relocation.WhileStill(() => _state.Change(() => _truncation.SettleGap(isOnlyReplica))) : ErrorCode.None;
+        _truncation.HasGap ? Relocation.WhileQuiesced(() => _state.Change(() => _truncation.SettleGap(isOnlyReplica))) : ErrorCode.None;
 
     /// <summary>Finishes the recovery of a future log whose original is available to refill it.</summary>
-    internal ErrorCode CutAtAnyGap() => _truncation.HasAnyGap ? Relocation.WhileStill(() => _state.Change(_truncation.CutAtAnyGap)) : ErrorCode.None;
+    internal ErrorCode CutAtAnyGap() => _truncation.HasAnyGap ? Relocation.WhileQuiesced(() => _state.Change(_truncation.CutAtAnyGap)) : ErrorCode.None;
 
     /// <summary>Writes <c>partition.metadata</c> if the topic id is not known yet.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
@@ -280,14 +280,14 @@ public sealed class PartitionLog
     public ErrorCode TruncateFullyAndStartAt(long offset) => TruncateFullyAndStartAt(offset, leaderEpoch: null);
 
     /// <summary>Like <see cref="TruncateTo(long)"/>, but only while the log follows the leader of that epoch.</summary>
-    internal ErrorCode TruncateTo(long offset, int? leaderEpoch) => Relocation.WhileStill(() =>
+    internal ErrorCode TruncateTo(long offset, int? leaderEpoch) => Relocation.WhileQuiesced(() =>
         !Follows(leaderEpoch) ? ErrorCode.NotLeaderOrFollower
         : offset >= _state.LogEndOffset ? _truncation.DropEmptyEpochs()
         : offset < _state.Segments.First.BaseOffset ? _state.Change(() => _truncation.StartOver(offset))
         : _state.Change(() => _truncation.Truncate(offset)));
 
     /// <summary>Like <see cref="TruncateFullyAndStartAt(long)"/>, but only while the log follows the leader of that epoch.</summary>
-    internal ErrorCode TruncateFullyAndStartAt(long offset, int? leaderEpoch) => Relocation.WhileStill(() =>
+    internal ErrorCode TruncateFullyAndStartAt(long offset, int? leaderEpoch) => Relocation.WhileQuiesced(() =>
         !Follows(leaderEpoch) ? ErrorCode.NotLeaderOrFollower : _state.Change(() => _truncation.StartOver(offset)));
 
     /// <summary>Closes the active segment and starts a new one at the log end offset. Does nothing if the active segment is empty.</summary>
@@ -387,7 +387,7 @@ public sealed class PartitionLog
     internal void MoveTo(string directory) => Relocation.MoveTo(directory, InUseRetry.Longest);
 
     /// <summary>Takes over from a log of which this one is a copy. Called while the original is quiesced.</summary>
-    internal ErrorCode Succeed(PartitionLog original) => Relocation.Succeed(original._state);
+    internal ErrorCode TakeOverFrom(PartitionLog original) => Relocation.TakeOverFrom(original._state);
 
     private bool Follows(int? leaderEpoch) => leaderEpoch is null || _state.Role == new LogRole(IsLeader: false, leaderEpoch.Value);
 }

@@ -74,7 +74,7 @@ internal sealed class ProducerRound(string name, int records) : IScenario
 
         _actions.Clear();
         _machine.OnOutcome(call, new(ProduceResponse.Decode(_answer, Version), null), 0, _actions);
-        EndedBatch ended = _actions.Ended[0];
+        CompletedBatch ended = _actions.Ended[0];
         _reporter.Report(ended);
         _accumulator.Memory.Release(_accumulator.Return(ended.Batch));
     }

@@ -39,7 +39,7 @@ public sealed class AdminClient : IAdminClient
 
     /// <exception cref="ClientConfigurationException">An option is invalid.</exception>
     public AdminClient(AdminOptions options)
-        : this(options, Chance.New())
+        : this(options, RandomFactory.New())
     {
     }
 

@@ -18,7 +18,7 @@ public sealed class ClusterClient : IAsyncDisposable
 {
     private readonly BrokerLinks _links;
     private readonly MetadataLoop _metadata;
-    private readonly FencingWatch _fencing;
+    private readonly FencedBrokerDetector _fencing;
     private readonly CoordinatorCache _coordinators = new();
 
     /// <param name="options">The client's settings.</param>
@@ -56,7 +56,7 @@ public sealed class ClusterClient : IAsyncDisposable
     public ClusterView View => _metadata.View;
 
     /// <summary>Why metadata requests fail, for the message of a caller that timed out; null while they succeed.</summary>
-    internal string? Trouble => _metadata.Trouble;
+    internal string? LastMetadataError => _metadata.LastMetadataError;
 
     /// <summary>Whether the view's nodes are controllers, not brokers (<c>bootstrap.controllers</c>).</summary>
     public bool AsksControllers { get; }
@@ -70,7 +70,7 @@ public sealed class ClusterClient : IAsyncDisposable
     /// <summary>Sends the next metadata request to a different broker, because this one may have lost the leadership of its partitions.</summary>
     internal void Suspect(int broker) => _metadata.Suspect(broker);
 
-    /// <inheritdoc cref="FencingWatch.CheckIfDue"/>
+    /// <inheritdoc cref="FencedBrokerDetector.CheckIfDue"/>
     internal Task? CheckFencingIfDue(CancellationToken cancellation) => _fencing.CheckIfDue(cancellation);
 
     /// <summary>Closes the connection to a broker that does not respond. Requests that wait for it fail.</summary>

@@ -42,7 +42,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
     public ClusterView View => _view;
 
     /// <summary>Why metadata requests fail, for the message of a caller that timed out; null while they succeed.</summary>
-    public string? Trouble => _trouble;
+    public string? LastMetadataError => _trouble;
 
     private long Now => options.Time.MonotonicMs;
 

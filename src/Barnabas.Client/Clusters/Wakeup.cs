@@ -12,7 +12,7 @@ internal sealed class Wakeup : IValueTaskSource, IDisposable
     private const int Waiting = 1;
     private const int Signalled = 2;
 
-    private readonly OwnThread? _thread;
+    private readonly DedicatedThread? _thread;
     private readonly ITimer? _timer;
     private ManualResetValueTaskSourceCore<bool> _source;
     private int _state;
@@ -27,7 +27,7 @@ internal sealed class Wakeup : IValueTaskSource, IDisposable
     {
         if (threadName is not null && time == TimeProvider.System)
         {
-            _thread = new(time, threadName, GoOn);
+            _thread = new(time, threadName, Resume);
         }
         else
         {
@@ -119,7 +119,7 @@ internal sealed class Wakeup : IValueTaskSource, IDisposable
     }
 
     /// <summary>Runs on the dedicated thread, because the timeout has expired or because <see cref="Signal"/> left the continuation to it.</summary>
-    private void GoOn(bool isAlarm)
+    private void Resume(bool isAlarm)
     {
         if (isAlarm)
         {

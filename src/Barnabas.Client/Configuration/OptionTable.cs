@@ -58,7 +58,7 @@ internal sealed class OptionTable<TOptions>
         // These are set aside early: a line of a private key that happens to begin with "ssl" would be named as a TLS setting.
         List<string> unknown = [.. given.Where(IsStrayLine).Select(static setting => setting.Given)];
         given.RemoveAll(IsStrayLine);
-        List<string> idle = SecuritySettings.RemoveUncalled(_client, given);
+        List<string> idle = SecuritySettings.RemoveUnneeded(_client, given);
         given = given.ConvertAll(setting => Provided(setting, ClientKeys.Knows(_client, setting.Name)));
         new LibrdkafkaSasl(given).Translate();
         LibrdkafkaSettings librdkafka = new(_client, given);

@@ -10,7 +10,7 @@ internal static class SecuritySettings
 
     /// <summary>Removes the settings that the protocol does not need, and returns their names.</summary>
     /// <exception cref="ClientConfigurationException">No protocol is set, but another setting shows that the user expects TLS or SASL.</exception>
-    public static List<string> RemoveUncalled(ClientKind client, List<Setting> settings)
+    public static List<string> RemoveUnneeded(ClientKind client, List<Setting> settings)
     {
         string? protocol = settings.FindLast(static setting => setting.Name == ProtocolKey) is { } named ? Spelling.Plain(named.Value) : null;
         List<Setting> uncalled = settings.FindAll(setting => LayerOf(setting) is { } layer && protocol?.Contains(layer, StringComparison.Ordinal) != true);

@@ -25,11 +25,11 @@ internal sealed class ConsumerMetrics : IDisposable
         _records = _meter.CreateCounter<long>("records-consumed-total", "{record}", "Records returned to the application.");
         _latency = _meter.CreateHistogram<double>("fetch-latency", "ms", "Time from a fetch request to its response.");
         _size = _meter.CreateHistogram<long>("fetch-size", "By", "Bytes of the batches in one response.");
-        var distances = new Distances(assignment, isolation);
-        _meter.CreateObservableGauge("records-lag", distances.Lags, "{record}", "Records of a partition not yet returned to the application.");
-        _meter.CreateObservableGauge("records-lag-max", distances.LargestLag, "{record}", "The largest records-lag of the consumer's partitions.");
-        _meter.CreateObservableGauge("records-lead", distances.Leads, "{record}", "Records between the beginning of a partition and the consumer's position. Near 0, retention is about to delete unread records.");
-        _meter.CreateObservableGauge("records-lead-min", distances.SmallestLead, "{record}", "The smallest records-lead of the consumer's partitions.");
+        var lagAndLead = new LagAndLead(assignment, isolation);
+        _meter.CreateObservableGauge("records-lag", lagAndLead.Lags, "{record}", "Records of a partition not yet returned to the application.");
+        _meter.CreateObservableGauge("records-lag-max", lagAndLead.LargestLag, "{record}", "The largest records-lag of the consumer's partitions.");
+        _meter.CreateObservableGauge("records-lead", lagAndLead.Leads, "{record}", "Records between the beginning of a partition and the consumer's position. Near 0, retention is about to delete unread records.");
+        _meter.CreateObservableGauge("records-lead-min", lagAndLead.SmallestLead, "{record}", "The smallest records-lead of the consumer's partitions.");
     }
 
     public void OnFetched(FetchResponse response, TimeSpan took)

@@ -36,7 +36,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     private readonly TopicLister _topics;
     private readonly Wakeup _poll;
     private readonly Wakeups _wakeups;
-    private readonly SingleUser _user = new();
+    private readonly ConcurrentUseGuard _user = new();
     private readonly ConsumerTelemetry _telemetry;
     private readonly ConsumerMetrics _metrics;
     private readonly ILogger _logger;
@@ -95,7 +95,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     public void Assign(IReadOnlyCollection<TopicPartition> partitions)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         if (_group.IsActive)
         {
             throw new InvalidOperationException("The consumer is subscribed: partitions are assigned by its group. Unsubscribe first.");
@@ -107,7 +107,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     public async Task UnsubscribeAsync(CancellationToken cancellation = default)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         await _wakeups.RunAsync(
             async bound =>
             {
@@ -130,7 +130,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     public void CommitInBackground(
         IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>? offsets = null, Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, KafkaException?>? callback = null)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         _committed.RequireGroup();
         CallBack();
         // The commit is sent later, and the application may change its dictionary in the meantime.
@@ -141,13 +141,13 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation = default)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         return await _wakeups.RunAsync(bound => _committed.FetchAsync(partitions, () => Member, bound), cancellation).ConfigureAwait(false);
     }
 
     public async ValueTask<long> PositionAsync(TopicPartition partition, CancellationToken cancellation = default)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         if (_control.PositionOf(partition) is { } known)
         {
             return known;
@@ -198,7 +198,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
             ArgumentOutOfRangeException.ThrowIfNegative(timestamp, nameof(timestamps));
         }
 
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         return await _offsets.ByTimeAsync(timestamps, cancellation).ConfigureAwait(false);
     }
 
@@ -210,25 +210,25 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     public long? CurrentLag(TopicPartition partition)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         return _control.LagOf(partition);
     }
 
     public async Task<TopicView> PartitionsForAsync(string topic, CancellationToken cancellation = default)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         return await _wakeups.RunAsync(bound => _topics.FindAsync(topic, bound), cancellation).ConfigureAwait(false);
     }
 
     public async Task<ImmutableDictionary<string, TopicView>> ListTopicsAsync(CancellationToken cancellation = default)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         return await _wakeups.RunAsync(_topics.ListAsync, cancellation).ConfigureAwait(false);
     }
 
     public void EnforceRebalance(string? reason = null)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         _group.Rejoin(string.IsNullOrEmpty(reason) ? "the application asks for it" : reason);
     }
 
@@ -275,7 +275,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     private void Subscribe(Action subscribe)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         if (!_group.IsActive && Assignment.Count > 0)
         {
             throw new InvalidOperationException("The consumer has manually assigned partitions. Assign an empty collection before subscribing.");
@@ -292,14 +292,14 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     {
         if (_commits.HasEnded)
         {
-            using SingleUser.Pause callbacks = _user.LetIn();
+            using ConcurrentUseGuard.Pause callbacks = _user.LetIn();
             _commits.CallBack();
         }
     }
 
-    private SingleUser.Use Enter()
+    private ConcurrentUseGuard.Use Enter()
     {
-        SingleUser.Use use = _user.Enter();
+        ConcurrentUseGuard.Use use = _user.Enter();
         _reader.Settle();
         return use;
     }
@@ -308,7 +308,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     /// <param name="cancellation">Cancels the wait.</param>
     private async Task CommitOrAllAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>? offsets, CancellationToken cancellation)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> all = offsets ?? _assignment.Positions();
         _autoCommit.OnCommit(all.Keys);
         await _wakeups.RunAsync(
@@ -325,13 +325,13 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     private void Change(IReadOnlyCollection<TopicPartition> partitions, Action<PartitionState> change)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         _control.Change(partitions, change);
     }
 
     private void ResetTo(AutoOffsetReset place, IReadOnlyCollection<TopicPartition> partitions)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         _control.Reset(partitions.Count == 0 ? [.. Assignment] : partitions, place);
     }
 
@@ -352,7 +352,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     private async Task<IReadOnlyDictionary<TopicPartition, long>> FindAsync(AutoOffsetReset place, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         return await _offsets.OfAsync(place, partitions, cancellation).ConfigureAwait(false);
     }
 }

@@ -7,7 +7,7 @@ namespace Barnabas.Client.Consuming;
 /// Hands partitions over in the order that keeps two members from reading the same record: commit the offsets of the revoked partitions, call the listener,
 /// stop reading them, and only then let the group assign them to another member. For the application's thread.
 /// </summary>
-internal sealed class PartitionHandover(ConsumerOptions options, AssignmentControl assignment, AutoCommit autoCommit, BackgroundCommits commits, GroupParticipation group, SingleUser user)
+internal sealed class PartitionHandover(ConsumerOptions options, AssignmentControl assignment, AutoCommit autoCommit, BackgroundCommits commits, GroupParticipation group, ConcurrentUseGuard user)
 {
     /// <summary>Applies a rebalance. Commits the offsets of revoked partitions first.</summary>
     public async Task TakeOverAsync(Rebalance rebalance, CancellationToken cancellation)
@@ -20,7 +20,7 @@ internal sealed class PartitionHandover(ConsumerOptions options, AssignmentContr
             await commits.EndAsync(bound.Token).WaitAsync(cancellation).ConfigureAwait(false);
         }
 
-        using SingleUser.Pause callbacks = user.LetIn();
+        using ConcurrentUseGuard.Pause callbacks = user.LetIn();
         await group.TakeOverAsync(
             rebalance,
             change => assignment.Replace([.. assignment.Partitions.Except(change.Revoked).Except(change.Lost).Union(change.Assigned ?? [])])).ConfigureAwait(false);
@@ -33,8 +33,8 @@ internal sealed class PartitionHandover(ConsumerOptions options, AssignmentContr
         {
             if (group.IsActive)
             {
-                using SingleUser.Pause callbacks = user.LetIn();
-                await group.TellLeavingAsync(assignment.Partitions).ConfigureAwait(false);
+                using ConcurrentUseGuard.Pause callbacks = user.LetIn();
+                await group.NotifyLeavingAsync(assignment.Partitions).ConfigureAwait(false);
             }
         }
         finally

@@ -10,7 +10,7 @@ namespace Barnabas.Client.Consuming;
 /// </summary>
 internal sealed class PollCycle(
     ConsumerOptions options,
-    SingleUser user,
+    ConcurrentUseGuard user,
     Wakeups wakeups,
     Wakeup poll,
     GroupParticipation group,

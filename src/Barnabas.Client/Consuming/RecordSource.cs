@@ -6,7 +6,7 @@ namespace Barnabas.Client.Consuming;
 /// <summary>Returns records to the application: in batches by polls, or one by one in a loop. For the application's thread.</summary>
 internal sealed class RecordSource<TKey, TValue>(
     ConsumerOptions options,
-    SingleUser user,
+    ConcurrentUseGuard user,
     Wakeup poll,
     PollCycle cycle,
     RecordReader<TKey, TValue> reader,
@@ -22,12 +22,12 @@ internal sealed class RecordSource<TKey, TValue>(
     private readonly Func<ConsumerRecord<TKey, TValue>?> _next = reader.Next;
 
     /// <summary>Belongs to the latest <c>ReadAllAsync</c> loop that has not ended.</summary>
-    private GivenRecords<TKey, TValue>? _loop;
+    private YieldedRecords<TKey, TValue>? _loop;
 
     /// <inheritdoc cref="IKafkaConsumer{TKey, TValue}.PollAsync"/>
     public async ValueTask<ConsumerRecords<TKey, TValue>> PollAsync(TimeSpan timeout, CancellationToken cancellation)
     {
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         using CancellationTokenRegistration registration = WakeOn(cancellation);
         long start = options.Time.GetTimestamp();
         if (await cycle.RunAsync(_read, timeout, cancellation).ConfigureAwait(false) is not { } read)
@@ -44,8 +44,8 @@ internal sealed class RecordSource<TKey, TValue>(
     public async IAsyncEnumerable<ConsumerRecord<TKey, TValue>> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
         using CancellationTokenRegistration registration = WakeOn(cancellation);
-        var given = new GivenRecords<TKey, TValue>(telemetry, metrics, options.Time);
-        GivenRecords<TKey, TValue>? outer = _loop;
+        var given = new YieldedRecords<TKey, TValue>(telemetry, metrics, options.Time);
+        YieldedRecords<TKey, TValue>? outer = _loop;
         _loop = given;
         try
         {
@@ -85,15 +85,15 @@ internal sealed class RecordSource<TKey, TValue>(
             return null;
         }
 
-        using SingleUser.Use use = user.Enter();
+        using ConcurrentUseGuard.Use use = user.Enter();
         autoCommit.OnAsked();
         return reader.Next();
     }
 
-    private async ValueTask<ConsumerRecord<TKey, TValue>> WaitForNextAsync(GivenRecords<TKey, TValue> given, CancellationToken cancellation)
+    private async ValueTask<ConsumerRecord<TKey, TValue>> WaitForNextAsync(YieldedRecords<TKey, TValue> given, CancellationToken cancellation)
     {
         given.Report();
-        using SingleUser.Use use = Enter();
+        using ConcurrentUseGuard.Use use = Enter();
         long start = options.Time.GetTimestamp();
         ConsumerRecord<TKey, TValue>? record = await cycle.RunAsync(_next, Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false);
         given.Begin(start);
@@ -102,9 +102,9 @@ internal sealed class RecordSource<TKey, TValue>(
     }
 
     /// <summary>The application asks for records, so it has finished with the previous ones.</summary>
-    private SingleUser.Use Enter()
+    private ConcurrentUseGuard.Use Enter()
     {
-        SingleUser.Use use = user.Enter();
+        ConcurrentUseGuard.Use use = user.Enter();
         reader.Settle(isDone: true);
         autoCommit.OnAsked();
         return use;

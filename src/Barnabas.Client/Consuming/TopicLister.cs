@@ -15,7 +15,7 @@ internal sealed class TopicLister(ClusterClient cluster, ConsumerOptions options
     private const short FirstWithoutCreation = 4;
 
     /// <summary>The number of responses after which a topic that brokers do not know counts as missing.</summary>
-    private const int MostUnknown = 3;
+    private const int MaxUnknownResponses = 3;
 
     /// <summary>All topics that this client is authorized to see, by name. Tries again while a topic has a retriable error.</summary>
     /// <exception cref="KafkaException">The cluster responded with an error.</exception>
@@ -34,7 +34,7 @@ internal sealed class TopicLister(ClusterClient cluster, ConsumerOptions options
                 {
                     { Error.IsRetriable: false } topic => topic,
                     // Not every broker knows a topic that was created a moment ago.
-                    { Error: ErrorCode.UnknownTopicOrPartition } topic when !options.AllowAutoCreateTopics && ++unknown == MostUnknown => topic,
+                    { Error: ErrorCode.UnknownTopicOrPartition } topic when !options.AllowAutoCreateTopics && ++unknown == MaxUnknownResponses => topic,
                     _ => null,
                 };
             },

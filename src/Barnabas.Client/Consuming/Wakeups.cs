@@ -65,7 +65,7 @@ internal sealed class Wakeups(ConsumerOptions options, Wakeup poll, ClusterClien
         {
             ThrowIfSet();
             string late = _end.IsCancellationRequested ? "when the time to close the consumer was" : $"after {options.DefaultApiTimeoutMs} ms";
-            throw new KafkaTimeoutException($"The call had not completed {late}{(cluster.Trouble is { } trouble ? $": {trouble}" : ".")}", e);
+            throw new KafkaTimeoutException($"The call had not completed {late}{(cluster.LastMetadataError is { } trouble ? $": {trouble}" : ".")}", e);
         }
         finally
         {

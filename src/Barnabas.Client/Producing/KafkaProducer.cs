@@ -36,7 +36,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
 
     /// <exception cref="ClientConfigurationException">An option has a value that is not accepted; the message names it.</exception>
     public KafkaProducer(ProducerOptions options)
-        : this(options, Chance.New())
+        : this(options, RandomFactory.New())
     {
     }
 
@@ -132,7 +132,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
 
     public async Task FlushAsync(CancellationToken cancellation = default)
     {
-        await _appender.WaitForLinesAsync(cancellation).ConfigureAwait(false);
+        await _appender.WaitForQueuedSendsAsync(cancellation).ConfigureAwait(false);
         if (!_loop.Ended.IsCompleted)
         {
             await Task.WhenAny(_loop.FlushAsync(), _loop.Ended).WaitAsync(cancellation).ConfigureAwait(false);
@@ -172,7 +172,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         try
         {
             await AbortOpenTransactionAsync(deadline.Token).ConfigureAwait(false);
-            await _appender.WaitForLinesAsync(deadline.Token).ConfigureAwait(false);
+            await _appender.WaitForQueuedSendsAsync(deadline.Token).ConfigureAwait(false);
             _loop.Close();
             await _loop.Ended.WaitAsync(deadline.Token).ConfigureAwait(false);
         }

@@ -52,7 +52,7 @@ internal sealed class ProducerMetrics : IDisposable
             }
         }
 
-        foreach (EndedBatch ended in actions.Ended)
+        foreach (CompletedBatch ended in actions.Ended)
         {
             (ended.Error is null ? _sent : _failed).Add(ended.Batch.Count);
             _telemetry.OnEnded(ended, _nowMs());

@@ -41,7 +41,7 @@ internal sealed class ProducerTelemetry : IDisposable
     public static void Fail<TKey, TValue>(ProducerRecord<TKey, TValue> record, object? receiver, Exception failure) =>
         (receiver as TracedSend)?.End(new(new(record.Topic, record.Partition ?? RecordMetadata.UnknownPartition), RecordMetadata.UnknownOffset, -1, -1, -1), failure);
 
-    public void OnEnded(in EndedBatch ended, long nowMs)
+    public void OnEnded(in CompletedBatch ended, long nowMs)
     {
         if (!_sent.Enabled && !_duration.Enabled)
         {

@@ -14,7 +14,7 @@ namespace Barnabas.Client.Producing;
 internal sealed class RecordAppender(ProducerOptions options, ClusterClient cluster, RecordAccumulator accumulator, IPartitioner partitioner, CancellationToken closing)
 {
     /// <summary>The approximate memory in bytes of a queued send besides its record: tasks, timers, its place in the queue.</summary>
-    private const int BytesBesides = 1024;
+    private const int OverheadBytes = 1024;
 
     private readonly BufferMemory _line = new(options.BufferMemory);
 
@@ -50,7 +50,7 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
         {
             if (isBounded)
             {
-                int bytes = (int)Math.Min(options.BufferMemory, (long)record.Capacity + BytesBesides);
+                int bytes = (int)Math.Min(options.BufferMemory, (long)record.Capacity + OverheadBytes);
                 if (!_line.TryReserve(bytes))
                 {
                     Blocking.Wait(() => _line.ReserveAsync(bytes, deadline.Token));
@@ -90,7 +90,7 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
         }
         catch (OperationCanceledException e)
         {
-            throw deadline.Explain(e, $"{topic.Name}: there was no metadata for the topic or no room in buffer.memory", cluster.Trouble);
+            throw deadline.Explain(e, $"{topic.Name}: there was no metadata for the topic or no room in buffer.memory", cluster.LastMetadataError);
         }
         finally
         {
@@ -112,7 +112,7 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
     }
 
     /// <summary>Completes when all sends that are queued now have left the queue.</summary>
-    public async Task WaitForLinesAsync(CancellationToken cancellation)
+    public async Task WaitForQueuedSendsAsync(CancellationToken cancellation)
     {
         foreach (TopicQueues topic in accumulator.Topics)
         {
@@ -202,7 +202,7 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
             }
             catch (OperationCanceledException e)
             {
-                throw deadline.Explain(e, partition < 0 ? $"{name} is not in the metadata" : $"Partition {partition} of {name} is not in the metadata", cluster.Trouble ?? WhyMissing(name));
+                throw deadline.Explain(e, partition < 0 ? $"{name} is not in the metadata" : $"Partition {partition} of {name} is not in the metadata", cluster.LastMetadataError ?? WhyMissing(name));
             }
         }
     }

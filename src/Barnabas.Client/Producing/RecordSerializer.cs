@@ -32,8 +32,8 @@ internal sealed class RecordSerializer<TKey, TValue> : IDisposable
         _values = _asyncValues is null ? BuiltInSerialization.Resolve<TValue>("value.serializer", options.ValueSerializer) : null;
         if (IsAsync)
         {
-            _asyncKeys ??= new AtOnce<TKey>(_keys!);
-            _asyncValues ??= new AtOnce<TValue>(_values!);
+            _asyncKeys ??= new SyncAdapter<TKey>(_keys!);
+            _asyncValues ??= new SyncAdapter<TValue>(_values!);
         }
     }
 
@@ -84,7 +84,7 @@ internal sealed class RecordSerializer<TKey, TValue> : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     /// <summary>Adapts a synchronous serializer if the one for the other part of the record is asynchronous.</summary>
-    private sealed class AtOnce<T>(ISerializer<T> inner) : IAsyncSerializer<T>
+    private sealed class SyncAdapter<T>(ISerializer<T> inner) : IAsyncSerializer<T>
     {
         public bool IsNull(T value) => inner.IsNull(value);
 

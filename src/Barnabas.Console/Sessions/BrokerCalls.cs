@@ -25,10 +25,10 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     /// <summary>How long a broker may take before its part counts as unknown.</summary>
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(8);
 
-    private readonly ClusterClient _cluster = new(options, Chance.New());
+    private readonly ClusterClient _cluster = new(options, RandomFactory.New());
 
     /// <summary>Its connections have threads of their own, so records are not received on the threads that serve this node's producers.</summary>
-    private readonly ClusterClient _fetching = new(options with { FetchesRecords = true }, Chance.New());
+    private readonly ClusterClient _fetching = new(options with { FetchesRecords = true }, RandomFactory.New());
 
     public Task ConnectAsync() => WithTimeoutAsync(cancellation => _cluster.RequireBrokersAsync(cancellation).AsTask());
 
@@ -162,7 +162,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         }
         catch (OperationCanceledException e)
         {
-            throw new KafkaTimeoutException($"The broker did not answer within {RequestTimeout.TotalSeconds} s. {_cluster.Trouble ?? _fetching.Trouble}".TrimEnd(), e);
+            throw new KafkaTimeoutException($"The broker did not answer within {RequestTimeout.TotalSeconds} s. {_cluster.LastMetadataError ?? _fetching.LastMetadataError}".TrimEnd(), e);
         }
     }
 }

@@ -11,7 +11,7 @@ namespace Barnabas.Storage.Compaction;
 /// that deadline as its delete horizon (KIP-534). For one run by one thread.
 /// </summary>
 internal sealed class BatchFilter(
-    KeyOffsets keys, long end, TransactionTracker transactions, IReadOnlyDictionary<long, LastOfProducer> producers, BatchOpener opener, long now, long deleteRetentionMs)
+    KeyOffsets keys, long end, TransactionTracker transactions, IReadOnlyDictionary<long, ProducerLastBatch> producers, BatchOpener opener, long now, long deleteRetentionMs)
     : IDisposable
 {
     private readonly RecordBatchBuilder _builder = new();
@@ -146,7 +146,7 @@ internal sealed class BatchFilter(
     private ReadOnlyMemory<byte> WithoutRecords(ReadOnlyMemory<byte> batch)
     {
         var header = new RecordBatchHeader(batch.Span);
-        bool isNeeded = header.HasProducerId && producers.TryGetValue(header.ProducerId, out LastOfProducer last)
+        bool isNeeded = header.HasProducerId && producers.TryGetValue(header.ProducerId, out ProducerLastBatch last)
             && (last.DataOffset >= 0 ? header.LastOffset == last.DataOffset : header.Attributes.IsControl && header.ProducerEpoch == last.Epoch);
         return isNeeded || _startsEpoch || header.NextOffset == end ? RecordBatchStamp.WithoutRecords(batch.Span) : default(ReadOnlyMemory<byte>);
     }

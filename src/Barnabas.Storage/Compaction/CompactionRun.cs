@@ -48,7 +48,7 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
     }
 
     /// <summary>Creates a filter for one pass over all segments, starting with the first.</summary>
-    public BatchFilter FilterBy(KeyOffsets keys, IReadOnlyDictionary<long, LastOfProducer> producers) => new(
+    public BatchFilter FilterBy(KeyOffsets keys, IReadOnlyDictionary<long, ProducerLastBatch> producers) => new(
         keys, dirty.End, new TransactionTracker(AbortedFrom(segments.First.BaseOffset)), producers, _context.Batches, _context.Now, state.Config.DeleteRetentionMs);
 
     /// <summary>Writes what the filter keeps of a group into one new segment, with file names that end in <c>.cleaned</c>, and flushes it.</summary>

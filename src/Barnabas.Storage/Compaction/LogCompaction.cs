@@ -131,7 +131,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
         var run = new CompactionRun(state, segments, dirty, options, stopped);
         using var keys = new KeyOffsets(options.KeyTableBytes, options.LoadFactor, dirty.End - dirty.Start, state.Context.Jitter(long.MaxValue)) { End = dirty.Start };
         run.ReadKeys(keys);
-        Dictionary<long, LastOfProducer> producers = LastOfProducers();
+        Dictionary<long, ProducerLastBatch> producers = LastOfProducers();
         if (flusher.FlushUpTo(state.LogEndOffset) != ErrorCode.None)
         {
             // Until the flush succeeds, a power loss can destroy the later records of a key and the last batch of a producer, so the earlier ones must stay.
@@ -210,12 +210,12 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
         throw new OperationCanceledException("There is no space for the new segment.");
     }
 
-    private Dictionary<long, LastOfProducer> LastOfProducers()
+    private Dictionary<long, ProducerLastBatch> LastOfProducers()
     {
         lock (state.AppendLock)
         {
             return state.Producers.Producers.ToDictionary(
-                static producer => producer.Key, static producer => new LastOfProducer(producer.Value.LastDataOffset, producer.Value.Epoch));
+                static producer => producer.Key, static producer => new ProducerLastBatch(producer.Value.LastDataOffset, producer.Value.Epoch));
         }
     }
 

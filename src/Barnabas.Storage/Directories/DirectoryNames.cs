@@ -18,7 +18,7 @@ internal static class DirectoryNames
 
     /// <summary>Returns the reason why a partition's log cannot be created in a log directory, or null if it can.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static string? Obstacle(IDisk disk, LogDirectory directory, TopicPartition partition, Guid topicId)
+    public static string? WhyUnusable(IDisk disk, LogDirectory directory, TopicPartition partition, Guid topicId)
     {
         const string Remedy = "Use another topic name, or move the replica to a broker with a case-sensitive file system, as on Linux.";
         if (directory.IgnoresCase && IsReserved(partition.Topic))

@@ -29,7 +29,7 @@ internal static class FreeSpace
             file.Fill(Math.Min(LargestProbe, margin / 2));
             return true;
         }
-        catch (IOException failure) when (failure.IsPassing())
+        catch (IOException failure) when (failure.IsTransient())
         {
             return false;
         }

@@ -12,7 +12,7 @@ public static partial class OpenFileLimit
     private const int ResourceOnMac = 8;
 
     /// <summary>Descriptors reserved for assemblies, event queues, listeners, the metadata log and checkpoints.</summary>
-    private const int OfTheProcessItself = 192;
+    private const int ReservedDescriptors = 192;
     private const int SmallestShare = 16;
 
     /// <summary>The limit of this process, or <see cref="int.MaxValue"/> if there is none.</summary>
@@ -22,7 +22,7 @@ public static partial class OpenFileLimit
     /// The maximum number of open partition files, and also of connections: each gets half of the descriptors that are not reserved, so that neither can take
     /// the last ones from the other.
     /// </summary>
-    public static int Share { get; } = Math.Max((OfProcess - OfTheProcessItself) / 2, SmallestShare);
+    public static int Share { get; } = Math.Max((OfProcess - ReservedDescriptors) / 2, SmallestShare);
 
     /// <summary>Returns the same failure with advice on what to do about it.</summary>
     internal static IOException Reached(IOException failure) => new(

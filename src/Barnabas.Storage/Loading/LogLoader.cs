@@ -67,7 +67,7 @@ internal sealed class LogLoader
         var segments = new SegmentSet([.. _segments]);
         if (EpochLoading.Settle(_epochs, _options, segments, start, end))
         {
-            WhereThereIsSpace(() => SaveEpochs(end));
+            UnlessDiskFull(() => SaveEpochs(end));
         }
 
         LoadProducers(segments, start, end);
@@ -197,20 +197,20 @@ internal sealed class LogLoader
         }
 
         // Replace any snapshot at the end of the log with the state that recovery has read from the records.
-        WhereThereIsSpace(() => _snapshots.Take(_producers));
+        UnlessDiskFull(() => _snapshots.Take(_producers));
     }
 
     /// <summary>
     /// Writes data that can wait, or that only speeds up the next startup. A full disk is logged and otherwise ignored, because it must not keep a broker from
     /// serving reads. Index entries stay in memory then and are written with the next flush.
     /// </summary>
-    private void WhereThereIsSpace(Action write)
+    private void UnlessDiskFull(Action write)
     {
         try
         {
             write();
         }
-        catch (IOException exception) when (exception.IsPassing())
+        catch (IOException exception) when (exception.IsTransient())
         {
             StorageLog.DiskFull(_context.Logger, _options.TopicPartition.ToString(), exception.Message);
         }
@@ -226,7 +226,7 @@ internal sealed class LogLoader
         segment.BeginRebuild();
         (int valid, long lastOffset, string? fault) = fileSize == 0 ? (0, segment.BaseOffset - 1, null) : Rebuild(segment, fileSize);
         segment.EndRebuild(valid);
-        WhereThereIsSpace(segment.WriteIndexes);
+        UnlessDiskFull(segment.WriteIndexes);
         _recovered++;
         _scanned += valid;
         if (fault is null && deleteLater && index + 1 < _segments.Count && _segments[index + 1].BaseOffset is var next && next > lastOffset + 1)
@@ -246,9 +246,9 @@ internal sealed class LogLoader
 
         if (index + 1 < _segments.Count)
         {
-            WhereThereIsSpace(segment.BecomeInactive);
+            UnlessDiskFull(segment.BecomeInactive);
             _producers.AdvanceMapEndOffset(_segments[index + 1].BaseOffset);
-            WhereThereIsSpace(() => _snapshots.Take(_producers));
+            UnlessDiskFull(() => _snapshots.Take(_producers));
         }
 
         return true;
@@ -402,7 +402,7 @@ internal sealed class LogLoader
         else
         {
             // A power loss destroyed the files of an empty log. That must not take the whole log directory offline, and they are created on first use anyway.
-            WhereThereIsSpace(Create);
+            UnlessDiskFull(Create);
         }
 
         _segments.Add(first);

@@ -13,7 +13,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// How long an append that must not wait for the disk waits for the append lock. Other appends hold the lock for less time, so a longer wait
     /// means that its owner is waiting for the disk.
     /// </summary>
-    private const int LockPatienceMs = 5;
+    private const int LockTimeoutMs = 5;
 
     private readonly FollowerWriter _follower = new(state, writer);
 
@@ -81,7 +81,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             batches = rebuilt;
         }
 
-        if (!state.AppendLock.TryEnter(mayWait ? Timeout.Infinite : LockPatienceMs))
+        if (!state.AppendLock.TryEnter(mayWait ? Timeout.Infinite : LockTimeoutMs))
         {
             return false;
         }

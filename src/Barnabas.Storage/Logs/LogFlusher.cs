@@ -100,7 +100,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     }
 
     /// <summary>Waits for the current flush, and runs an action before any other begins. Must not be called under the append lock.</summary>
-    public T WhileStill<T>(Func<T> action)
+    public T WhileQuiesced<T>(Func<T> action)
     {
         lock (_flushLock)
         {

@@ -215,7 +215,7 @@ internal sealed class LogState
     /// </summary>
     public ErrorCode Fail(IOException exception)
     {
-        if (exception.IsPassing())
+        if (exception.IsTransient())
         {
             // Logged once until the next successful append, so that a retrying producer does not fill the last bytes of the disk with this message.
             if (Interlocked.Exchange(ref _toldFullAt, LogEndOffset) == LogEndOffset)

@@ -234,7 +234,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         {
             state.Context.Disk.SyncDirectory(state.Directory);
         }
-        catch (IOException exception) when (exception.IsPassing())
+        catch (IOException exception) when (exception.IsTransient())
         {
             // Wrap the failure, so that the log goes offline instead of offering segments that are gone.
             throw new IOException($"{state.TopicPartition} could not start over: {exception.Message}", exception);
@@ -261,7 +261,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         {
             ProducerRestoration.Restore(state.Producers, state.Snapshots, state.Segments.All, state.LogStartOffset, end, state.Context);
         }
-        catch (IOException exception) when (exception.IsPassing())
+        catch (IOException exception) when (exception.IsTransient())
         {
             // Wrap the failure, so that the log goes offline instead of serving with half of its producers.
             throw new IOException($"The producers of {state.TopicPartition} could not be restored after a truncation: {exception.Message}", exception);

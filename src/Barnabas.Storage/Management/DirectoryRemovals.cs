@@ -104,7 +104,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
             action();
             return true;
         }
-        catch (IOException failure) when (failure.IsPassing())
+        catch (IOException failure) when (failure.IsTransient())
         {
             return false;
         }

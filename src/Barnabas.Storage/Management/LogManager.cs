@@ -25,7 +25,7 @@ public sealed class LogManager : IDisposable
     private readonly ConcurrentQueue<Action> _releases = new();
     private readonly Lock _creation = new();
     private readonly LogCheckpoints _checkpoints;
-    private readonly LogUpkeep _upkeep;
+    private readonly LogMaintenance _upkeep;
     private bool _stopped;
 
     private LogManager(LogManagerOptions options)
@@ -36,7 +36,7 @@ public sealed class LogManager : IDisposable
         Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
         _checkpoints = new LogCheckpoints(_directories, () => AllLogs, Guarded);
-        _upkeep = new LogUpkeep(this, _deleted, options, _context);
+        _upkeep = new LogMaintenance(this, _deleted, options, _context);
     }
 
     public IReadOnlyList<LogDirectory> Directories => _directories;
@@ -316,7 +316,7 @@ public sealed class LogManager : IDisposable
         {
             log.AssignTopicId(topicId);
         }
-        catch (IOException exception) when (exception.IsPassing())
+        catch (IOException exception) when (exception.IsTransient())
         {
             StorageLog.NoTopicId(_context.Logger, log.TopicPartition.ToString(), exception.Message);
         }
@@ -353,7 +353,7 @@ public sealed class LogManager : IDisposable
     internal void ClaimName(TopicPartition partition, Guid topicId, LogDirectory directory)
     {
         Removals.Vacate(directory, partition);
-        if (DirectoryNames.Obstacle(_context.Disk, directory, partition, topicId) is { } obstacle)
+        if (DirectoryNames.WhyUnusable(_context.Disk, directory, partition, topicId) is { } obstacle)
         {
             throw new IOException($"{partition} cannot be stored in {directory.DirectoryPath}: {obstacle}");
         }

@@ -8,7 +8,7 @@ namespace Barnabas.Storage.Producers;
 /// </summary>
 internal sealed class TransactionAdmissions
 {
-    private readonly Dictionary<long, Applicant> _applicants = [];
+    private readonly Dictionary<long, Verification> _applicants = [];
     private long _lastTicket;
 
     /// <summary>From now on the producer can open a transaction only after verification.</summary>
@@ -74,7 +74,7 @@ internal sealed class TransactionAdmissions
         }
     }
 
-    private Applicant Touch(long producerId, long now)
+    private Verification Touch(long producerId, long now)
     {
         if (!_applicants.TryGetValue(producerId, out var applicant))
         {
@@ -85,7 +85,7 @@ internal sealed class TransactionAdmissions
         return applicant;
     }
 
-    private sealed class Applicant
+    private sealed class Verification
     {
         /// <summary>By epoch, so that a late request of a fenced producer cannot displace that of its successor.</summary>
         public Dictionary<short, Admission> Epochs { get; } = [];

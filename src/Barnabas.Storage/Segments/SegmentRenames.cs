@@ -47,7 +47,7 @@ internal sealed class SegmentRenames
             {
                 rename.File.MoveTo(rename.Path);
             }
-            catch (IOException failure) when (failure.IsPassing())
+            catch (IOException failure) when (failure.IsTransient())
             {
                 // Wrap the failure, so that the log goes offline: only the next start can sort the files out.
                 throw new IOException($"{rename.File.Path} could not be renamed back: {failure.Message}", failure);

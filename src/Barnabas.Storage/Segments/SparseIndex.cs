@@ -169,7 +169,7 @@ internal abstract class SparseIndex
             {
                 WriteOut();
             }
-            catch (IOException exception) when (exception.IsPassing())
+            catch (IOException exception) when (exception.IsTransient())
             {
                 // The entries stay in memory, and the next block or the next flush tries again.
             }

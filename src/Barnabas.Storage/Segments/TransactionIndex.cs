@@ -50,7 +50,7 @@ internal sealed class TransactionIndex(SegmentFile file)
         {
             WriteOut();
         }
-        catch (IOException exception) when (exception.IsPassing())
+        catch (IOException exception) when (exception.IsTransient())
         {
             // The entry stays in memory, and the next one or the next flush tries again.
         }

@@ -11,7 +11,7 @@ public sealed class SilentLeadersTests
     [InlineData(ErrorCode.None, false)]
     public void Others_are_asked_about_a_doubted_leader_while_it_is_dialled_again_unless_it_has_answered(ErrorCode? answer, bool areAsked)
     {
-        BrokerSender broker = new(2) { DoubtedAtMs = 5_000, IsConnecting = true };
+        BrokerSender broker = new(2) { SuspectedAtMs = 5_000, IsConnecting = true };
         SenderActions actions = new();
 
         SilentLeaders.OnOutcome(broker, answer is { } error
@@ -19,6 +19,6 @@ public sealed class SilentLeadersTests
             : new(null, new(ErrorCode.NetworkException)));
         new SilentLeaders().Check(5_500, [broker], actions);
 
-        Assert.Equal((areAsked, areAsked), (actions.RefreshMetadata, actions.Doubted.Contains(2)));
+        Assert.Equal((areAsked, areAsked), (actions.RefreshMetadata, actions.Suspected.Contains(2)));
     }
 }

@@ -60,7 +60,7 @@ internal sealed class CallRunner(ClusterClient cluster, AdminOptions options, Ra
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested && over.IsCancellationRequested)
         {
-            state.TimeOut(call.Name, timeout, cluster.Trouble);
+            state.TimeOut(call.Name, timeout, cluster.LastMetadataError);
         }
 
         return state;

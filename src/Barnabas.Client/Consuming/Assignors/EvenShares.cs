@@ -39,7 +39,7 @@ internal sealed class EvenShares
         Dictionary<StickyMember, List<TopicPartition>> had = [];
         foreach (TopicPartition partition in _group.Partitions)
         {
-            if (_group.HomeOf(partition) is { } home && _group.IsNearby(home, partition))
+            if (_group.PreviousOwnerOf(partition) is { } home && _group.IsNearby(home, partition))
             {
                 (had.TryGetValue(home, out var list) ? list : had[home] = []).Add(partition);
             }
@@ -71,7 +71,7 @@ internal sealed class EvenShares
     {
         foreach (TopicPartition partition in Left.ToArray())
         {
-            if (_group.HomeOf(partition) is { } home && HasRoom(home))
+            if (_group.PreviousOwnerOf(partition) is { } home && HasRoom(home))
             {
                 Give(partition, home);
             }

@@ -43,7 +43,7 @@ internal sealed class StickyGroup
         }
         else
         {
-            Rerouting.Assign(this);
+            GeneralStickyAssignment.Assign(this);
         }
 
         return Members.ToDictionary(
@@ -53,7 +53,7 @@ internal sealed class StickyGroup
     }
 
     /// <summary>The previous owner, if it still subscribes to the topic; null if there is none.</summary>
-    public StickyMember? HomeOf(TopicPartition partition) => _homes.GetValueOrDefault(partition);
+    public StickyMember? PreviousOwnerOf(TopicPartition partition) => _homes.GetValueOrDefault(partition);
 
     /// <summary>The member that has the partition in this assignment so far; null if none does yet.</summary>
     public StickyMember? HolderOf(TopicPartition partition) => _holders.GetValueOrDefault(partition);

@@ -16,7 +16,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// <summary>
     /// Fetch responses buffered per partition: one that the application is reading and one that is ready, so that it does not wait for the network in between.
     /// </summary>
-    private const int MostBuffered = 2;
+    private const int MaxBufferedFetches = 2;
 
     private readonly Dictionary<int, FetchSession> _sessions = [];
     private readonly HashSet<int> _busy = [];
@@ -33,7 +33,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// <summary>The requests to send now. Each must be reported back by <see cref="OnResponse"/> or <see cref="OnFailure"/>.</summary>
     public List<PlannedFetch> Plan(ClusterView view, long nowMs)
     {
-        Dictionary<int, List<AskedPartition>> byNode = [];
+        Dictionary<int, List<RequestedPartition>> byNode = [];
         _withNews.Clear();
         _withFullBuffers.Clear();
         foreach (PartitionState state in assignment.All)
@@ -68,7 +68,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
             }
 
             _busy.Add(node);
-            foreach (AskedPartition partition in asked)
+            foreach (RequestedPartition partition in asked)
             {
                 assignment.Get(partition.Partition).IsInFlight = true;
             }
@@ -87,7 +87,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// <summary>Handles a fetch response, and takes ownership of it.</summary>
     public FetchOutcome OnResponse(PlannedFetch planned, BrokerAnswer<FetchResponse> response, ClusterView view, long nowMs)
     {
-        var answer = new SharedAnswer(response);
+        var answer = new SharedFetchResponse(response);
         try
         {
             Return(planned);
@@ -103,7 +103,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
                 string? name = topic.Topic.Length > 0 ? topic.Topic : view.NameOf(topic.TopicId);
                 foreach (var data in topic.Partitions)
                 {
-                    if (name is not null && asked.TryGetValue(new(name, data.PartitionIndex), out AskedPartition question))
+                    if (name is not null && asked.TryGetValue(new(name, data.PartitionIndex), out RequestedPartition question))
                     {
                         outcome |= Take(answer, question, data, view, nowMs);
                     }
@@ -124,7 +124,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         Return(planned);
         _sessions[planned.Node].OnFailure();
         bool passes = reason?.IsRetriable != false;
-        foreach (AskedPartition asked in planned.Asked)
+        foreach (RequestedPartition asked in planned.Asked)
         {
             if (Current(asked) is { } state)
             {
@@ -200,13 +200,13 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         .Where(state => Wants(state) && state.NotBeforeMs > nowMs)
         .Select(static state => state.NotBeforeMs).DefaultIfEmpty(long.MaxValue).Min();
 
-    private static int MostFor(PartitionState state) => state.EndsWithBuffer ? 1 : MostBuffered;
+    private static int MostFor(PartitionState state) => state.EndsWithBuffer ? 1 : MaxBufferedFetches;
 
     private static bool Wants(PartitionState state) => state is { Phase: PositionPhase.Fetching, IsPaused: false, IsInFlight: false } && state.BufferedFetches < MostFor(state);
 
     private static bool IsFetchable(PartitionState state, long nowMs) => Wants(state) && state.NotBeforeMs <= nowMs;
 
-    private AskedPartition Ask(PartitionState state, ClusterView view, PartitionView partition) => new(
+    private RequestedPartition Ask(PartitionState state, ClusterView view, PartitionView partition) => new(
         state.Partition,
         view.FindTopic(state.Partition.Topic)!.Id,
         state.FetchPosition.Offset,
@@ -218,7 +218,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     private void Return(PlannedFetch planned)
     {
         _busy.Remove(planned.Node);
-        foreach (AskedPartition asked in planned.Asked)
+        foreach (RequestedPartition asked in planned.Asked)
         {
             if (Current(asked) is { } state)
             {
@@ -228,10 +228,10 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     }
 
     /// <summary>The state of a requested partition; null if it has moved on since the request.</summary>
-    private PartitionState? Current(AskedPartition asked) =>
+    private PartitionState? Current(RequestedPartition asked) =>
         assignment.Find(asked.Partition) is { } state && state.Version == asked.Version && state.FetchPosition.Offset == asked.Offset ? state : null;
 
-    private FetchOutcome Take(SharedAnswer answer, AskedPartition asked, FetchResponse.PartitionData data, ClusterView view, long nowMs)
+    private FetchOutcome Take(SharedFetchResponse answer, RequestedPartition asked, FetchResponse.PartitionData data, ClusterView view, long nowMs)
     {
         if (Current(asked) is not { } state)
         {
@@ -280,7 +280,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         }
     }
 
-    private FetchOutcome Refused(PartitionState state, AskedPartition asked, ErrorCode error, ClusterView view, long nowMs)
+    private FetchOutcome Refused(PartitionState state, RequestedPartition asked, ErrorCode error, ClusterView view, long nowMs)
     {
         state.NotBeforeMs = nowMs + options.RetryBackoffMs;
         switch (error)
@@ -325,7 +325,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// The log was truncated below the position (KIP-320). Fetching resumes from the last offset that both sides agree on; if <c>auto.offset.reset</c> is none,
     /// the application decides.
     /// </summary>
-    private FetchOutcome Diverged(PartitionState state, AskedPartition asked, FetchResponse.EpochEndOffset diverging, long nowMs)
+    private FetchOutcome Diverged(PartitionState state, RequestedPartition asked, FetchResponse.EpochEndOffset diverging, long nowMs)
     {
         if (options.AutoOffsetReset.IsNone)
         {

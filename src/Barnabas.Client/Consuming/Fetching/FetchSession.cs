@@ -12,20 +12,20 @@ internal sealed class FetchSession
     private const int NoSession = 0;
     private const int InitialEpoch = 0;
 
-    private Dictionary<TopicPartition, AskedPartition> _known = [];
+    private Dictionary<TopicPartition, RequestedPartition> _known = [];
     private int _id = NoSession;
     private int _epoch = InitialEpoch;
 
     /// <summary>The next request, for exactly these partitions.</summary>
-    public PlannedFetch Next(int node, IReadOnlyList<AskedPartition> asked)
+    public PlannedFetch Next(int node, IReadOnlyList<RequestedPartition> asked)
     {
         bool isFull = _epoch == InitialEpoch;
         var next = asked.ToDictionary(static partition => partition.Partition);
-        List<AskedPartition> named = [];
-        List<AskedPartition> forgotten = [];
-        foreach (AskedPartition partition in asked)
+        List<RequestedPartition> named = [];
+        List<RequestedPartition> forgotten = [];
+        foreach (RequestedPartition partition in asked)
         {
-            if (isFull || !_known.TryGetValue(partition.Partition, out AskedPartition before) || !partition.IsSameQuestion(before))
+            if (isFull || !_known.TryGetValue(partition.Partition, out RequestedPartition before) || !partition.IsSameRequest(before))
             {
                 named.Add(partition);
             }
@@ -34,7 +34,7 @@ internal sealed class FetchSession
         if (!isFull)
         {
             // A topic with the same name but another id is a different topic, so the broker has to forget the old one.
-            forgotten.AddRange(_known.Values.Where(before => !next.TryGetValue(before.Partition, out AskedPartition now) || now.TopicId != before.TopicId));
+            forgotten.AddRange(_known.Values.Where(before => !next.TryGetValue(before.Partition, out RequestedPartition now) || now.TopicId != before.TopicId));
         }
 
         _known = next;

@@ -15,7 +15,7 @@ internal sealed class FetchedRecords
     /// <summary>The maximum decompressed size of a batch: 16 times the largest batch that a broker accepts with Kafka's largest sensible settings.</summary>
     private const int MaxBatchBytes = 1 << 30;
 
-    private readonly SharedAnswer _answer;
+    private readonly SharedFetchResponse _answer;
     private readonly AbortedTransactions? _aborted;
     private readonly bool _checkCrcs;
     private readonly BatchOpener _open;
@@ -26,7 +26,7 @@ internal sealed class FetchedRecords
     private bool _released;
 
     private FetchedRecords(
-        SharedAnswer answer, AskedPartition asked, ReadOnlyMemory<byte> records, AbortedTransactions? aborted, bool checkCrcs, BatchOpener open)
+        SharedFetchResponse answer, RequestedPartition asked, ReadOnlyMemory<byte> records, AbortedTransactions? aborted, bool checkCrcs, BatchOpener open)
     {
         _answer = answer;
         Asked = asked;
@@ -41,7 +41,7 @@ internal sealed class FetchedRecords
     /// <inheritdoc cref="BatchRecords.Open"/>
     public delegate BatchRecords BatchOpener(ReadOnlyMemory<byte> bytes, int maxBytes);
 
-    public AskedPartition Asked { get; }
+    public RequestedPartition Asked { get; }
 
     /// <summary>After the last record taken or the last batch skipped.</summary>
     public Position Position { get; private set; }
@@ -53,7 +53,7 @@ internal sealed class FetchedRecords
     /// <summary>The partition's records and the position after the last of them; null if the response has no complete batch.</summary>
     /// <exception cref="InvalidRecordsException">The data does not begin with a batch or a readable message.</exception>
     public static (FetchedRecords Records, Position End)? Of(
-        SharedAnswer answer, AskedPartition asked, FetchResponse.PartitionData data, ConsumerOptions options, BatchOpener open)
+        SharedFetchResponse answer, RequestedPartition asked, FetchResponse.PartitionData data, ConsumerOptions options, BatchOpener open)
     {
         ReadOnlyMemory<byte> bytes = data.Records.IsNull ? default : data.Records.Memory;
         if (LegacyConverter.IsLegacy(bytes.Span))

@@ -11,9 +11,9 @@ namespace Barnabas.Client.Consuming.Fetching;
 /// <param name="SessionEpoch">0 for the first request.</param>
 internal sealed record PlannedFetch(
     int Node,
-    IReadOnlyList<AskedPartition> Asked,
-    IReadOnlyList<AskedPartition> Named,
-    IReadOnlyList<AskedPartition> Forgotten,
+    IReadOnlyList<RequestedPartition> Asked,
+    IReadOnlyList<RequestedPartition> Named,
+    IReadOnlyList<RequestedPartition> Forgotten,
     int SessionId,
     int SessionEpoch)
 {
@@ -38,7 +38,7 @@ internal sealed record PlannedFetch(
         })],
     };
 
-    private static FetchRequest.FetchTopic Topic(IGrouping<(string Topic, Guid TopicId), AskedPartition> topic, short version) => new()
+    private static FetchRequest.FetchTopic Topic(IGrouping<(string Topic, Guid TopicId), RequestedPartition> topic, short version) => new()
     {
         Topic = topic.Key.Topic,
         TopicId = topic.Key.TopicId,

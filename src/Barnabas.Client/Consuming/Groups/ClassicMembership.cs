@@ -19,7 +19,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
 
     private readonly ClassicRequests _requests = new(options, assignors);
     private readonly ClassicLeader _leader = new(options, assignors);
-    private readonly ClassicPlace _place = new(options, backoff);
+    private readonly ClassicSession _session = new(options, backoff);
     private readonly HeldPartitions _partitions = new();
     private readonly bool _isCooperative = assignors.All(static assignor => assignor.IsCooperative);
     private ClusterView _view = ClusterView.Empty;
@@ -27,18 +27,18 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
     private ClassicState _state = ClassicState.Idle;
     private MembershipStep.Ask? _asked;
     private KafkaException? _failure;
-    private (IReadOnlyCollection<TopicPartition> Partitions, int Generation) _last = ([], ClassicPlace.NoGeneration);
+    private (IReadOnlyCollection<TopicPartition> Partitions, int Generation) _last = ([], ClassicSession.NoGeneration);
     private string? _rejoinReason;
     private string _joinReason = FirstReason;
     private long _lastPollMs;
 
-    public MemberIdentity Identity => _state == ClassicState.Joining && _place.IsTaken ? _place.Identity with { IsRejoining = true } : _place.Identity;
+    public MemberIdentity Identity => _state == ClassicState.Joining && _session.IsTaken ? _session.Identity with { IsRejoining = true } : _session.Identity;
 
-    public MemberIdentity Latest => _place.Latest;
+    public MemberIdentity Latest => _session.Latest;
 
     public Rebalance? Pending => _partitions.Pending;
 
-    public bool IsBeingNamed => _asked?.Key == ApiKey.JoinGroup && _place.MemberId.Length == 0 && options.GroupInstanceId is null;
+    public bool AwaitsMemberId => _asked?.Key == ApiKey.JoinGroup && _session.MemberId.Length == 0 && options.GroupInstanceId is null;
 
     /// <summary>Always false: in this protocol, a restarted static member replaces its previous incarnation immediately.</summary>
     public bool AwaitsInstance => false;
@@ -71,7 +71,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
             return GoStale();
         }
 
-        if (_place.IsExpired(nowMs))
+        if (_session.IsExpired(nowMs))
         {
             // The coordinator may have removed this member by now. If not, it still knows the member by its id.
             Lose("its session timed out", keepsId: true);
@@ -84,10 +84,10 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
 
         return _state switch
         {
-            ClassicState.Joining when nowMs >= _place.NotBeforeMs => Join(),
-            ClassicState.Syncing when nowMs >= _place.NotBeforeMs && !NeedsMetadata => Sync(nowMs),
-            ClassicState.Joining or ClassicState.Syncing => new MembershipStep.WaitUntil(Math.Min(NeedsMetadata ? pollBy : _place.NotBeforeMs, pollBy)),
-            ClassicState.Preparing when !_place.IsTaken => new MembershipStep.WaitUntil(pollBy),
+            ClassicState.Joining when nowMs >= _session.NotBeforeMs => Join(),
+            ClassicState.Syncing when nowMs >= _session.NotBeforeMs && !NeedsMetadata => Sync(nowMs),
+            ClassicState.Joining or ClassicState.Syncing => new MembershipStep.WaitUntil(Math.Min(NeedsMetadata ? pollBy : _session.NotBeforeMs, pollBy)),
+            ClassicState.Preparing when !_session.IsTaken => new MembershipStep.WaitUntil(pollBy),
             _ => Heartbeat(nowMs, pollBy),
         };
     }
@@ -129,7 +129,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
             _state = ClassicState.Joining;
         }
 
-        _place.Pause(nowMs);
+        _session.Pause(nowMs);
         if (!failure.IsRetriable)
         {
             _failure = failure;
@@ -193,7 +193,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
                 break;
             case ClassicState.Assigned:
                 _state = ClassicState.Stable;
-                _last = ([.. _partitions.All], _place.Generation);
+                _last = ([.. _partitions.All], _session.Generation);
                 if (_isCooperative && rebalance.Revoked.Count > 0)
                 {
                     _rejoinReason ??= "partitions were given up, which others wait for";
@@ -208,13 +208,13 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
 
     public MembershipStep.Ask? Leave(GroupMembershipOperation operation, string reason)
     {
-        MembershipStep.Ask? leave = _requests.Leave(_place.MemberId, operation, reason);
+        MembershipStep.Ask? leave = _requests.Leave(_session.MemberId, operation, reason);
         Forget();
-        _place.Forget();
+        _session.Forget();
         _state = ClassicState.Idle;
         _subscription = GroupSubscription.None;
         _failure = null;
-        _last = ([], ClassicPlace.NoGeneration);
+        _last = ([], ClassicSession.NoGeneration);
         _partitions.Clear();
         return leave;
     }
@@ -222,14 +222,14 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
     private MembershipStep.Ask Join()
     {
         _rejoinReason = null;
-        return _asked = _requests.Join(_place.MemberId, _subscription, [.. _partitions.All], _last, _joinReason);
+        return _asked = _requests.Join(_session.MemberId, _subscription, [.. _partitions.All], _last, _joinReason);
     }
 
     private MembershipStep Sync(long nowMs)
     {
         try
         {
-            return _asked = _requests.Sync(_place.MemberId, _place.Generation, _place.Protocol, _leader.Assign(_place.Protocol, _view));
+            return _asked = _requests.Sync(_session.MemberId, _session.Generation, _session.Protocol, _leader.Assign(_session.Protocol, _view));
         }
         catch (KafkaException e)
         {
@@ -240,13 +240,13 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
 
     private MembershipStep Heartbeat(long nowMs, long pollBy)
     {
-        long due = _place.HeartbeatDueMs;
-        return nowMs < due ? new MembershipStep.WaitUntil(Math.Min(due, pollBy)) : _asked = _requests.Heartbeat(_place.MemberId, _place.Generation);
+        long due = _session.HeartbeatDueMs;
+        return nowMs < due ? new MembershipStep.WaitUntil(Math.Min(due, pollBy)) : _asked = _requests.Heartbeat(_session.MemberId, _session.Generation);
     }
 
     private MembershipStep GoStale()
     {
-        MembershipStep.Ask? leave = _requests.Leave(_place.MemberId, GroupMembershipOperation.Default, "no poll within max.poll.interval.ms");
+        MembershipStep.Ask? leave = _requests.Leave(_session.MemberId, GroupMembershipOperation.Default, "no poll within max.poll.interval.ms");
         Forget();
         _state = ClassicState.Stale;
         _partitions.Lose();
@@ -289,7 +289,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
     private void Forget(bool keepsId = false)
     {
         _asked = null;
-        _place.Leave(keepsId);
+        _session.Leave(keepsId);
         _leader.Follow();
         _rejoinReason = null;
     }
@@ -302,7 +302,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
                 TakePlace(join, nowMs);
                 break;
             case ErrorCode.MemberIdRequired:
-                _place.MemberId = join.MemberId;
+                _session.MemberId = join.MemberId;
                 break;
             default:
                 OnRefused(join.ErrorCode, nowMs);
@@ -312,7 +312,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
 
     private void TakePlace(JoinGroupResponse join, long nowMs)
     {
-        _place.Take(join.MemberId, join.GenerationId, join.ProtocolName, nowMs);
+        _session.Take(join.MemberId, join.GenerationId, join.ProtocolName, nowMs);
         _state = ClassicState.Syncing;
         if (join.Leader != join.MemberId)
         {
@@ -341,9 +341,9 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
 
         try
         {
-            List<TopicPartition> assigned = _place.Read(sync);
-            _place.Hear(nowMs);
-            _place.ScheduleHeartbeat(nowMs);
+            List<TopicPartition> assigned = _session.Read(sync);
+            _session.OnConfirmed(nowMs);
+            _session.ScheduleHeartbeat(nowMs);
             Accept(assigned);
         }
         catch (KafkaException e)
@@ -368,14 +368,14 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
 
     private void OnHeartbeat(HeartbeatResponse heartbeat, long nowMs)
     {
-        _place.ScheduleHeartbeat(nowMs);
+        _session.ScheduleHeartbeat(nowMs);
         switch (heartbeat.ErrorCode)
         {
             case ErrorCode.None:
-                _place.Hear(nowMs);
+                _session.OnConfirmed(nowMs);
                 break;
             case ErrorCode.RebalanceInProgress:
-                _place.Hear(nowMs);
+                _session.OnConfirmed(nowMs);
                 if (_state != ClassicState.Preparing)
                 {
                     _rejoinReason ??= "the group rebalances";
@@ -400,7 +400,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
                 Lose("its generation was over", keepsId: true);
                 break;
             case var other when other.IsRetriable || other == ErrorCode.RebalanceInProgress:
-                _place.Pause(nowMs);
+                _session.Pause(nowMs);
                 break;
             default:
                 Fail(new(error, $"Group {options.GroupId}: {error.Facts.Message}"), nowMs);
@@ -417,7 +417,7 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
 
     private void Fail(KafkaException failure, long nowMs)
     {
-        _place.Pause(nowMs);
+        _session.Pause(nowMs);
         _failure = failure;
     }
 }

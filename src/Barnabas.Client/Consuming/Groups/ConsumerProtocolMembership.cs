@@ -69,7 +69,7 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
     public Rebalance? Pending => _partitions.Pending;
 
     /// <summary>Always false: in this protocol, a member chooses its own id.</summary>
-    public bool IsBeingNamed => false;
+    public bool AwaitsMemberId => false;
 
     public bool NeedsMetadata => _hasTarget && _target.Keys.Any(id => _view.NameOf(id) is null);
 

@@ -69,7 +69,7 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
     {
         using var bound = new CancellationTokenSource(TimeSpan.FromMilliseconds(LongestLeaveMs), options.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, cancellation);
-        await BeNamedAsync(either.Token).ConfigureAwait(false);
+        await WaitForMemberIdAsync(either.Token).ConfigureAwait(false);
         MembershipStep.Ask? leave;
         lock (Gate)
         {
@@ -198,12 +198,12 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
     /// Waits for a pending request for a member id. The coordinator registers the new id as a pending member, and the whole group waits for it to join
     /// (KIP-394), so a consumer that leaves at this moment needs the id to leave with. The response comes immediately.
     /// </summary>
-    private async Task BeNamedAsync(CancellationToken cancellation)
+    private async Task WaitForMemberIdAsync(CancellationToken cancellation)
     {
         Task answered;
         lock (Gate)
         {
-            answered = membership.IsBeingNamed ? _answered.Task : Task.CompletedTask;
+            answered = membership.AwaitsMemberId ? _answered.Task : Task.CompletedTask;
         }
 
         await answered.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

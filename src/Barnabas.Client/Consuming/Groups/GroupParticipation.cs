@@ -230,7 +230,7 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
     }
 
     /// <summary>Reports the partitions that the consumer gives up on leaving, as lost if it was already out of the group.</summary>
-    public Task TellLeavingAsync(IReadOnlyCollection<TopicPartition> partitions) => _listener is null || partitions.Count == 0
+    public Task NotifyLeavingAsync(IReadOnlyCollection<TopicPartition> partitions) => _listener is null || partitions.Count == 0
         ? Task.CompletedTask
         : Identity.IsOutside ? _listener.OnPartitionsLostAsync(partitions) : _listener.OnPartitionsRevokedAsync(partitions);
 

@@ -22,7 +22,7 @@ internal interface IGroupMembership
     Rebalance? Pending { get; }
 
     /// <summary>A request for a member id is in flight.</summary>
-    bool IsBeingNamed { get; }
+    bool AwaitsMemberId { get; }
 
     /// <summary>Another member holds the <c>group.instance.id</c>; this one waits until that member's session times out.</summary>
     bool AwaitsInstance { get; }

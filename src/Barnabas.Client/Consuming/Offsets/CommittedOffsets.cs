@@ -69,7 +69,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
                     error = ErrorCode.RebalanceInProgress;
                 }
 
-                return (Judged(error, new(refused.Name, refused.partition.PartitionIndex)), false);
+                return (RetriableOrThrow(error, new(refused.Name, refused.partition.PartitionIndex)), false);
             },
             cancellation).ConfigureAwait(false);
     }
@@ -127,7 +127,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
     }
 
     /// <summary>Returns a retriable error, and throws any other.</summary>
-    private static ErrorCode Judged(ErrorCode error, TopicPartition partition) => error switch
+    private static ErrorCode RetriableOrThrow(ErrorCode error, TopicPartition partition) => error switch
     {
         ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration or ErrorCode.StaleMemberEpoch or ErrorCode.RebalanceInProgress =>
             throw new CommitFailedException(error),

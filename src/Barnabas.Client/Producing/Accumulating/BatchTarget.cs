@@ -9,7 +9,7 @@ internal sealed class BatchTarget(int batchSize)
     /// <summary>
     /// The limit for one batch: well below a broker's default <c>max.message.bytes</c>, in case the next records do not compress at all.
     /// </summary>
-    private const int MostExpected = 512 * 1024;
+    private const int MaxExpectedBytes = 512 * 1024;
 
     /// <summary>A margin for errors in the estimated compression ratio, so that few batches exceed <c>batch.size</c>.</summary>
     private const double Margin = 1.05;
@@ -32,6 +32,6 @@ internal sealed class BatchTarget(int batchSize)
     {
         double seen = Math.Min(1, (double)encodedBytes / recordBytes);
         _ratio = seen > _ratio ? seen : _ratio + (Step * (seen - _ratio));
-        _more = (int)Math.Clamp((batchSize / (_ratio * Margin)) - batchSize, 0, Math.Max(0, Math.Min(MostExpected, mostBytes) - batchSize));
+        _more = (int)Math.Clamp((batchSize / (_ratio * Margin)) - batchSize, 0, Math.Max(0, Math.Min(MaxExpectedBytes, mostBytes) - batchSize));
     }
 }

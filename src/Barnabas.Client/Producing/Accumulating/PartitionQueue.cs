@@ -33,7 +33,7 @@ internal sealed class PartitionQueue(TopicQueues topic, int partition, RecordAcc
     /// <param name="view">The topic's metadata, for the choice of another partition.</param>
     /// <param name="reserved">The bytes that the caller has reserved for a new batch; set to 0 if they are used.</param>
     /// <exception cref="KafkaException">The producer is closed.</exception>
-    public AppendOutcome Append(RecordScratch record, object? receiver, StickyChoice? sticky, TopicView view, ref int reserved)
+    public AppendOutcome Append(RecordScratch record, object? receiver, StickyPartition? sticky, TopicView view, ref int reserved)
     {
         bool wakes = false;
         AppendOutcome outcome = AppendOutcome.Appended;
@@ -157,7 +157,7 @@ internal sealed class PartitionQueue(TopicQueues topic, int partition, RecordAcc
         }
     }
 
-    private AppendOutcome TryOpen(RecordScratch record, object? receiver, StickyChoice? sticky, TopicView view, bool isFull, ref int reserved)
+    private AppendOutcome TryOpen(RecordScratch record, object? receiver, StickyPartition? sticky, TopicView view, bool isFull, ref int reserved)
     {
         if (sticky is not null && (!sticky.IsCurrent(Partition.Partition) || (isFull && sticky.MovesOn(Partition.Partition, record.TailSize, view))))
         {

@@ -71,7 +71,7 @@ internal sealed class ProducerBatch
     public bool IsDone { get; set; }
 
     /// <summary>Whether the outcome has been reported for its records, or is about to be.</summary>
-    public bool IsTold { get; set; }
+    public bool IsReported { get; set; }
 
     /// <summary>Whether the batch is only needed for reporting its outcome.</summary>
     public bool IsFree { get; set; }
@@ -219,7 +219,7 @@ internal sealed class ProducerBatch
         RetryAtMs = 0;
         LeaderEpoch = 0;
         ReservedBytes = 0;
-        IsClosed = IsDue = IsSealed = IsOnWire = IsDone = IsTold = IsFree = false;
+        IsClosed = IsDue = IsSealed = IsOnWire = IsDone = IsReported = IsFree = false;
         Identity = ProducerIdentity.None;
         BaseSequence = Sequence.None;
         return buffer;

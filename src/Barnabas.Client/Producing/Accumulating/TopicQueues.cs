@@ -17,7 +17,7 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
 
     public BatchTarget Target { get; } = target;
 
-    public StickyChoice Sticky { get; } = new(target, random);
+    public StickyPartition Sticky { get; } = new(target, random);
 
     /// <summary>Held by one send at a time among those that cannot append immediately, in the order of the calls.</summary>
     public SemaphoreSlim Turn { get; } = new(1);

@@ -12,7 +12,7 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
 {
     private readonly RecordScratch _scratch = new();
 
-    public void OnAnswer(ProducerBatch batch, in BatchAnswer answer, long nowMs, SenderActions actions)
+    public void OnAnswer(ProducerBatch batch, in BatchResponse answer, long nowMs, SenderActions actions)
     {
         PartitionSender partition = batch.Queue.Sender!;
         partition.OnAnswered(batch);
@@ -73,10 +73,10 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
     }
 
     /// <summary>Frees a batch that is only needed for reporting its outcome, and decides the outcome if it is still open.</summary>
-    private static void Free(ProducerBatch batch, in EndedBatch ended, SenderActions actions)
+    private static void Free(ProducerBatch batch, in CompletedBatch ended, SenderActions actions)
     {
         batch.IsFree = true;
-        if (batch.IsTold)
+        if (batch.IsReported)
         {
             actions.Released.Add(batch);
         }
@@ -86,13 +86,13 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
         }
     }
 
-    private static void End(ProducerBatch batch, in EndedBatch ended, SenderActions actions)
+    private static void End(ProducerBatch batch, in CompletedBatch ended, SenderActions actions)
     {
         batch.IsDone = true;
         batch.Queue.Sender!.Tell(ended, actions);
     }
 
-    private static KafkaException ErrorOf(ProducerBatch batch, in BatchAnswer answer)
+    private static KafkaException ErrorOf(ProducerBatch batch, in BatchResponse answer)
     {
         string reason = string.IsNullOrEmpty(answer.Message) ? ErrorTable.Get(answer.Error).Message : answer.Message;
         return new(answer.Error, $"{batch.Queue.Partition}: {reason}");
@@ -126,6 +126,6 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
         batch.IsDone = true;
         actions.Released.Add(batch);
         actions.SplitBatches++;
-        partition.TellMore(actions);
+        partition.ReportMore(actions);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class BrokerSender(int id)
     public Queue<ProduceCall> Unanswered { get; } = new();
 
     /// <summary>When other brokers were last asked whether this unresponsive one is still a leader.</summary>
-    public long DoubtedAtMs { get; set; } = Never;
+    public long SuspectedAtMs { get; set; } = Never;
 
     /// <summary>Whether its connection is being closed because it no longer leads any partition.</summary>
     public bool IsAbandoned { get; set; }

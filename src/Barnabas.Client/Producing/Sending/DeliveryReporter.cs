@@ -18,7 +18,7 @@ internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? 
     /// <summary>Whether the calling thread is inside a callback of this producer, and so must not wait for the producer.</summary>
     public bool IsReporting => _thread == Environment.CurrentManagedThreadId;
 
-    public void Report(in EndedBatch ended)
+    public void Report(in CompletedBatch ended)
     {
         _thread = Environment.CurrentManagedThreadId;
         try
@@ -65,7 +65,7 @@ internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? 
         }
     }
 
-    private void ReportEach(in EndedBatch ended)
+    private void ReportEach(in CompletedBatch ended)
     {
         ProducerBatch batch = ended.Batch;
         TopicPartition partition = batch.Queue.Partition;
@@ -94,7 +94,7 @@ internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? 
         }
     }
 
-    private static KafkaException ErrorOf(in EndedBatch ended, int index)
+    private static KafkaException ErrorOf(in CompletedBatch ended, int index)
     {
         if (ended.RecordErrors is not { Count: > 0 } refused)
         {

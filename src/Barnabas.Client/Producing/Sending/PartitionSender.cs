@@ -12,7 +12,7 @@ namespace Barnabas.Client.Producing.Sending;
 internal sealed class PartitionSender(PartitionQueue queue, SenderSettings settings)
 {
     /// <summary>How many batches of a producer a broker remembers per partition, to recognise duplicates.</summary>
-    private const int MostUnderWay = 5;
+    private const int MaxUnfinishedBatches = 5;
 
     /// <summary>
     /// The unfinished batches that have left the queue: they are in flight or wait for a retry. With idempotence, in the order of their sequence numbers.
@@ -35,7 +35,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     private ClusterView? _view;
 
     /// <summary>Outcomes that wait for those of earlier batches, because callbacks come in the order of the records.</summary>
-    private readonly List<EndedBatch> _untold = [];
+    private readonly List<CompletedBatch> _unreported = [];
 
     public PartitionQueue Queue { get; } = queue;
 
@@ -47,7 +47,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     /// <summary>Whether no batch is in flight.</summary>
     public bool IsQuiet => _onWire == 0;
 
-    public bool IsEmpty => _underWay.Count == 0 && Queue.Count == 0 && _untold.Count == 0;
+    public bool IsEmpty => _underWay.Count == 0 && Queue.Count == 0 && _unreported.Count == 0;
 
     /// <summary>The number of batches that wait to be sent.</summary>
     public int Waiting => Queue.Count + _underWay.Count - _onWire;
@@ -205,31 +205,31 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     }
 
     /// <summary>Reports the outcome of a batch, after those of all earlier batches.</summary>
-    public void Tell(in EndedBatch ended, SenderActions actions)
+    public void Tell(in CompletedBatch ended, SenderActions actions)
     {
-        int place = _untold.Count;
-        while (place > 0 && _untold[place - 1].Batch.Order > ended.Batch.Order)
+        int place = _unreported.Count;
+        while (place > 0 && _unreported[place - 1].Batch.Order > ended.Batch.Order)
         {
             place--;
         }
 
-        _untold.Insert(place, ended);
-        TellMore(actions);
+        _unreported.Insert(place, ended);
+        ReportMore(actions);
     }
 
     /// <summary>Reports the outcomes that no earlier batch holds up.</summary>
-    public void TellMore(SenderActions actions)
+    public void ReportMore(SenderActions actions)
     {
         long upTo = _underWay.Find(static batch => !batch.IsDone)?.Order ?? long.MaxValue;
         int told = 0;
-        while (told < _untold.Count && _untold[told].Batch.Order < upTo)
+        while (told < _unreported.Count && _unreported[told].Batch.Order < upTo)
         {
-            EndedBatch ended = _untold[told++];
-            ended.Batch.IsTold = true;
+            CompletedBatch ended = _unreported[told++];
+            ended.Batch.IsReported = true;
             actions.Ended.Add(ended with { IsReleased = ended.Batch.IsFree });
         }
 
-        _untold.RemoveRange(0, told);
+        _unreported.RemoveRange(0, told);
     }
 
     /// <summary>Removes any batch that is not in flight, without regard to sequence numbers, because everything is being aborted.</summary>
@@ -289,7 +289,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     }
 
     private bool MayBegin(ProducerIdentity identity) =>
-        identity.IsKnown && (_underWay.Count == 0 || (_underWay.Count < MostUnderWay && identity == _identity && identity.Id == _knownId && !_isUnresolved));
+        identity.IsKnown && (_underWay.Count == 0 || (_underWay.Count < MaxUnfinishedBatches && identity == _identity && identity.Id == _knownId && !_isUnresolved));
 
     private void Assign(ProducerBatch batch)
     {

@@ -15,7 +15,7 @@ namespace Barnabas.Client.Producing.Sending;
 /// </summary>
 internal sealed class ProduceCall(int broker) : IVersionedRequest, IRequest, IResponseReceiver
 {
-    private const int BytesBesides = 512;
+    private const int OverheadBytes = 512;
     private const int BytesBesidesEach = 32;
     private const short FirstWithTransactions = 3;
     private const short FirstFlexible = 9;
@@ -32,7 +32,7 @@ internal sealed class ProduceCall(int broker) : IVersionedRequest, IRequest, IRe
     public int Count => _entries.Count;
 
     /// <summary>The approximate size of the encoded request in bytes.</summary>
-    public int SizeHint => BytesBesides + Bytes + (BytesBesidesEach * Count);
+    public int SizeHint => OverheadBytes + Bytes + (BytesBesidesEach * Count);
 
     public Acks Acks { get; init; } = Acks.All;
 
@@ -94,7 +94,7 @@ internal sealed class ProduceCall(int broker) : IVersionedRequest, IRequest, IRe
     void IMessage.Decode(ref MessageReader reader, short version) => throw new NotSupportedException("A producer only writes produce requests.");
 
     /// <summary>Returns the response for one of the batches; null if the broker omitted it.</summary>
-    public ProduceResponse.PartitionProduceResponse? AnswerFor(int index, ProduceResponse response)
+    public ProduceResponse.PartitionProduceResponse? ResponseFor(int index, ProduceResponse response)
     {
         Entry entry = _entries[index];
         foreach (var topic in response.Responses)
@@ -122,7 +122,7 @@ internal sealed class ProduceCall(int broker) : IVersionedRequest, IRequest, IRe
         List<LeaderHint> hints = [];
         for (int i = 0; i < _entries.Count; i++)
         {
-            if (AnswerFor(i, response) is { CurrentLeader: { LeaderId: >= 0, LeaderEpoch: >= 0 } leader })
+            if (ResponseFor(i, response) is { CurrentLeader: { LeaderId: >= 0, LeaderEpoch: >= 0 } leader })
             {
                 hints.Add(new(_entries[i].Batch.Queue.Partition, leader.LeaderId, leader.LeaderEpoch));
             }

@@ -145,7 +145,7 @@ internal sealed class ProducerLoop : IDisposable
         }
 
         _machine.IsClosing = _isClosing;
-        _machine.Trouble = _cluster.Trouble;
+        _machine.LastMetadataError = _cluster.LastMetadataError;
         _machine.Poll(_nowMs(), _cluster.View, _actions);
         CarryOut();
         if (_idleWaits.Count > 0 && _machine.IsIdle)
@@ -231,7 +231,7 @@ internal sealed class ProducerLoop : IDisposable
             _ = ConnectAsync(broker);
         }
 
-        _actions.Doubted.ForEach(_cluster.Suspect);
+        _actions.Suspected.ForEach(_cluster.Suspect);
         _actions.Abandoned.ForEach(_cluster.Abandon);
         _hasSent |= _actions.Calls.Count > 0;
         foreach (ProduceCall call in _actions.Calls)
@@ -262,7 +262,7 @@ internal sealed class ProducerLoop : IDisposable
     {
         _metrics.OnRound(_actions);
         long freed = 0;
-        foreach (EndedBatch ended in _actions.Ended)
+        foreach (CompletedBatch ended in _actions.Ended)
         {
             if (ended.Error is { } failure)
             {

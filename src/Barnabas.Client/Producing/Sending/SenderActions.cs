@@ -12,13 +12,13 @@ internal sealed class SenderActions
     public List<int> Connect { get; } = [];
 
     /// <summary>Brokers that have not responded for a while. Metadata should be requested from other brokers.</summary>
-    public List<int> Doubted { get; } = [];
+    public List<int> Suspected { get; } = [];
 
     /// <summary>Unresponsive brokers that no longer lead any partition. Their connections must be closed, so that their requests fail.</summary>
     public List<int> Abandoned { get; } = [];
 
     /// <summary>Batches whose outcome is to be reported, in this order.</summary>
-    public List<EndedBatch> Ended { get; } = [];
+    public List<CompletedBatch> Ended { get; } = [];
 
     /// <summary>Batches to take back whose outcome needs no report, or has been reported before.</summary>
     public List<ProducerBatch> Released { get; } = [];
@@ -47,7 +47,7 @@ internal sealed class SenderActions
     {
         Calls.Clear();
         Connect.Clear();
-        Doubted.Clear();
+        Suspected.Clear();
         Abandoned.Clear();
         Ended.Clear();
         Released.Clear();

@@ -38,7 +38,7 @@ internal sealed class SenderMachine
     public bool IsClosing { get; set; }
 
     /// <summary>Why metadata requests fail; null while they succeed. Explains the timeout of batches that were never sent.</summary>
-    public string? Trouble { get; set; }
+    public string? LastMetadataError { get; set; }
 
     /// <summary>Whether there are no unfinished batches.</summary>
     public bool IsIdle
@@ -212,11 +212,11 @@ internal sealed class SenderMachine
 
         for (int i = 0; i < call.Count; i++)
         {
-            _outcomes.OnAnswer(call[i], AnswerFor(call, i, outcome), nowMs, actions);
+            _outcomes.OnAnswer(call[i], ResponseFor(call, i, outcome), nowMs, actions);
         }
     }
 
-    private static BatchAnswer AnswerFor(ProduceCall call, int index, in ProduceOutcome outcome)
+    private static BatchResponse ResponseFor(ProduceCall call, int index, in ProduceOutcome outcome)
     {
         if (outcome.Error is { } error)
         {
@@ -228,7 +228,7 @@ internal sealed class SenderMachine
             return new(ErrorCode.None);
         }
 
-        return call.AnswerFor(index, response) is { } answer ? new(answer) : new(ErrorCode.UnknownServerError) { Message = "The broker's response does not include the partition." };
+        return call.ResponseFor(index, response) is { } answer ? new(answer) : new(ErrorCode.UnknownServerError) { Message = "The broker's response does not include the partition." };
     }
 
     private void TakeListed()
@@ -260,7 +260,7 @@ internal sealed class SenderMachine
             long oldestMs;
             while (partition.TakeExpired(createdMs, out oldestMs) is { } batch)
             {
-                batch.LastError ??= _identity.Failure ?? (Trouble is { } trouble ? new(ErrorCode.NetworkException, trouble) : null);
+                batch.LastError ??= _identity.Failure ?? (LastMetadataError is { } trouble ? new(ErrorCode.NetworkException, trouble) : null);
                 BatchOutcomes.Expire(batch, nowMs, actions);
             }
 

@@ -9,7 +9,7 @@ namespace Barnabas.Client.Producing.Sending;
 internal sealed class SilentLeaders
 {
     /// <summary>How long a broker may be silent before others are asked about it.</summary>
-    public const long DoubtMs = 2_100;
+    public const long SuspectAfterMs = 2_100;
 
     /// <summary>The time until they are asked again.</summary>
     private const long AskAgainMs = 250;
@@ -19,7 +19,7 @@ internal sealed class SilentLeaders
     {
         if (outcome.Response?.Responses is [{ PartitionResponses: [{ ErrorCode: not ErrorCode.RequestTimedOut }, ..] }, ..])
         {
-            broker.DoubtedAtMs = BrokerSender.Never;
+            broker.SuspectedAtMs = BrokerSender.Never;
         }
     }
 
@@ -28,16 +28,16 @@ internal sealed class SilentLeaders
         foreach (BrokerSender broker in brokers)
         {
             // The broker stays suspect after a timeout: the next connection or request does not restart the grace period.
-            bool isDoubted = broker.DoubtedAtMs + DoubtMs > nowMs;
+            bool isDoubted = broker.SuspectedAtMs + SuspectAfterMs > nowMs;
             bool isAwaited = broker.Unanswered.TryPeek(out ProduceCall? oldest) || (isDoubted && broker.IsConnecting);
             if (broker.IsAbandoned || !isAwaited)
             {
                 continue;
             }
 
-            if (!isDoubted && oldest!.SentAtMs + DoubtMs > nowMs)
+            if (!isDoubted && oldest!.SentAtMs + SuspectAfterMs > nowMs)
             {
-                actions.WakeBy(oldest.SentAtMs + DoubtMs);
+                actions.WakeBy(oldest.SentAtMs + SuspectAfterMs);
             }
             else if (oldest is not null && broker.Unanswered.All(static call => call.HasOtherLeaders))
             {
@@ -46,14 +46,14 @@ internal sealed class SilentLeaders
             }
             else
             {
-                if (broker.DoubtedAtMs + AskAgainMs <= nowMs)
+                if (broker.SuspectedAtMs + AskAgainMs <= nowMs)
                 {
-                    broker.DoubtedAtMs = nowMs;
-                    actions.Doubted.Add(broker.Id);
+                    broker.SuspectedAtMs = nowMs;
+                    actions.Suspected.Add(broker.Id);
                     actions.RefreshMetadata = true;
                 }
 
-                actions.WakeBy(broker.DoubtedAtMs + AskAgainMs);
+                actions.WakeBy(broker.SuspectedAtMs + AskAgainMs);
             }
         }
     }

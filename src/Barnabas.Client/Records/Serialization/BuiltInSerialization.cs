@@ -43,7 +43,7 @@ internal static class BuiltInSerialization
         null => Array.Find(AllDeserializers, static candidate => candidate is IDeserializer<T>) as IDeserializer<T>
             ?? throw new ClientConfigurationException($"{key} is not set, and {typeof(T)} has no built-in deserializer: set one, for example Deserializers.Json<{typeof(T).Name}>()."),
         IDeserializer<T> deserializer => deserializer,
-        IAsyncDeserializer<T> deserializer => new WaitingDeserializer<T>(deserializer, key == KeyDeserializer ? RecordPart.Key : RecordPart.Value),
+        IAsyncDeserializer<T> deserializer => new BlockingDeserializer<T>(deserializer, key == KeyDeserializer ? RecordPart.Key : RecordPart.Value),
         _ => throw new ClientConfigurationException($"{key} is {configured.GetType()}, which does not deserialize to {typeof(T)}: set an IDeserializer<{typeof(T).Name}>."),
     };
 }

@@ -138,7 +138,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
 
         manager.ClaimName(partition, topicId, directory);
-        copy.Relocation.WhileStill(() =>
+        copy.Relocation.WhileQuiesced(() =>
         {
             copy.MoveTo(Path.Combine(directory.DirectoryPath, partition.ToString()));
             context.Disk.SyncDirectory(directory.DirectoryPath);
@@ -167,7 +167,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             }
 
             manager.ClaimName(copy.TopicPartition, copy.TopicId, manager.DirectoryOf(copy));
-            return original.Relocation.WhileStill(() => copy.Relocation.WhileStill(() =>
+            return original.Relocation.WhileQuiesced(() => copy.Relocation.WhileQuiesced(() =>
             {
                 ErrorCode error = CopyRest(original, copy, out bool isEqual);
                 if (!isEqual)
@@ -199,7 +199,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
             if (bytes == 0)
             {
-                ErrorCode error = copy.Succeed(original);
+                ErrorCode error = copy.TakeOverFrom(original);
                 error = error == ErrorCode.None ? copy.DeleteRecords(original.LogStartOffset) : error;
                 error = error == ErrorCode.None ? copy.Flush() : error;
                 isEqual = error == ErrorCode.None;

@@ -59,7 +59,7 @@ public sealed class PartitionerTests
     [Fact]
     public void Sticky_stays_for_a_batch_and_then_moves_on()
     {
-        var sticky = new StickyChoice(new(1000), new Random(3));
+        var sticky = new StickyPartition(new(1000), new Random(3));
         TopicView topic = Topic(10);
         HashSet<int> seen = [];
         for (int i = 0; i < 200; i++)
@@ -77,7 +77,7 @@ public sealed class PartitionerTests
     [Fact]
     public void Sticky_prefers_partitions_with_short_queues_and_avoids_those_left_out()
     {
-        var sticky = new StickyChoice(new(1000), new Random(3)) { Load = PartitionLoad.Of([0, 1, 3], [0, 3, 3], 4) };
+        var sticky = new StickyPartition(new(1000), new Random(3)) { Load = PartitionLoad.Of([0, 1, 3], [0, 3, 3], 4) };
         int[] chosen = new int[4];
         TopicView topic = Topic(4);
         for (int i = 0; i < 6000; i++)

@@ -90,7 +90,7 @@ internal sealed class SenderSimulation
         }
 
         Send();
-        After(_random.Next(1, 50), Trouble);
+        After(_random.Next(1, 50), LastMetadataError);
         long calmAt = 30_000;
         while (Told.Sum(static told => told.Count) < records)
         {
@@ -179,7 +179,7 @@ internal sealed class SenderSimulation
         }
 
         long freed = 0;
-        foreach (EndedBatch ended in _actions.Ended)
+        foreach (CompletedBatch ended in _actions.Ended)
         {
             _reporter.Report(ended);
             freed += ended.IsReleased ? _accumulator.Return(ended.Batch) : 0;
@@ -284,7 +284,7 @@ internal sealed class SenderSimulation
         return answer;
     }
 
-    private void Trouble()
+    private void LastMetadataError()
     {
         if (Fails(_faults.Breaks) && _connections.Count > 0)
         {
@@ -305,7 +305,7 @@ internal sealed class SenderSimulation
 
         if (!_isCalm)
         {
-            After(_random.Next(1, 100), Trouble);
+            After(_random.Next(1, 100), LastMetadataError);
         }
     }
 

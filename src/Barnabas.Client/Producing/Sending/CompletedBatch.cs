@@ -10,7 +10,7 @@ namespace Barnabas.Client.Producing.Sending;
 /// <param name="LogAppendTimeMs">The timestamp that the broker assigned to the records; -1 if they keep their own.</param>
 /// <param name="Error">Why the batch failed; null if it was written.</param>
 /// <param name="RecordErrors">The records that the broker rejected; all others in the batch failed because of them.</param>
-internal readonly record struct EndedBatch(
+internal readonly record struct CompletedBatch(
     ProducerBatch Batch,
     long BaseOffset = -1,
     long LogAppendTimeMs = -1,

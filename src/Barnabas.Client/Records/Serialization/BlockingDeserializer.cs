@@ -7,7 +7,7 @@ namespace Barnabas.Client.Records.Serialization;
 /// Adapts an asynchronous deserializer to the synchronous interface. It blocks the polling thread until the value is there, but rarely, because a schema is
 /// fetched once and then cached. Thread-safe.
 /// </summary>
-internal sealed class WaitingDeserializer<T>(IAsyncDeserializer<T> inner, RecordPart part) : IDeserializer<T>
+internal sealed class BlockingDeserializer<T>(IAsyncDeserializer<T> inner, RecordPart part) : IDeserializer<T>
 {
     public T Deserialize(ReadOnlySpan<byte> bytes, bool isNull, string topic, Headers? headers) => Deserialize(bytes, isNull, new SerializationContext(topic, part, headers));
 

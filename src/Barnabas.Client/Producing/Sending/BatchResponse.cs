@@ -4,9 +4,9 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Client.Producing.Sending;
 
 /// <summary>A broker's response for one batch, or the error that took its place. Immutable.</summary>
-internal readonly record struct BatchAnswer(ErrorCode Error)
+internal readonly record struct BatchResponse(ErrorCode Error)
 {
-    public BatchAnswer(ProduceResponse.PartitionProduceResponse answer)
+    public BatchResponse(ProduceResponse.PartitionProduceResponse answer)
         : this(answer.ErrorCode)
     {
         BaseOffset = answer.BaseOffset;

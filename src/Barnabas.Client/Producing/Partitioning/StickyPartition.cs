@@ -8,7 +8,7 @@ namespace Barnabas.Client.Producing.Partitioning;
 /// end of a batch, another partition is picked at random. If queues differ in length, partitions with shorter queues are more likely (KIP-794). Thread-safe;
 /// takes a lock only to switch.
 /// </summary>
-internal sealed class StickyChoice(BatchTarget target, Random random)
+internal sealed class StickyPartition(BatchTarget target, Random random)
 {
     private const int PartitionShift = 32;
     private const long NoneYet = -1;

@@ -5,22 +5,22 @@ namespace Barnabas.Client.Consuming.Assignors;
 /// the fewest. Then partitions are passed along chains of members with common topics, until no chain improves the balance. Finally, partitions that moved
 /// without need return to their previous owners. Stateless.
 /// </summary>
-internal sealed class Rerouting
+internal sealed class GeneralStickyAssignment
 {
     private readonly StickyGroup _group;
 
-    private Rerouting(StickyGroup group) => _group = group;
+    private GeneralStickyAssignment(StickyGroup group) => _group = group;
 
     public static void Assign(StickyGroup group)
     {
-        var routing = new Rerouting(group);
+        var routing = new GeneralStickyAssignment(group);
         routing.Fill();
         while (routing.Even())
         {
             // One chain may make another possible.
         }
 
-        while (routing.GoHome())
+        while (routing.ReturnToPreviousOwners())
         {
             // One return may make another possible.
         }
@@ -31,7 +31,7 @@ internal sealed class Rerouting
         List<TopicPartition> left = [];
         foreach (TopicPartition partition in _group.Partitions)
         {
-            if (_group.HomeOf(partition) is { } home)
+            if (_group.PreviousOwnerOf(partition) is { } home)
             {
                 _group.Give(partition, home);
             }
@@ -117,7 +117,7 @@ internal sealed class Rerouting
         {
             // Prefer a partition that returns to its previous owner, then one that this member did not have before.
             _group.Give(
-                from.Held.Where(held => held.Topic == topic).MinBy(held => (_group.HomeOf(held) == to ? 0 : _group.HomeOf(held) != from ? 1 : 2, _group.IsNearby(to, held) ? 0 : 1, -held.Partition)),
+                from.Held.Where(held => held.Topic == topic).MinBy(held => (_group.PreviousOwnerOf(held) == to ? 0 : _group.PreviousOwnerOf(held) != from ? 1 : 2, _group.IsNearby(to, held) ? 0 : 1, -held.Partition)),
                 to);
         }
     }
@@ -126,12 +126,12 @@ internal sealed class Rerouting
     /// Returns partitions to their previous owners if the loads stay as balanced as they are: without anything in return, or in exchange for a partition that
     /// the previous owner did not have before. False if there was none.
     /// </summary>
-    private bool GoHome()
+    private bool ReturnToPreviousOwners()
     {
         bool any = false;
         foreach (TopicPartition partition in _group.Partitions)
         {
-            if (_group.HomeOf(partition) is not { } home || _group.HolderOf(partition) is not { } holder || holder == home)
+            if (_group.PreviousOwnerOf(partition) is not { } home || _group.HolderOf(partition) is not { } holder || holder == home)
             {
                 continue;
             }
@@ -141,7 +141,7 @@ internal sealed class Rerouting
                 _group.Give(partition, home);
                 any = true;
             }
-            else if (home.Held.Where(held => _group.HomeOf(held) != home && holder.IsSubscribedTo(held.Topic)).OrderBy(held => _group.HomeOf(held) == holder ? 0 : 1).Take(1).ToArray() is [var other])
+            else if (home.Held.Where(held => _group.PreviousOwnerOf(held) != home && holder.IsSubscribedTo(held.Topic)).OrderBy(held => _group.PreviousOwnerOf(held) == holder ? 0 : 1).Take(1).ToArray() is [var other])
             {
                 _group.Give(partition, home);
                 _group.Give(other, holder);

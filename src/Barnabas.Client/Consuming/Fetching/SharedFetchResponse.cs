@@ -4,7 +4,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Client.Consuming.Fetching;
 
 /// <summary>A fetch response shared by the partitions that have records in it. Its buffer is returned when the last of them releases it. Thread-safe.</summary>
-internal sealed class SharedAnswer(BrokerAnswer<FetchResponse> answer)
+internal sealed class SharedFetchResponse(BrokerAnswer<FetchResponse> answer)
 {
     private int _users = 1;
 

@@ -10,7 +10,7 @@ namespace Barnabas.Client.Consuming.Groups;
 /// A member's session in the classic protocol: its id and generation, when the coordinator last responded, and when it may send the next request. Guarded by
 /// the lock of the membership that owns it.
 /// </summary>
-internal sealed class ClassicPlace(ConsumerOptions options, Backoff backoff)
+internal sealed class ClassicSession(ConsumerOptions options, Backoff backoff)
 {
     public const int NoGeneration = -1;
 
@@ -41,7 +41,7 @@ internal sealed class ClassicPlace(ConsumerOptions options, Backoff backoff)
 
     public void Take(string memberId, int generation, string? protocol, long nowMs)
     {
-        Hear(nowMs);
+        OnConfirmed(nowMs);
         (MemberId, Generation, Protocol) = (memberId, generation, protocol);
         Latest = new(memberId, generation, options.GroupInstanceId, false) { Term = _term };
     }
@@ -66,7 +66,7 @@ internal sealed class ClassicPlace(ConsumerOptions options, Backoff backoff)
     }
 
     /// <summary>The coordinator has confirmed the membership, which restarts the session timeout.</summary>
-    public void Hear(long nowMs)
+    public void OnConfirmed(long nowMs)
     {
         _failures = 0;
         NotBeforeMs = 0;

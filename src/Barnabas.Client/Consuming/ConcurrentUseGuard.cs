@@ -4,7 +4,7 @@ namespace Barnabas.Client.Consuming;
 /// Detects concurrent use: a consumer serves one call at a time, and the application's callbacks within it. Closing waits for the call in progress and lets no
 /// other start after it. Thread-safe.
 /// </summary>
-internal sealed class SingleUser
+internal sealed class ConcurrentUseGuard
 {
     private const int Free = 0;
     private const int InUse = 1;
@@ -146,7 +146,7 @@ internal sealed class SingleUser
     }
 
     /// <summary>The period in which callbacks may use the consumer; disposing ends it.</summary>
-    public readonly struct Pause(SingleUser owner, Callback callback, Callback? outer, int state) : IDisposable
+    public readonly struct Pause(ConcurrentUseGuard owner, Callback callback, Callback? outer, int state) : IDisposable
     {
         public void Dispose()
         {
@@ -157,7 +157,7 @@ internal sealed class SingleUser
     }
 
     /// <summary>One call's use of the consumer; disposing ends it.</summary>
-    public readonly struct Use(SingleUser owner, int before) : IDisposable
+    public readonly struct Use(ConcurrentUseGuard owner, int before) : IDisposable
     {
         public void Dispose() => owner.Leave(before);
     }

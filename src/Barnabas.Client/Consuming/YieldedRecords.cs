@@ -3,7 +3,7 @@ namespace Barnabas.Client.Consuming;
 /// <summary>
 /// Counts and traces the records that a <c>ReadAllAsync</c> loop yielded one by one, as if one poll had returned them. For the loop's thread.
 /// </summary>
-internal sealed class GivenRecords<TKey, TValue>(ConsumerTelemetry telemetry, ConsumerMetrics metrics, TimeProvider time)
+internal sealed class YieldedRecords<TKey, TValue>(ConsumerTelemetry telemetry, ConsumerMetrics metrics, TimeProvider time)
 {
     private List<ConsumerRecord<TKey, TValue>>? _records;
     private int _count;

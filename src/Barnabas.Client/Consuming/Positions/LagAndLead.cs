@@ -5,7 +5,7 @@ namespace Barnabas.Client.Consuming.Positions;
 /// <summary>
 /// Lag and lead of a consumer: its distance, in records, from the end and from the beginning of its partitions, as of the last fetch of each. Thread-safe.
 /// </summary>
-internal sealed class Distances(Assignment assignment, IsolationLevel isolation)
+internal sealed class LagAndLead(Assignment assignment, IsolationLevel isolation)
 {
     /// <summary>One measurement per partition.</summary>
     public IEnumerable<Measurement<long>> Lags() => Measure(state => state.LagFor(isolation));

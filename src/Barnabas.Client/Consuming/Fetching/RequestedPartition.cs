@@ -8,8 +8,8 @@ namespace Barnabas.Client.Consuming.Fetching;
 /// <param name="LeaderEpoch">The current leader epoch in the metadata; -1 if unknown.</param>
 /// <param name="MaxBytes">max.partition.fetch.bytes</param>
 /// <param name="Version">Version of the partition's state when the request was made.</param>
-internal readonly record struct AskedPartition(TopicPartition Partition, Guid TopicId, long Offset, int LastFetchedEpoch, int LeaderEpoch, int MaxBytes, int Version)
+internal readonly record struct RequestedPartition(TopicPartition Partition, Guid TopicId, long Offset, int LastFetchedEpoch, int LeaderEpoch, int MaxBytes, int Version)
 {
     /// <summary>Whether both request the same data, so that a fetch session need not repeat the partition.</summary>
-    public bool IsSameQuestion(AskedPartition other) => this == other with { Version = Version };
+    public bool IsSameRequest(RequestedPartition other) => this == other with { Version = Version };
 }

@@ -10,7 +10,7 @@ namespace Barnabas.Client.Clusters;
 /// <param name="time">The system clock: the thread sleeps by real time.</param>
 /// <param name="name">The thread's name in debuggers.</param>
 /// <param name="work">The callback: receives true if the alarm was due, and false for each <see cref="TryRun"/>.</param>
-internal sealed class OwnThread(TimeProvider time, string name, Action<bool> work)
+internal sealed class DedicatedThread(TimeProvider time, string name, Action<bool> work)
 {
     private const long KeepAliveMs = 10_000;
 

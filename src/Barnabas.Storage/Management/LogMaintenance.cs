@@ -8,7 +8,7 @@ namespace Barnabas.Storage.Management;
 /// The periodic work of a <see cref="LogManager"/>. Intervals run on the monotonic clock, and only the age of records and producers on the wall clock. A task
 /// that fails is logged and does not hold up the others. For one loop.
 /// </summary>
-internal sealed class LogUpkeep(LogManager manager, DeletedLogs deleted, LogManagerOptions options, StorageContext context)
+internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, LogManagerOptions options, StorageContext context)
 {
     /// <summary>The delay before retrying the deletion of a directory with an open file.</summary>
     private const long InUseDelayMs = 10_000;

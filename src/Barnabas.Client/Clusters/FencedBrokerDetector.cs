@@ -13,7 +13,7 @@ namespace Barnabas.Client.Clusters;
 /// error, so to its consumers it looks like the leader of an idle topic. This class requests only the list of brokers, which is cheap however many topics there
 /// are, and refreshes the metadata if one is missing. Owned by the consumer's loop.
 /// </summary>
-internal sealed class FencingWatch(BrokerLinks links, MetadataLoop metadata, TimeProvider time, ILogger logger)
+internal sealed class FencedBrokerDetector(BrokerLinks links, MetadataLoop metadata, TimeProvider time, ILogger logger)
 {
     private const long IntervalMs = 5_000;
 

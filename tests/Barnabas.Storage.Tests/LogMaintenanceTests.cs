@@ -4,7 +4,7 @@ using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;
 
-public sealed class LogUpkeepTests : IDisposable
+public sealed class LogMaintenanceTests : IDisposable
 {
     private const long Hour = 3600_000;
 
