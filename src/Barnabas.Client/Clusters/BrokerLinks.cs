@@ -90,10 +90,9 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
 
     /// <summary>
     /// Picks the broker for a request that any broker can answer: the connected one with the fewest requests in flight, else one that is not connected, else
-    /// one that is connecting; at random among equals. Null if all brokers are in back-off.
+    /// one that is connecting; at random among equals. Null if all brokers are in back-off. <paramref name="suspect"/> is picked only if there is no other
+    /// broker.
     /// </summary>
-    /// <param name="view">Names the brokers.</param>
-    /// <param name="suspect">A broker to pick only if there is no other, or null.</param>
     public BrokerLink? LeastLoaded(ClusterView view, int? suspect = null)
     {
         BrokerNode[] nodes = view.Brokers.IsEmpty ? [.. _bootstrap] : NodesOf(view);

@@ -30,8 +30,6 @@ internal sealed class ProducerTelemetry : IDisposable
     /// <summary>
     /// Starts the span of a record, and adds its trace context to the record's headers. Returns the receiver to use from here on, which ends the span.
     /// </summary>
-    /// <param name="record">The record to send.</param>
-    /// <param name="receiver">The receiver of the outcome.</param>
     public object? Begin<TKey, TValue>(ref ProducerRecord<TKey, TValue> record, object? receiver)
     {
         return _source.HasListeners() ? Trace(ref record, receiver) : receiver;

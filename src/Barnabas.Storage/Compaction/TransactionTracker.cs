@@ -36,9 +36,10 @@ internal sealed class TransactionTracker
         return false;
     }
 
-    /// <summary>Whether a control batch can be removed, because no record of its transaction was found.</summary>
-    /// <param name="batch">The control batch.</param>
-    /// <param name="aborted">The entry that the transaction index needs for an abort marker that stays, or null.</param>
+    /// <summary>
+    /// Whether a control batch can be removed, because no record of its transaction was found. <paramref name="aborted"/> is the transaction index entry for an
+    /// abort marker that stays, or null.
+    /// </summary>
     public bool IsSpent(ReadOnlyMemory<byte> batch, out AbortedTransaction? aborted)
     {
         aborted = null;

@@ -19,10 +19,10 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
 
     private IDisk Disk => context.Disk;
 
-    /// <summary>Closes a log and renames its directory, immediately if possible.</summary>
-    /// <param name="log">The log.</param>
-    /// <param name="directory">Its log directory.</param>
-    /// <param name="ending"><see cref="PartitionDirectoryName.Deleted"/> or <see cref="PartitionDirectoryName.Stray"/>.</param>
+    /// <summary>
+    /// Closes a log and renames its directory, immediately if possible. <paramref name="ending"/> is <see cref="PartitionDirectoryName.Deleted"/> or
+    /// <see cref="PartitionDirectoryName.Stray"/>.
+    /// </summary>
     /// <returns>The new path.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
     public string Remove(PartitionLog log, LogDirectory directory, string ending)

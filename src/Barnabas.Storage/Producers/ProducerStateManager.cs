@@ -106,11 +106,8 @@ internal sealed class ProducerStateManager
 
     /// <summary>
     /// Updates the state with a batch that has been appended. Returns true if the batch aborted a transaction; <paramref name="aborted"/> then belongs in the
-    /// transaction index.
+    /// transaction index. <paramref name="appendedAt"/> is the current time in milliseconds since the epoch, or -1 while a log is loaded.
     /// </summary>
-    /// <param name="batch">The batch with its offsets.</param>
-    /// <param name="aborted">The aborted transaction.</param>
-    /// <param name="appendedAt">The current time in milliseconds since the epoch, or -1 while a log is loaded.</param>
     public bool Apply(ReadOnlyMemory<byte> batch, out AbortedTransaction aborted, long appendedAt = -1)
     {
         aborted = default;

@@ -1,8 +1,6 @@
 namespace Barnabas.Client.Configuration.Librdkafka;
 
 /// <summary>A configuration key that librdkafka, and so Confluent.Kafka, has but Kafka's own clients do not. Immutable.</summary>
-/// <param name="Name">The key's name.</param>
-/// <param name="Clients">The clients that have the key.</param>
 internal sealed record LibrdkafkaKey(string Name, ClientKind Clients)
 {
     /// <summary>Kafka's key with the same meaning; null if there is none.</summary>

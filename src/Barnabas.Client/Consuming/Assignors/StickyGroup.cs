@@ -10,9 +10,7 @@ internal sealed class StickyGroup
     private readonly Dictionary<TopicPartition, StickyMember> _holders = [];
     private readonly Dictionary<string, SubscribedTopic> _topics;
 
-    /// <param name="members">All members of the group.</param>
-    /// <param name="topics">Ordered by name.</param>
-    /// <param name="memory">Returns a member's previous partitions.</param>
+    /// <summary><paramref name="topics"/> are ordered by name, and <paramref name="memory"/> returns a member's previous partitions.</summary>
     public StickyGroup(IReadOnlyList<GroupMember> members, IReadOnlyList<SubscribedTopic> topics, Func<GroupMember, StickyMemory> memory)
     {
         Members = [.. members.Order(MemberOrder.Instance).Select(static (member, index) => new StickyMember(member, index))];

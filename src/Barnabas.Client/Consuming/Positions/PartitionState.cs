@@ -1,8 +1,9 @@
 namespace Barnabas.Client.Consuming.Positions;
 
-/// <summary>Everything that a consumer knows about one assigned partition. Guarded by the lock of its <see cref="Assignment"/>.</summary>
-/// <param name="partition">The partition.</param>
-/// <param name="nextVersion">Returns a number that no partition state of this consumer has had before.</param>
+/// <summary>
+/// Everything that a consumer knows about one assigned partition. Guarded by the lock of its <see cref="Assignment"/>. <paramref name="nextVersion"/> returns a
+/// number that no partition state of this consumer has had before.
+/// </summary>
 internal sealed class PartitionState(TopicPartition partition, Func<int> nextVersion)
 {
     private const int NoReplica = -1;

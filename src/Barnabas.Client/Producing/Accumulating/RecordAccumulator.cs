@@ -78,12 +78,10 @@ internal sealed class RecordAccumulator
     /// <summary>Returns the maximum size in bytes of a batch that holds only this record.</summary>
     public static int SizeAlone(RecordScratch record) => checked(RecordBatchHeader.Size + RecordOverhead + record.TailSize);
 
-    /// <param name="record">The record to append.</param>
-    /// <param name="receiver">The receiver of the outcome.</param>
-    /// <param name="topic">The topic to send to.</param>
-    /// <param name="view">The topic's metadata.</param>
-    /// <param name="partition">The partition's id, or <see cref="IPartitioner.Any"/>.</param>
-    /// <param name="reserved">The bytes that the caller has reserved for a new batch; set to 0 if they are used.</param>
+    /// <summary>
+    /// Appends a record to <paramref name="partition"/>, which may be <see cref="IPartitioner.Any"/>. <paramref name="reserved"/> is the number of bytes that
+    /// the caller has reserved for a new batch; it is set to 0 if they are used.
+    /// </summary>
     /// <returns>False if there was not enough buffer memory.</returns>
     public bool TryAppend(RecordScratch record, object? receiver, TopicQueues topic, TopicView view, int partition, ref int reserved)
     {

@@ -93,10 +93,10 @@ internal sealed class SenderMachine
         sender.NotBeforeMs = Math.Max(sender.NotBeforeMs, nowMs + _backoff.After(1));
     }
 
-    /// <summary>Fails the batches for a broker that refuses the client, instead of letting them time out.</summary>
-    /// <param name="broker">Its id; -1 for the partitions without a known leader, if the request for metadata was refused.</param>
-    /// <param name="refusal">The error of the batches.</param>
-    /// <param name="actions">Receives the batches.</param>
+    /// <summary>
+    /// Fails the batches for a broker that refuses the client, instead of letting them time out. <paramref name="broker"/> is -1 for the partitions without a
+    /// known leader, if the metadata request was refused.
+    /// </summary>
     public void OnRefused(int broker, KafkaException refusal, SenderActions actions)
     {
         foreach (PartitionSender partition in _partitions)

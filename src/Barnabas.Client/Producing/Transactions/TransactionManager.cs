@@ -29,11 +29,7 @@ internal sealed class TransactionManager
     private bool _hasAnnounced;
     private bool _hasOffsets;
 
-    /// <param name="options">Transactional id and timeouts.</param>
-    /// <param name="coordinators">Sends the requests to the coordinators.</param>
-    /// <param name="loop">Sends the records.</param>
-    /// <param name="flush">Waits until all records that were sent so far have an outcome.</param>
-    /// <param name="logger">For the producer's id.</param>
+    /// <summary><paramref name="flush"/> waits until all records sent so far have an outcome.</summary>
     public TransactionManager(ProducerOptions options, TransactionCoordinatorClient coordinators, ProducerLoop loop, Func<Task> flush, ILogger logger)
     {
         _options = options;

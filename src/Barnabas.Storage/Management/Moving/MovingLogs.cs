@@ -150,11 +150,8 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
     /// <summary>
     /// Copies the last records while appends are blocked, and replaces the original with the copy. If the copy is too far behind, nothing happens: copy more,
-    /// and try again.
+    /// and try again. <paramref name="onReplaced"/> is called once the copy is the partition's log, before appends resume.
     /// </summary>
-    /// <param name="original">The log of the partition.</param>
-    /// <param name="copy">The copy.</param>
-    /// <param name="onReplaced">Called once the copy is the partition's log, before appends resume.</param>
     /// <returns>Whether the copy has taken over, or why that is not possible.</returns>
     /// <exception cref="IOException">A file is in use, or another topic has taken the name in the copy's log directory. Nothing has changed.</exception>
     public (ErrorCode Error, bool IsDone) TryFinish(PartitionLog original, PartitionLog copy, Action onReplaced)
