@@ -47,13 +47,13 @@ internal sealed partial class IsolationWatch : IAsyncDisposable
     {
         long signs = _signsOfLife();
         (_silentMs, _seen) = (signs == _seen ? _silentMs + TickMs : 0, signs);
-        long patienceMs = _sessionMs * 3L / 4;
-        if (_silentMs < patienceMs || _silentMs >= 2L * _sessionMs || !_mayBeReplaced())
+        long limitMs = _sessionMs * 3L / 4;
+        if (_silentMs < limitMs || _silentMs >= 2L * _sessionMs || !_mayBeReplaced())
         {
             return;
         }
 
-        if (_silentMs - TickMs < patienceMs)
+        if (_silentMs - TickMs < limitMs)
         {
             LogIsolated(_silentMs);
         }

@@ -14,7 +14,7 @@ namespace Barnabas.Broker.Peers;
 /// during an election, and its address. <c>timeout</c> covers both the wait for an election and the response. Thread-safe.
 /// </summary>
 internal sealed class ControllerChannel(
-    QuorumLinks links, Func<(int Id, NodeAddress? Address)> activeController, TimeSpan patience, Threads threads, TimeProvider time) : IControllerChannel
+    QuorumLinks links, Func<(int Id, NodeAddress? Address)> activeController, TimeSpan timeout, Threads threads, TimeProvider time) : IControllerChannel
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(200);
@@ -24,7 +24,7 @@ internal sealed class ControllerChannel(
     {
         long began = time.GetTimestamp();
         string reason = "none is elected";
-        while (!links.IsDisposed && time.GetElapsedTime(began) < patience)
+        while (!links.IsDisposed && time.GetElapsedTime(began) < timeout)
         {
             (int controller, NodeAddress? address) = activeController();
             if (controller >= 0)
@@ -47,7 +47,7 @@ internal sealed class ControllerChannel(
 
         throw new ControllerUnavailableException(links.IsDisposed
             ? "This node is stopping."
-            : $"No active controller has answered {key} within {patience.TotalSeconds} s: {reason}");
+            : $"No active controller has answered {key} within {timeout.TotalSeconds} s: {reason}");
     }
 
     /// <summary>The content of an envelope is a slice of the connection's buffer, which is about to be reused.</summary>

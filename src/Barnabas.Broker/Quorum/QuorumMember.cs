@@ -20,16 +20,16 @@ namespace Barnabas.Broker.Quorum;
 /// </summary>
 internal sealed class QuorumMember : IAsyncDisposable
 {
-    private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ResignTimeout = TimeSpan.FromSeconds(1);
 
     private readonly QuorumLinks _quorumLinks;
     private readonly QuorumLinks _controllerLinks;
     private readonly Threads _threads;
     private readonly TimeProvider _time;
     private readonly TimeSpan _patience;
-    private readonly PeerNews _news;
+    private readonly ControllerReachability _reachability;
     private readonly QuorumNetwork _network;
-    private readonly VacancyWatch _vacancy;
+    private readonly StoppedVotersWatch _vacancy;
 
     /// <summary>The quorum does all its work through <paramref name="post"/>, which runs it on the metadata loop.</summary>
     public QuorumMember(BrokerOptions options, NodeLinks nodes, PreparedNode prepared, MetadataLogOptions log, Action<Action> post, Random random)
@@ -44,10 +44,10 @@ internal sealed class QuorumMember : IAsyncDisposable
         IReadOnlyDictionary<int, NodeAddress> contacts = QuorumEndpoints.Contacts(configuration);
         var self = new LocalReplica(identity.ClusterId, identity.NodeId) { DirectoryId = directoryId, Listeners = endpoints };
         var logger = options.Logging.CreateLogger<QuorumMember>();
-        _news = new PeerNews(_time, logger);
+        _reachability = new ControllerReachability(_time, logger);
         var links = nodes.To(configuration.ControllerListenerNames is [var name, ..] ? name : configuration.InterBrokerListenerName, $"node-{identity.NodeId}", logger) with
         {
-            // PeerNews logs which controllers are unreachable, and callers of the active controller log their own failures.
+            // ControllerReachability logs which controllers are unreachable, and callers of the active controller log their own failures.
             FailureLevel = LogLevel.Debug,
             Connection = new KafkaConnectionOptions { RequestTimeout = TimeSpan.FromMilliseconds(configuration.QuorumTimes.RequestTimeout), Threads = options.Threads },
         };
@@ -59,7 +59,7 @@ internal sealed class QuorumMember : IAsyncDisposable
             Contacts = [.. contacts.Keys.Order()],
             AutoJoins = configuration is { IsController: true, JoinsQuorum: true },
         };
-        _network = new QuorumNetwork(_quorumLinks, self, _news);
+        _network = new QuorumNetwork(_quorumLinks, self, _reachability);
         Quorum = new ReplicatedQuorum(
             new()
             {
@@ -75,8 +75,8 @@ internal sealed class QuorumMember : IAsyncDisposable
             MetadataLog.Open(log),
             log,
             post);
-        IQuorumPeer peer = _news.Before(Quorum);
-        _vacancy = new VacancyWatch(Quorum.AddressesOfOthers, nodes.Dialer, _threads, _time);
+        IQuorumPeer peer = _reachability.Observe(Quorum);
+        _vacancy = new StoppedVotersWatch(Quorum.AddressesOfOthers, nodes.Dialer, _threads, _time);
         Handlers =
         [
             new VoteHandler(self, peer),
@@ -99,7 +99,7 @@ internal sealed class QuorumMember : IAsyncDisposable
     public long Fetches => _network.Fetches;
 
     /// <summary>Recent problems with the other controllers.</summary>
-    public IEnumerable<string> Problems => _news.Problems;
+    public IEnumerable<string> Problems => _reachability.Problems;
 
     /// <summary>Whether the node has replayed everything that was committed before its start.</summary>
     public bool HasCaughtUp => Quorum.Describe().HighWatermark >= _network.FirstHighWatermark;
@@ -110,17 +110,17 @@ internal sealed class QuorumMember : IAsyncDisposable
     /// <summary>The channel to the active controller, wherever it is.</summary>
     public IControllerChannel Controllers => new ControllerChannel(_controllerLinks, ActiveController, _patience, _threads, _time);
 
-    /// <summary>For a node that is about to stop: see <see cref="VacancyWatch.WhenVacantAsync"/>.</summary>
+    /// <summary>For a node that is about to stop: see <see cref="StoppedVotersWatch.WhenVacantAsync"/>.</summary>
     public Task WhenVacantAsync(CancellationToken cancellation)
     {
-        _news.Mute();
+        _reachability.Mute();
         return _vacancy.WhenVacantAsync(cancellation);
     }
 
     /// <summary>Hands the leadership to another voter before this one stops.</summary>
     public async Task ResignAsync()
     {
-        _news.Mute();
+        _reachability.Mute();
         if (IsOnlyVoter)
         {
             // It would only elect itself again.
@@ -129,7 +129,7 @@ internal sealed class QuorumMember : IAsyncDisposable
 
         try
         {
-            await Quorum.ResignAsync().WaitAsync(Farewell, _time).ConfigureAwait(false);
+            await Quorum.ResignAsync().WaitAsync(ResignTimeout, _time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -139,7 +139,7 @@ internal sealed class QuorumMember : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _news.Mute();
+        _reachability.Mute();
         await _quorumLinks.DisposeAsync().ConfigureAwait(false);
         await _controllerLinks.DisposeAsync().ConfigureAwait(false);
     }

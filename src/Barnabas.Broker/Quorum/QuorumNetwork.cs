@@ -13,7 +13,7 @@ using ApiVersionsResponse = Barnabas.Protocol.Messages.ApiVersionsResponse;
 namespace Barnabas.Broker.Quorum;
 
 /// <summary>Sends the requests of this node's Raft state machine to the other nodes, as Kafka requests. Thread-safe.</summary>
-internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNews news) : IQuorumNetwork
+internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, ControllerReachability reachability) : IQuorumNetwork
 {
     private long _firstHighWatermark = -1;
     private long _fetches;
@@ -46,11 +46,11 @@ internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNe
             }).ConfigureAwait(false);
             if (response.Error == ErrorCode.InconsistentClusterId)
             {
-                news.OnOtherCluster(nodeId, address, self.ClusterId);
+                reachability.OnOtherCluster(nodeId, address, self.ClusterId);
                 return response;
             }
 
-            news.OnHeard(nodeId);
+            reachability.OnHeard(nodeId);
             if (response is FetchResponse or FetchSnapshotResponse && response.Error == ErrorCode.None)
             {
                 Interlocked.Increment(ref _fetches);
@@ -70,7 +70,7 @@ internal sealed class QuorumNetwork(QuorumLinks links, LocalReplica self, PeerNe
         }
         catch (BrokerLinkException failure)
         {
-            news.OnFailure(nodeId, address, failure.Message);
+            reachability.OnFailure(nodeId, address, failure.Message);
             throw new IOException(failure.Message, failure);
         }
 

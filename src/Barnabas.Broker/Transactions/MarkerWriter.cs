@@ -21,7 +21,7 @@ internal sealed class MarkerWriter(PartitionTable partitions, GroupCoordinator g
     private const int MarkerBytes = 100;
 
     /// <summary>How long a marker may take to reach the other replicas. After that it is written again, which does no harm.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReplicationTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Writes a marker, and waits until it is committed.</summary>
     public async Task<ErrorCode> WriteAsync(TransactionPartition to, TransactionOutcome outcome)
@@ -47,7 +47,7 @@ internal sealed class MarkerWriter(PartitionTable partitions, GroupCoordinator g
             ? await AppendElsewhereAsync(partition, outcome).ConfigureAwait(false)
             : Append(partition, outcome);
         return appended.ErrorCode == ErrorCode.None
-            ? await partition.WhenCommittedAsync(appended, Patience).ConfigureAwait(false)
+            ? await partition.WhenCommittedAsync(appended, ReplicationTimeout).ConfigureAwait(false)
             : appended.ErrorCode;
     }
 

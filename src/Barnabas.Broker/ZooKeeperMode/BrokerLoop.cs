@@ -35,7 +35,8 @@ internal sealed class BrokerLoop
     /// <summary>Whether the quorum has registered this process. From then on, the broker must also notice if another process takes its id.</summary>
     private bool _isKnownToQuorum;
 
-    public BrokerLoop(BrokerOptions options, BrokerIdentity identity, LogManager logs, Func<Couriers> couriers, Func<MetadataImage>? quorumImage, Random random)
+    public BrokerLoop(
+        BrokerOptions options, BrokerIdentity identity, LogManager logs, Func<BrokerUpdaters> updaters, Func<MetadataImage>? quorumImage, Random random)
     {
         var logger = options.Logging.CreateLogger<BrokerLoop>();
         (_options, _identity, _quorumImage) = (options, identity, quorumImage);
@@ -44,7 +45,7 @@ internal sealed class BrokerLoop
         Store = new(options, _steps.Wake);
         Feed = new(options.Threads, options.Time);
         Presence = new(identity.NodeId, Store, options, logger);
-        Control = new(options, identity, logs, Store, couriers, random, logger);
+        Control = new(options, identity, logs, Store, updaters, random, logger);
     }
 
     public ZnodeStore Store { get; }

@@ -34,7 +34,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
     private readonly ILogger _logger;
     private readonly Completion _completion;
     private Task _running = Task.CompletedTask;
-    private Couriers? _couriers;
+    private BrokerUpdaters? _updaters;
     private ControllerClaim _claim = ControllerClaim.Nobody;
     private bool _wasInCharge;
     private string? _status;
@@ -122,13 +122,13 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
 
     private async Task BeginTermAsync(ControllerClaim claim)
     {
-        await (_couriers?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
-        (_couriers, _written, _claim, _wasInCharge) = (null, null, ControllerClaim.Nobody, false);
+        await (_updaters?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+        (_updaters, _written, _claim, _wasInCharge) = (null, null, ControllerClaim.Nobody, false);
         if (claim.IsOfQuorum)
         {
             // Once a decision completes, the image has everything that earlier controllers committed.
             await _loop.SubmitAsync(static (_, _) => ControllerResults.Reply(true)).ConfigureAwait(false);
-            (_couriers, _claim) = (new(_options, _links, static () => { }), claim);
+            (_updaters, _claim) = (new(_options, _links, static () => { }), claim);
         }
     }
 
@@ -168,8 +168,8 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
 
     private async Task ClaimAsync()
     {
-        await _couriers!.DisposeAsync().ConfigureAwait(false);
-        (_couriers, _written) = (new(_options, _links, static () => { }), null);
+        await _updaters!.DisposeAsync().ConfigureAwait(false);
+        (_updaters, _written) = (new(_options, _links, static () => { }), null);
         Operation mark = _store.Znodes[KafkaPaths.Migration] is { } marked
             ? Operation.SetData(KafkaPaths.Migration, marked.Data, marked.Version)
             : _store.Session.Create(KafkaPaths.Migration, ClusterZnodes.WriteMigration(_claim, MetadataProvenance.Empty));
@@ -197,12 +197,12 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
         {
             await _store.WriteAsync(_store.Election!.Value, changes).ConfigureAwait(false);
             (_written, _wasInCharge) = (image, true);
-            Brief();
+            Send();
         }
         catch (ZooKeeperException failure) when (failure is { IsConflict: false, IsDisconnection: false })
         {
             // This lasts until an operator fixes it, and partitions need leaders in the meantime.
-            Brief();
+            Send();
             throw;
         }
 
@@ -211,7 +211,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
             : "all brokers are in KRaft mode. To make it final, restart the controllers without zookeeper.metadata.migration.enable.");
         await _purge.RunWhenDueAsync(_options.Time.MonotonicMs).ConfigureAwait(false);
 
-        void Brief() => _couriers!.Brief(new(_claim, epoch, image), remaining.Where(static broker => !broker.Fenced));
+        void Send() => _updaters!.Send(new(_claim, epoch, image), remaining.Where(static broker => !broker.Fenced));
     }
 
     private void Report(LogLevel level, string status)

@@ -14,14 +14,14 @@ namespace Barnabas.Broker.ZooKeeperMode;
 internal sealed class ZnodeDecisions(BrokerLoop loop, MetadataWaitList applied, bool needsControl) : IDecisionLoop
 {
     /// <summary>The change is stored by then, so a controller or a replica that is down delays the response but does not fail it.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ApplyTimeout = TimeSpan.FromSeconds(3);
 
     public MetadataImage Image => loop.Feed.Image;
 
     public async Task<TReply> SubmitAsync<TReply>(Func<Controller, ControllerContext, ControllerResult<TReply>> decide)
     {
         var result = await loop.RunAsync(() => loop.Control.DecideAsync(decide, needsControl)).ConfigureAwait(false);
-        await applied.WaitAsync(image => result.Records.All(record => IsCarriedOut(image, record.Message)), Patience).ConfigureAwait(false);
+        await applied.WaitAsync(image => result.Records.All(record => IsCarriedOut(image, record.Message)), ApplyTimeout).ConfigureAwait(false);
         return result.Reply;
     }
 

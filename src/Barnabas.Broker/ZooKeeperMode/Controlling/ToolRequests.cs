@@ -26,9 +26,9 @@ internal sealed class ToolRequests(ZnodeController control, ZnodeStore store, in
     /// Serves the first request that can be served, and returns whether there was one. Only one, because reading a write back may reveal changes that must be
     /// applied to the partitions first.
     /// </summary>
-    public async Task<bool> ServeAsync(Couriers couriers, long nowMs)
+    public async Task<bool> ServeAsync(BrokerUpdaters updaters, long nowMs)
     {
-        if (Pending(couriers).FirstOrDefault(request => _postponed.GetValueOrDefault(request.Path) <= nowMs) is not ({ } path, var serve))
+        if (Pending(updaters).FirstOrDefault(request => _postponed.GetValueOrDefault(request.Path) <= nowMs) is not ({ } path, var serve))
         {
             return false;
         }
@@ -53,11 +53,11 @@ internal sealed class ToolRequests(ZnodeController control, ZnodeStore store, in
         return true;
     }
 
-    private IEnumerable<(string Path, Func<Task> Serve)> Pending(Couriers couriers)
+    private IEnumerable<(string Path, Func<Task> Serve)> Pending(BrokerUpdaters updaters)
     {
         foreach (string path in store.Znodes.Children(KafkaPaths.DirectoryEvents).Select(static name => KafkaPaths.Join(KafkaPaths.DirectoryEvents, name)))
         {
-            yield return (path, () => AskForLostReplicasAsync(path, couriers));
+            yield return (path, () => AskForLostReplicasAsync(path, updaters));
         }
 
         if (store.Znodes[KafkaPaths.Elections] is { Data.Length: > 0 })
@@ -78,7 +78,7 @@ internal sealed class ToolRequests(ZnodeController control, ZnodeStore store, in
 
         foreach (string name in store.Znodes.Children(KafkaPaths.Deletions))
         {
-            if (!topics.DeletesTopics || store.Znodes[KafkaPaths.Topic(name)] is null || (topics.Deleting.TryGetValue(name, out var topic) && couriers.HaveDeleted(topic)))
+            if (!topics.DeletesTopics || store.Znodes[KafkaPaths.Topic(name)] is null || (topics.Deleting.TryGetValue(name, out var topic) && updaters.HaveDeleted(topic)))
             {
                 yield return (KafkaPaths.Deletion(name), () => topics.DeletesTopics ? store.WriteAsync(election, ZnodeWriter.Remove(name)) : DeleteAsync(KafkaPaths.Deletion(name)));
             }
@@ -117,9 +117,9 @@ internal sealed class ToolRequests(ZnodeController control, ZnodeStore store, in
         store.WriteAsync(election, [new(KafkaPaths.Topic(topic.Name), TopicZnodes.WriteAssignment(topic.Id == Guid.Empty ? topic with { Id = control.NewTopicId() } : topic))]);
 
     /// <summary>A broker reports only that a disk has failed. Its response to a full LeaderAndIsr request shows which replicas are affected.</summary>
-    private Task AskForLostReplicasAsync(string path, Couriers couriers)
+    private Task AskForLostReplicasAsync(string path, BrokerUpdaters updaters)
     {
-        couriers.Repeat(Read(path, ClusterZnodes.ReadDirectoryFailure, -1));
+        updaters.Repeat(Read(path, ClusterZnodes.ReadDirectoryFailure, -1));
         return DeleteAsync(path);
     }
 

@@ -22,15 +22,15 @@ internal sealed class ZnodeController
     private readonly int _brokerId;
     private readonly ZnodeStore _store;
     private readonly Controller _controller;
-    private readonly Func<Couriers> _couriers;
+    private readonly Func<BrokerUpdaters> _updaters;
     private readonly TimeProvider _time;
     private readonly Random _random;
     private readonly ILogger _logger;
 
     public ZnodeController(
-        BrokerOptions options, BrokerIdentity identity, LogManager logs, ZnodeStore store, Func<Couriers> couriers, Random random, ILogger logger)
+        BrokerOptions options, BrokerIdentity identity, LogManager logs, ZnodeStore store, Func<BrokerUpdaters> updaters, Random random, ILogger logger)
     {
-        (_brokerId, _store, _couriers, _time, _random, _logger) = (identity.NodeId, store, couriers, options.Time, random, logger);
+        (_brokerId, _store, _updaters, _time, _random, _logger) = (identity.NodeId, store, updaters, options.Time, random, logger);
         _controller = new(
             ControllerConfiguration.Of(options.Configuration, identity, logs) with
             {
@@ -62,7 +62,7 @@ internal sealed class ZnodeController
             {
                 _logger.Elected(_brokerId, _store.Reader.ControllerEpoch);
                 _controller.Activate([], Context);
-                Term = new(this, _store, won, _couriers(), _logger);
+                Term = new(this, _store, won, _updaters(), _logger);
             }
         }
 

@@ -14,7 +14,7 @@ namespace Barnabas.Broker.ZooKeeperMode.Controlling;
 /// One term of this broker as the controller: elects partition leaders, serves the requests that tools make through znodes, and updates the brokers. Owned by
 /// the <see cref="BrokerLoop"/>.
 /// </summary>
-internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int election, Couriers couriers, ILogger logger) : IAsyncDisposable
+internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int election, BrokerUpdaters updaters, ILogger logger) : IAsyncDisposable
 {
     private readonly ControllerClaim _claim = store.Reader.Controller;
     private readonly int _epoch = store.Reader.ControllerEpoch;
@@ -43,7 +43,7 @@ internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int e
     public async Task StepAsync(long nowMs)
     {
         await SettleAsync().ConfigureAwait(false);
-        if (await _tools.ServeAsync(couriers, nowMs).ConfigureAwait(false)
+        if (await _tools.ServeAsync(updaters, nowMs).ConfigureAwait(false)
             || (await control.DecideAsync(static (controller, context) => controller.ElectLeadersWhenDue(context)).ConfigureAwait(false)).Reply
             || (await control.DecideAsync(static (controller, context) => controller.RemoveExpiredTokensWhenDue(context)).ConfigureAwait(false)).Reply)
         {
@@ -71,7 +71,7 @@ internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int e
         return ErrorCode.None;
     }
 
-    public ValueTask DisposeAsync() => couriers.DisposeAsync();
+    public ValueTask DisposeAsync() => updaters.DisposeAsync();
 
     /// <summary>
     /// Reading a write back may reveal more changes, so this repeats until there are none. A broker must not be sent the partition states from before its
@@ -87,7 +87,7 @@ internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int e
         }
         while (repair.Records.Count > 0);
 
-        couriers.Brief(new(_claim, _epoch, _repaired) { Deleting = store.Reader.Topics.Deleting }, _repaired.Cluster.Brokers.Values);
+        updaters.Send(new(_claim, _epoch, _repaired) { Deleting = store.Reader.Topics.Deleting }, _repaired.Cluster.Brokers.Values);
     }
 
     private ControllerResult<MetadataImage> Repair(Controller controller)
@@ -113,7 +113,7 @@ internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int e
         .Select(static broker => new BrokerRegistrationChangeRecord { BrokerId = broker.Key, BrokerEpoch = broker.Value, InControlledShutdown = 1 });
 
     private IEnumerable<IMetadataRecord> LostReplicas(MetadataImage image) =>
-        from lost in couriers.LostReplicas(image.Cluster)
+        from lost in updaters.LostReplicas(image.Cluster)
         let partition = image.Topics.Partition(lost.Key.TopicId, lost.Key.Partition)
         where partition is not null
         select (partition with { Directories = [.. partition.Replicas.Select(id => lost.Contains(id) ? KafkaUuid.LostDirectory : KafkaUuid.MigratingDirectory)] })

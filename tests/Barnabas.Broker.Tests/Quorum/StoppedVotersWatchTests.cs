@@ -9,7 +9,7 @@ using Barnabas.Threading;
 namespace Barnabas.Broker.Tests.Quorum;
 
 /// <summary>Node 1 is about to stop, and looks for nodes 2 and 3. What the port of a node says at each attempt is scripted; at the end, the last words are repeated.</summary>
-public sealed class VacancyWatchTests : IBrokerDialer
+public sealed class StoppedVotersWatchTests : IBrokerDialer
 {
     private const string Refused = "refused";
     private const string Silent = "silent";
@@ -51,6 +51,6 @@ public sealed class VacancyWatchTests : IBrokerDialer
             : new IOException("Nobody listens.", new SocketException((int)SocketError.ConnectionRefused)));
     }
 
-    private VacancyWatch Watch(params int[] others) =>
+    private StoppedVotersWatch Watch(params int[] others) =>
         new(() => [.. others.Select(static port => (NodeAddress?)new NodeAddress("localhost", port))], this, Threads.System, new ImmediateTime());
 }

@@ -13,7 +13,7 @@ namespace Barnabas.Broker.ZooKeeperMode.Controlling;
 /// Keeps one incarnation of a broker up to date with the controller. It stores only the last acknowledged state and the latest one, so a slow broker does not
 /// use up memory. Thread-safe.
 /// </summary>
-internal sealed class Courier(
+internal sealed class BrokerUpdater(
     BrokerRegistration broker, Func<BrokerRegistration, IRequest, CancellationToken, Task<IResponse>> send, Action delivered, BrokerOptions options, ILogger logger) : IDisposable
 {
     /// <summary>Failed attempts that are not logged, because the broker may just be starting or stopping.</summary>
@@ -38,12 +38,12 @@ internal sealed class Courier(
     /// <summary>The replicas that the broker cannot serve, because their disk has failed.</summary>
     public IEnumerable<(Guid TopicId, int Partition)> Lost => _lost;
 
-    public void Brief(MetadataUpdate briefing)
+    public void Send(MetadataUpdate update)
     {
         lock (_gate)
         {
-            _next = briefing;
-            if (!_isSending && (_mustRepeat || briefing != _told))
+            _next = update;
+            if (!_isSending && (_mustRepeat || update != _told))
             {
                 _isSending = true;
                 _ = options.Threads.Run(SendAllAsync);

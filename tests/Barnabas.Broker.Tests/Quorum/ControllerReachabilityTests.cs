@@ -10,28 +10,28 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Tests.Quorum;
 
-public sealed class PeerNewsTests
+public sealed class ControllerReachabilityTests
 {
     private const string Lost =
         "Controller 2 at host:9093 cannot be reached; retrying. If it has stopped, start it; if it is running, check the network (refused)";
 
     private readonly ManualTime _time = new();
     private readonly LogLines _log = new() { Lowest = LogLevel.Information };
-    private readonly PeerNews _news;
+    private readonly ControllerReachability _reachability;
 
-    public PeerNewsTests() => _news = new(_time, _log);
+    public ControllerReachabilityTests() => _reachability = new(_time, _log);
 
     [Fact]
     public void Log_has_one_line_when_a_controller_is_lost_and_one_when_it_is_back()
     {
-        _news.OnHeard(2);
+        _reachability.OnHeard(2);
         Fail();
         Fail();
-        _news.OnHeard(3);
+        _reachability.OnHeard(3);
         _time.Advance(TimeSpan.FromSeconds(3));
         Fail();
-        _news.OnHeard(2);
-        _news.OnHeard(2);
+        _reachability.OnHeard(2);
+        _reachability.OnHeard(2);
         Assert.Equal([Lost, "Controller 2 at host:9093 is back after 3.0 s"], _log.Texts);
 
         Fail();
@@ -44,7 +44,7 @@ public sealed class PeerNewsTests
     {
         Fail();
 
-        await _news.Before(new RefusingQuorum()).AskAsync(new FetchRequest(1, new ReplicaKey(2, Guid.Empty), new OffsetAndEpoch(0, 0), 0, 0));
+        await _reachability.Observe(new RefusingQuorum()).AskAsync(new FetchRequest(1, new ReplicaKey(2, Guid.Empty), new OffsetAndEpoch(0, 0), 0, 0));
 
         Assert.Equal(2, _log.Texts.Count);
     }
@@ -58,7 +58,7 @@ public sealed class PeerNewsTests
         Assert.Equal([Lost, Lost], _log.Texts);
     }
 
-    private void Fail() => _news.OnFailure(2, new NodeAddress("host", 9093), "refused");
+    private void Fail() => _reachability.OnFailure(2, new NodeAddress("host", 9093), "refused");
 
     private sealed class RefusingQuorum : IQuorumPeer
     {

@@ -11,20 +11,20 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.ZooKeeperMode.Controlling;
 
 /// <summary>
-/// A controller's <see cref="Courier"/> for each broker in ZooKeeper mode. Owned by the controller's loop, for one term. <c>delivered</c> is called on any
-/// thread when a broker has responded.
+/// A controller's <see cref="BrokerUpdater"/> for each broker in ZooKeeper mode. Owned by the controller's loop, for one term. <c>delivered</c> is called on
+/// any thread when a broker has responded.
 /// </summary>
-internal sealed class Couriers : IAsyncDisposable
+internal sealed class BrokerUpdaters : IAsyncDisposable
 {
     private readonly BrokerOptions _options;
     private readonly QuorumLinks _links;
     private readonly Action _delivered;
     private readonly ILogger _logger;
-    private readonly SortedDictionary<int, Courier> _couriers = [];
+    private readonly SortedDictionary<int, BrokerUpdater> _updaters = [];
 
-    public Couriers(BrokerOptions options, NodeLinks nodes, Action delivered)
+    public BrokerUpdaters(BrokerOptions options, NodeLinks nodes, Action delivered)
     {
-        (_options, _delivered, _logger) = (options, delivered, options.Logging.CreateLogger<Couriers>());
+        (_options, _delivered, _logger) = (options, delivered, options.Logging.CreateLogger<BrokerUpdaters>());
         _links = nodes.ToBrokers($"controller-{options.Configuration.NodeId}", _logger);
     }
 
@@ -32,44 +32,44 @@ internal sealed class Couriers : IAsyncDisposable
     public ControlReceiver? Local { get; init; }
 
     /// <summary>Starts updating these brokers, and stops updating all others. Never waits.</summary>
-    public void Brief(MetadataUpdate briefing, IEnumerable<BrokerRegistration> brokers)
+    public void Send(MetadataUpdate update, IEnumerable<BrokerRegistration> brokers)
     {
         var wanted = brokers.ToDictionary(static broker => broker.Id);
-        foreach (Courier old in _couriers.Values.Where(courier => wanted.GetValueOrDefault(courier.Broker.Id)?.Epoch != courier.Broker.Epoch).ToArray())
+        foreach (BrokerUpdater old in _updaters.Values.Where(updater => wanted.GetValueOrDefault(updater.Broker.Id)?.Epoch != updater.Broker.Epoch).ToArray())
         {
             old.Dispose();
-            _couriers.Remove(old.Broker.Id);
+            _updaters.Remove(old.Broker.Id);
         }
 
         foreach (BrokerRegistration broker in wanted.Values)
         {
-            if (!_couriers.TryGetValue(broker.Id, out Courier? courier))
+            if (!_updaters.TryGetValue(broker.Id, out BrokerUpdater? updater))
             {
-                _couriers[broker.Id] = courier = new(broker, SendAsync, _delivered, _options, _logger);
+                _updaters[broker.Id] = updater = new(broker, SendAsync, _delivered, _options, _logger);
             }
 
-            courier.Brief(briefing);
+            updater.Send(update);
         }
     }
 
     /// <summary>Resends all of a broker's replicas with the next update.</summary>
-    public void Repeat(int brokerId) => _couriers.GetValueOrDefault(brokerId)?.Repeat();
+    public void Repeat(int brokerId) => _updaters.GetValueOrDefault(brokerId)?.Repeat();
 
     /// <summary>Whether every live broker has deleted a topic, and none of its replicas is on a dead broker.</summary>
     public bool HaveDeleted(TopicImage topic) =>
-        _couriers.Values.All(courier => courier.Told?.IsDeleting(topic) == true) && topic.Partitions.All(partition => partition.Replicas.All(_couriers.ContainsKey));
+        _updaters.Values.All(updater => updater.Told?.IsDeleting(topic) == true) && topic.Partitions.All(partition => partition.Replicas.All(_updaters.ContainsKey));
 
     /// <summary>By partition, the brokers that have it on a failed disk and have not restarted since.</summary>
-    public ILookup<(Guid TopicId, int Partition), int> LostReplicas(ClusterImage cluster) => _couriers.Values
-        .Where(courier => cluster.Broker(courier.Broker.Id)?.Epoch == courier.Broker.Epoch)
-        .SelectMany(static courier => courier.Lost, static (courier, lost) => (courier.Broker.Id, Lost: lost))
+    public ILookup<(Guid TopicId, int Partition), int> LostReplicas(ClusterImage cluster) => _updaters.Values
+        .Where(updater => cluster.Broker(updater.Broker.Id)?.Epoch == updater.Broker.Epoch)
+        .SelectMany(static updater => updater.Lost, static (updater, lost) => (updater.Broker.Id, Lost: lost))
         .ToLookup(static replica => replica.Lost, static replica => replica.Id);
 
     public ValueTask DisposeAsync()
     {
-        foreach (Courier courier in _couriers.Values)
+        foreach (BrokerUpdater updater in _updaters.Values)
         {
-            courier.Dispose();
+            updater.Dispose();
         }
 
         return _links.DisposeAsync();

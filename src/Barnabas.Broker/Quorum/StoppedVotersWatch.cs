@@ -11,7 +11,7 @@ namespace Barnabas.Broker.Quorum;
 /// then has no one to hand over to. A voter that is only frozen or cut off does not refuse connections. <c>others</c> returns the voters' addresses, with null
 /// for an unknown one. Stateless.
 /// </summary>
-internal sealed class VacancyWatch(Func<IReadOnlyList<NodeAddress?>> others, IBrokerDialer dialer, Threads threads, TimeProvider time)
+internal sealed class StoppedVotersWatch(Func<IReadOnlyList<NodeAddress?>> others, IBrokerDialer dialer, Threads threads, TimeProvider time)
 {
     /// <summary>Several rounds, because a restarting node also refuses connections for a moment.</summary>
     private const int Rounds = 2;

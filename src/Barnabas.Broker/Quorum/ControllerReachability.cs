@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Quorum;
 
 /// <summary>Logs once that another controller is unreachable, and once that it is back, however often this node retries in between. Thread-safe.</summary>
-internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
+internal sealed partial class ControllerReachability(TimeProvider time, ILogger logger)
 {
     /// <summary>After this long without an attempt, the controller may have been back in the meantime.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
@@ -22,7 +22,7 @@ internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
     public void Mute() => _isMute = true;
 
     /// <summary>Wraps the quorum's request processing, to record which controllers send requests.</summary>
-    public IQuorumPeer Before(IQuorumPeer quorum) => new Listener(this, quorum);
+    public IQuorumPeer Observe(IQuorumPeer quorum) => new Listener(this, quorum);
 
     /// <summary>Records that a controller has sent a message.</summary>
     public void OnHeard(int nodeId)
@@ -90,7 +90,7 @@ internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
 
     private sealed record Absence(string Name, long Began, long LastAttempt);
 
-    private sealed class Listener(PeerNews news, IQuorumPeer quorum) : IQuorumPeer
+    private sealed class Listener(ControllerReachability reachability, IQuorumPeer quorum) : IQuorumPeer
     {
         public Task<QuorumResponse> AskAsync(QuorumRequest request)
         {
@@ -105,7 +105,7 @@ internal sealed partial class PeerNews(TimeProvider time, ILogger logger)
             };
             if (sender is { } id)
             {
-                news.OnHeard(id);
+                reachability.OnHeard(id);
             }
 
             return quorum.AskAsync(request);
