@@ -124,6 +124,12 @@ internal sealed partial class PartitionPublisher(
             var known = table.FindTopic(name, topicId)?.Find(replica.Partition);
             try
             {
+                if (known is not null && StartsOver(known, replica))
+                {
+                    Unhost(topicId, [replica.Partition], isDeleted: false);
+                    known = null;
+                }
+
                 if (known is not null)
                 {
                     Assign(known, replica.New, image);
@@ -254,16 +260,35 @@ internal sealed partial class PartitionPublisher(
         return logs.Directories.FirstOrDefault(directory => directory.IsOnline && directory.Meta?.DirectoryId == assigned);
     }
 
+    /// <summary>Whether an operator's unclean election has given up the log in a failed directory, and has moved the replica to one that is online.</summary>
+    private bool StartsOver(Partition known, LocalReplicaChanges.ChangedReplica replica) =>
+        known.Log.IsFailed && replica is { Old.Leader: PartitionRegistration.NoLeader, New.LeaderRecoveryState: PartitionRegistration.Recovering }
+        && replica.New.Leader == context.BrokerId && replica.Old.DirectoryOf(context.BrokerId) == logs.DirectoryOf(known.Log).Meta?.DirectoryId
+        && replica.Old.DirectoryOf(context.BrokerId) != replica.New.DirectoryOf(context.BrokerId) && DirectoryOf(replica) is not null;
+
     private bool IsMissing(LocalReplicaChanges.ChangedReplica replica, LogDirectory? directory)
     {
         var id = new TopicPartition(replica.Topic, replica.Partition);
-        bool isMissing = logs.Get(id) is null && directory is null && MayBeElsewhere(replica, replica.New.DirectoryOf(context.BrokerId));
-        if (isMissing)
+        Guid assigned = replica.New.DirectoryOf(context.BrokerId);
+        if (logs.Get(id) is not null || directory is not null || !MayBeElsewhere(replica, assigned))
         {
-            LogDirectoryMissing(id, KafkaUuid.ToText(replica.New.DirectoryOf(context.BrokerId)));
+            return false;
         }
 
-        return isMissing;
+        if (replica.New.Replicas.Length == 1)
+        {
+            LogOnlyReplicaMissing(id, KafkaUuid.ToText(assigned));
+        }
+        else if (logs.Directories.All(static other => other.IsOnline))
+        {
+            LogAwaitsLeader(id, KafkaUuid.ToText(assigned));
+        }
+        else
+        {
+            LogDirectoryMissing(id, KafkaUuid.ToText(assigned));
+        }
+
+        return true;
     }
 
     /// <summary>
@@ -318,7 +343,7 @@ internal sealed partial class PartitionPublisher(
         bool isDone = logs.SetAside(log.TopicPartition, out string? directory) == ErrorCode.None;
         if (isDone)
         {
-            LogStray(log.TopicPartition, log.TopicId, directory!);
+            LogStray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory!);
         }
 
         return isDone;
@@ -358,7 +383,7 @@ internal sealed partial class PartitionPublisher(
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Partition} is on disk with topic id {TopicId}, but is not assigned to this broker: its files are kept in {Directory}, which you can delete")]
-    private partial void LogStray(TopicPartition partition, Guid topicId, string directory);
+    private partial void LogStray(TopicPartition partition, string topicId, string directory);
 
     [LoggerMessage(
         Level = LogLevel.Error,
@@ -372,6 +397,19 @@ internal sealed partial class PartitionPublisher(
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "{Partition} is offline: its log is in the log directory with id {DirectoryId}, which is not available. Restart with that directory, or delete the topic")]
+        Message = "{Partition} is offline: its log is in the log directory with id {DirectoryId}, which is not available. Restart with that directory, or "
+            + "remove it from log.dirs to copy the partition from another replica")]
     private partial void LogDirectoryMissing(TopicPartition partition, string directoryId);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "{Partition} is offline: its log is in the log directory with id {DirectoryId}, which is not available, and it has "
+            + "no other replica. Restart with "
+            + "that directory, or give up the records and start it empty with kafka-leader-election.sh --election-type unclean")]
+    private partial void LogOnlyReplicaMissing(TopicPartition partition, string directoryId);
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "{Partition} was in the log directory with id {DirectoryId}, which is gone. This broker copies it again as soon as another replica leads")]
+    private partial void LogAwaitsLeader(TopicPartition partition, string directoryId);
 }

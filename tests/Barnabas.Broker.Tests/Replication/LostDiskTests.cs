@@ -4,6 +4,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Testing;
 
@@ -143,6 +144,37 @@ public sealed class LostDiskTests
 
         Task UntilInSyncAsync(int replicas) => Wait.UntilAsync(() =>
             Task.FromResult(kafka.Node(Unlucky).Broker.Image.Topics.Find(Topic)!.Partitions.Sum(static partition => partition.Isr.Length) == replicas));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Only_replica_starts_empty_after_an_unclean_election(bool isReplaced)
+    {
+        await using var kafka = await StartAsync(("min.insync.replicas", "1"));
+        TopicPartition id = new(Topic, (await CreateTopicAsync(kafka, Unlucky))[^1]);
+        var node = kafka.Node(Unlucky);
+        await Wait.UntilAsync(() => Task.FromResult(node.Broker.Image.Cluster.Broker(Unlucky)!.Directories.Contains(State().DirectoryOf(Unlucky))));
+        if (isReplaced)
+        {
+            await node.StopAsync();
+            node.Disk.DeleteDirectory(Disk);
+            await node.StartAgainAsync();
+        }
+        else
+        {
+            await BreakDiskAsync(kafka, id.Partition);
+        }
+
+        await Wait.UntilAsync(() => Task.FromResult(State().Leader < 0));
+        Assert.False(node.Disk.DirectoryExists($"/disks/1/{id}") || node.Disk.DirectoryExists($"{Disk}/{id}"));
+
+        (await kafka.Admin.ElectLeadersAsync(ElectionType.Unclean, [id])).EnsureSuccess();
+
+        await using var producer = kafka.CreateProducer<int, int>();
+        Assert.Equal(0, (await producer.SendAsync(new ProducerRecord<int, int>(Topic, id.Partition, null, 0, 0))).Offset);
+
+        PartitionRegistration State() => node.Broker.Image.Topics.Partition(Topic, id.Partition)!;
     }
 
     private static Task<KafkaCluster> StartAsync(params (string Key, string Value)[] settings) => KafkaCluster.StartAsync(new KafkaClusterOptions

@@ -2,6 +2,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Control.Topics;
 
@@ -109,6 +110,28 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
         return change.Build();
     }
 
+    /// <summary>
+    /// If every replica has lost its log directory, moves one to a directory that is online, where its broker creates an empty log. The disk may only be
+    /// unmounted, so this takes an operator's request: unclean.leader.election.enable never leads here.
+    /// </summary>
+    private static void RestartIfLost(ClusterImage cluster, PartitionRegistration partition, PartitionChange change)
+    {
+        BrokerRegistration[] brokers = [.. partition.Replicas.Select(cluster.Broker).OfType<BrokerRegistration>()];
+        if (!brokers.All(HasLostDirectory) || brokers.FirstOrDefault(broker => cluster.IsActive(broker.Id)) is not { } chosen)
+        {
+            return;
+        }
+
+        change.Relocation = (chosen.Id, chosen.Directories.MinBy(directory => chosen.CordonedDirectories?.Contains(directory) == true));
+        change.IsAcceptableLeader = broker => broker == chosen.Id;
+        change.Isr = change.Isr.Remove(chosen.Id);
+        change.UncleanShutdownReplica = chosen.Id;
+
+        // LOST marks a replica that its broker has withdrawn, and whose records are still there.
+        bool HasLostDirectory(BrokerRegistration broker) =>
+            partition.DirectoryOf(broker.Id) is var directory && directory != KafkaUuid.LostDirectory && !broker.IsOnline(directory);
+    }
+
     private ApiError Elect(MetadataImage image, string name, int index, Election election, List<VersionedRecord> records)
     {
         if (image.Topics.Find(name) is not { } topic)
@@ -128,6 +151,11 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
 
         PartitionChange change = rules.Change(image, topic, index);
         change.Election = election;
+        if (election == Election.Unclean)
+        {
+            RestartIfLost(image.Cluster, partition, change);
+        }
+
         if (change.Build() is { } record)
         {
             records.Add(record);
