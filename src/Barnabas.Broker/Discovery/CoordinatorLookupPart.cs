@@ -4,12 +4,16 @@ using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Topics;
 using Barnabas.Broker.Transactions;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Discovery;
 
 /// <summary>Tells clients which broker coordinates a group or a transactional id.</summary>
-internal sealed class CoordinatorLookupPart(MetadataPart metadata, TopicsPart topics, GroupsPart groups, TransactionsPart transactions) : NodePart
+internal sealed class CoordinatorLookupPart(
+    NodeContext node, MetadataPart metadata, TopicsPart topics, GroupsPart groups, TransactionsPart transactions) : NodePart
 {
+    private readonly CoordinatorOutages _outages = new(node.Time, node.Logging.CreateLogger<CoordinatorOutages>());
+
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
-        [new FindCoordinatorHandler(groups.Coordinator, transactions.Coordinator, metadata.Image, topics.Creation)];
+        [new FindCoordinatorHandler(groups.Coordinator, transactions.Coordinator, metadata.Image, topics.Creation, _outages)];
 }

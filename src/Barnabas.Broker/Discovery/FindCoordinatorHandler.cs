@@ -14,7 +14,8 @@ namespace Barnabas.Broker.Discovery;
 /// FindCoordinator: v0 finds only groups; v1 adds coordinator types, throttling and error messages; v4 takes many keys at once (KIP-699); v6 adds share groups
 /// (KIP-932). The first request for a coordinator creates the topic with its records. Thread-safe.
 /// </summary>
-internal sealed class FindCoordinatorHandler(GroupCoordinator groups, TransactionCoordinator transactions, Func<MetadataImage> image, AutoTopicCreation creation)
+internal sealed class FindCoordinatorHandler(
+    GroupCoordinator groups, TransactionCoordinator transactions, Func<MetadataImage> image, AutoTopicCreation creation, CoordinatorOutages outages)
     : GroupApiHandler<FindCoordinatorRequest, FindCoordinatorResponse>
 {
     private const short FirstVersionWithManyKeys = 4;
@@ -37,9 +38,10 @@ internal sealed class FindCoordinatorHandler(GroupCoordinator groups, Transactio
         }
 
         var current = image();
-        var view = new ListenerView(current.Cluster, context.Connection.ListenerName);
+        string listener = context.Connection.ListenerName;
+        var view = new ListenerView(current.Cluster, listener);
         var coordinators = keys.ConvertAll(asked => asked.Refusal == ErrorCode.None
-            ? Find(request.KeyType, asked.Key, current, view)
+            ? Find(request.KeyType, asked.Key, current, view, listener)
             : new() { Key = asked.Key, NodeId = -1, Port = -1, ErrorCode = asked.Refusal });
         if (context.ApiVersion >= FirstVersionWithManyKeys)
         {
@@ -64,7 +66,7 @@ internal sealed class FindCoordinatorHandler(GroupCoordinator groups, Transactio
         _ => ErrorCode.None,
     };
 
-    private FindCoordinatorResponse.Coordinator Find(sbyte type, string key, MetadataImage current, ListenerView view)
+    private FindCoordinatorResponse.Coordinator Find(sbyte type, string key, MetadataImage current, ListenerView view, string listener)
     {
         string? records = TopicOf(type);
         var error = records is null ? ErrorCode.InvalidRequest : ErrorCode.CoordinatorNotAvailable;
@@ -78,6 +80,8 @@ internal sealed class FindCoordinatorHandler(GroupCoordinator groups, Transactio
                     return new() { Key = key, NodeId = broker.Id, Host = endpoint.Host, Port = endpoint.Port };
                 }
             }
+
+            outages.OnNotFound(records, index, partition, listener);
         }
 
         // Like Kafka, sends an error message only for an unknown type, because that makes the whole request invalid.

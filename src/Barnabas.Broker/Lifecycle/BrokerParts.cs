@@ -57,7 +57,7 @@ internal sealed class BrokerParts
         _clients = parts.Add(new ListenersPart(node, isOfController: false, tls, authentication.Sasl, () => Dispatcher(Handlers!.Broker, quotas.Clients)));
         var groups = parts.Add(new GroupsPart(node, metadata, replication.Partitions, cluster.Peers));
         var transactions = parts.Add(new TransactionsPart(node, links, metadata, replication.Partitions, groups.Coordinator));
-        parts.Add(new CoordinatorLookupPart(metadata, topics, groups, transactions));
+        parts.Add(new CoordinatorLookupPart(node, metadata, topics, groups, transactions));
         parts.Add(new ProducingPart(node, metadata, replication.Partitions, transactions));
         parts.Add(new FetchingPart(node, metadata, replication));
         parts.Add(new MembershipPart(node, metadata, following, storage, replication, _clients));

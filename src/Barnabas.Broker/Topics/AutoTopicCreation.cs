@@ -14,7 +14,12 @@ namespace Barnabas.Broker.Topics;
 public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerConfiguration> configuration, TimeProvider time)
 {
     /// <summary>How long a client waits for the topic. After that it gets UNKNOWN_TOPIC_OR_PARTITION and retries.</summary>
-    private const int PatienceMs = 5_000;
+    private const int TimeoutMs = 5_000;
+
+    /// <summary>Leaves the number of partitions or replicas to the controller.</summary>
+    private const short ControllersDefault = -1;
+
+    internal CreationWarnings? Warnings { get; init; }
 
     /// <summary>
     /// Creates topics and returns those that failed. All others are in the metadata when this completes, including any that another broker created first.
@@ -25,7 +30,7 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
     internal async Task<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(IReadOnlyCollection<string> names, RequestContext? client)
     {
         var failures = new Dictionary<string, ErrorCode>(StringComparer.Ordinal);
-        var request = new CreateTopicsRequest { TimeoutMs = PatienceMs };
+        var request = new CreateTopicsRequest { TimeoutMs = TimeoutMs };
         var current = configuration();
         foreach (string name in names)
         {
@@ -42,8 +47,8 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
                 request.Topics.Add(InternalTopicSettings.Find(name, current) ?? new()
                 {
                     Name = name,
-                    NumPartitions = current.NumPartitions,
-                    ReplicationFactor = (short)current.DefaultReplicationFactor,
+                    NumPartitions = Decides(current, "num.partitions") ? current.NumPartitions : ControllersDefault,
+                    ReplicationFactor = Decides(current, "default.replication.factor") ? (short)current.DefaultReplicationFactor : ControllersDefault,
                 });
             }
         }
@@ -54,18 +59,25 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
         }
 
         var decider = client is null ? controller : controller.For(client);
-        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => decider.CreateTopicsAsync(request), PatienceMs, time).ConfigureAwait(false);
-        if (answer.Response is not null)
+        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => decider.CreateTopicsAsync(request), TimeoutMs, time).ConfigureAwait(false);
+        if (answer.Response is null)
         {
-            foreach (var topic in answer.Response.Topics)
+            request.Topics.ForEach(topic => Warnings?.OnNoController(topic.Name));
+            return failures;
+        }
+
+        foreach (var topic in answer.Response.Topics)
+        {
+            if (topic.ErrorCode is not (ErrorCode.None or ErrorCode.TopicAlreadyExists or ErrorCode.ThrottlingQuotaExceeded))
             {
-                if (topic.ErrorCode is not (ErrorCode.None or ErrorCode.TopicAlreadyExists or ErrorCode.ThrottlingQuotaExceeded))
-                {
-                    failures[topic.Name] = topic.ErrorCode;
-                }
+                failures[topic.Name] = topic.ErrorCode;
+                Warnings?.OnRefused(topic.Name, topic.ErrorCode, topic.ErrorMessage);
             }
         }
 
         return failures;
     }
+
+    /// <summary>As in Kafka, a broker in KRaft mode overrides the controller's default only with a value that is set.</summary>
+    private static bool Decides(BrokerConfiguration broker, string key) => broker.ZooKeeper.IsMode || broker.TextOf(key) is not null;
 }

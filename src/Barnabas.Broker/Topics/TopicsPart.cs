@@ -1,13 +1,17 @@
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Topics;
 
 /// <summary>Describes, creates and deletes topics, and moves their replicas and leaders.</summary>
 internal sealed class TopicsPart(NodeContext node, MetadataPart metadata) : NodePart
 {
-    public AutoTopicCreation Creation { get; } = new(metadata.Source.ActiveController, () => node.Current.Value, node.Time);
+    public AutoTopicCreation Creation { get; } = new(metadata.Source.ActiveController, () => node.Current.Value, node.Time)
+    {
+        Warnings = new(node.Logging.CreateLogger<AutoTopicCreation>()),
+    };
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
     [
