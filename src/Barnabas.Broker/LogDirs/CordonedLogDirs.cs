@@ -9,5 +9,6 @@ internal static class CordonedLogDirs
     private const string All = "*";
 
     public static bool Contain(BrokerConfiguration configuration, LogDirectory directory) =>
-        configuration.Value("cordoned.log.dirs") is IReadOnlyList<string> cordoned && cordoned.Any(path => path == All || Path.GetFullPath(path) == directory.DirectoryPath);
+        configuration.Value("cordoned.log.dirs") is IReadOnlyList<string> cordoned
+        && cordoned.Any(path => path == All || LogDirectory.FullPath(path) == directory.DirectoryPath);
 }

@@ -18,6 +18,8 @@ internal sealed class StoragePart : NodePart
     {
         (_node, Context) = (node, context);
         Logs = OpenLogs(node.Configuration, context);
+        Cordon(node.Current.Value);
+        node.Current.Changed += Cordon;
     }
 
     /// <summary>A directory has failed, and the node goes on with the others.</summary>
@@ -61,6 +63,14 @@ internal sealed class StoragePart : NodePart
         }
 
         return ValueTask.CompletedTask;
+    }
+
+    private void Cordon(BrokerConfiguration configuration)
+    {
+        foreach (var directory in Logs.Directories)
+        {
+            directory.IsCordoned = CordonedLogDirs.Contain(configuration, directory);
+        }
     }
 
     /// <summary>This counts as a clean shutdown, so that the next start need not recover the logs again, and the controller does not take their records for lost.</summary>

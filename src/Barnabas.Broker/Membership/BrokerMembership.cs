@@ -67,6 +67,9 @@ internal sealed partial class BrokerMembership : IDisposable
     /// <summary>The ids of the log directories that have failed since the start.</summary>
     public Func<IEnumerable<Guid>> LostDirectories { get; init; } = static () => [];
 
+    /// <summary>The ids of the log directories that are to get no new replicas.</summary>
+    public Func<IEnumerable<Guid>> CordonedDirectories { get; init; } = static () => [];
+
     /// <summary>Whether this broker's metadata has a registration under its id, of this process or of another.</summary>
     public Func<bool> IsIdRegistered { get; init; } = static () => false;
 
@@ -191,7 +194,7 @@ internal sealed partial class BrokerMembership : IDisposable
                 WantFence = _machine.WantsFence,
                 WantShutDown = _machine.State == MembershipState.Leaving,
                 OfflineLogDirs = [.. LostDirectories()],
-                CordonedLogDirs = [],
+                CordonedLogDirs = [.. CordonedDirectories()],
             };
             var answer = await _controller.HeartbeatAsync(heartbeat).ConfigureAwait(false);
             Interlocked.Add(ref _heartbeats, answer.ErrorCode == ErrorCode.None ? 1 : 0);

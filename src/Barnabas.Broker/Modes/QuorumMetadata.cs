@@ -177,13 +177,17 @@ internal sealed class QuorumMetadata : INodeMetadata
             {
                 IsIdRegistered = () => Applied.Image.Cluster.Broker(broker.BrokerId) is not null,
                 IsOnlyController = () => _member.IsOnlyVoter,
-                LostDirectories = () => _logs.Directories.Where(static directory => !directory.IsOnline).Select(static directory => directory.Meta?.DirectoryId).OfType<Guid>(),
+                LostDirectories = () => DirectoryIds(static directory => !directory.IsOnline),
+                CordonedDirectories = () => DirectoryIds(static directory => directory.IsCordoned),
             };
             await _membership.RegisterAsync().WaitAsync(cancellation).ConfigureAwait(false);
             await _membership.UnfenceAsync().ConfigureAwait(false);
         }
 
         listen();
+
+        IEnumerable<Guid> DirectoryIds(Func<LogDirectory, bool> isMeant) =>
+            _logs.Directories.Where(isMeant).Select(static directory => directory.Meta?.DirectoryId).OfType<Guid>();
     }
 
     public Task PublishAgainAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions) => Loop.PublishAgainAsync(partitions);

@@ -68,6 +68,13 @@ public sealed class LogDirectory
     /// <summary>How many logs are in the directory.</summary>
     internal int LogCount => Volatile.Read(ref _logCount);
 
+    /// <summary>Whether the directory gets new logs only if no other can (<c>cordoned.log.dirs</c>, KIP-1066).</summary>
+    internal bool IsCordoned
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>
     /// Normalizes an entry of <c>log.dirs</c> to the form of <see cref="DirectoryPath"/>: absolute and without a trailing slash, so that it equals the parent
     /// path of a partition directory.

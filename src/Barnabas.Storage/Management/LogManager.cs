@@ -285,7 +285,8 @@ public sealed class LogManager : IDisposable
     }
 
     private LogDirectory ChooseDirectory() =>
-        _directories.Where(static directory => directory.IsOnline).MinBy(static directory => directory.LogCount) ?? throw new IOException("No log directory is online.");
+        _directories.Where(static directory => directory.IsOnline).MinBy(static directory => (directory.IsCordoned, directory.LogCount))
+        ?? throw new IOException("No log directory is online.");
 
     private PartitionLog Create(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory directory)
     {

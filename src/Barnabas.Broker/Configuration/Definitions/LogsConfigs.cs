@@ -16,7 +16,7 @@ internal static class LogsConfigs
             .Doc("Directories of the partition logs, separated by commas."),
         Long("log.dir.failure.timeout.ms", Low).Default(30_000).AtLeast(1).ActedOn()
             .Doc("Stop a KRaft broker that for this long cannot hand a partition in a failed directory to another in-sync replica."),
-        List("cordoned.log.dirs", Medium, PerBroker).Default("").Distinct()
+        List("cordoned.log.dirs", Medium, PerBroker).Default("").Distinct().ActedOn()
             .Doc("Directories that receive no new partitions."),
         Int("log.segment.bytes", High, ClusterWide).Default(1_073_741_824).AtLeast(1_048_576).ActedOn()
             .Doc("Roll a segment that would grow past this size."),

@@ -12,6 +12,7 @@ namespace Barnabas.Metadata.Control.Configs;
 internal sealed class ConfigControl(IConfigValidator validator)
 {
     private const string MinInSyncReplicas = "min.insync.replicas";
+    private const string CordonedLogDirs = "cordoned.log.dirs";
 
     public ControllerResult<IncrementalAlterConfigsResponse> IncrementalAlter(MetadataImage image, IncrementalAlterConfigsRequest request)
     {
@@ -275,6 +276,12 @@ internal sealed class ConfigControl(IConfigValidator validator)
         if (RefuseLongStrings(changed) is { IsFailure: true } tooLong)
         {
             return tooLong;
+        }
+
+        if (resource.Type == ConfigResourceType.Broker && !image.Features.MetadataVersion.SupportsCordonedDirectories
+            && changed.Exists(static record => record.Message is ConfigRecord { Name: CordonedLogDirs, Value.Length: > 0 }))
+        {
+            return new ApiError(ErrorCode.InvalidConfig, $"{CordonedLogDirs} requires metadata.version 4.3-IV0 or later. Upgrade it with kafka-features.sh.");
         }
 
         if (image.Features.IsElrEnabled && resource.Type == ConfigResourceType.Broker)

@@ -106,7 +106,7 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
 
     private ApiError Begin(MetadataImage image, PartitionRegistration partition, List<int> target, bool allowsReplicationFactorChange, PartitionChange change)
     {
-        ApiError error = assignment.Check(image, target, null);
+        ApiError error = assignment.Check(image, target, null, partition.Replicas);
         if (error.IsFailure)
         {
             return error;

@@ -67,7 +67,7 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
         out PartitionRegistration? partition)
     {
         partition = null;
-        ApiError error = Check(image, replicas, replicationFactor);
+        ApiError error = Check(image, replicas, replicationFactor, present: []);
         if (error.IsFailure)
         {
             return error;
@@ -79,8 +79,10 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
             : ApiError.None;
     }
 
-    /// <summary>Checks the brokers of a manual assignment. They need not be alive.</summary>
-    public ApiError Check(MetadataImage image, IReadOnlyList<int> replicas, int? replicationFactor)
+    /// <summary>
+    /// Checks the brokers of a manual assignment. They need not be alive, and those that have a replica at <paramref name="present"/> may be cordoned.
+    /// </summary>
+    public ApiError Check(MetadataImage image, IReadOnlyList<int> replicas, int? replicationFactor, ImmutableArray<int> present)
     {
         if (replicas.Count == 0)
         {
@@ -96,9 +98,14 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
         int? previous = null;
         foreach (int id in replicas.Order())
         {
-            if (!image.Cluster.Brokers.ContainsKey(id))
+            if (image.Cluster.Broker(id) is not { } broker)
             {
                 return Invalid($"The manual partition assignment includes broker {id}, but no such broker is registered.");
+            }
+
+            if (!broker.TakesNewReplicas && !present.Contains(id))
+            {
+                return Invalid($"The manual partition assignment includes broker {id}, but all its log directories are cordoned.");
             }
 
             if (id == previous)

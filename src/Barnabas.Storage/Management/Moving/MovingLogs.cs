@@ -66,7 +66,8 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     }
 
     /// <summary>Returns the preferred directory, and forgets it.</summary>
-    public LogDirectory? TakePreference(TopicPartition partition) => _preferred.TryRemove(partition, out LogDirectory? directory) && directory.IsOnline ? directory : null;
+    public LogDirectory? TakePreference(TopicPartition partition) =>
+        _preferred.TryRemove(partition, out LogDirectory? directory) && directory is { IsOnline: true, IsCordoned: false } ? directory : null;
 
     /// <summary>Registers a copy that was not complete when the broker stopped. Returns false if there is another one.</summary>
     public bool TryAdd(PartitionLog copy) => _copies.TryAdd(copy.TopicPartition, copy);
