@@ -46,7 +46,8 @@ internal sealed class DirectoryMoves(Invocation run, AdminClient admin)
     public static async Task<IReadOnlyDictionary<TopicPartitionReplica, string>> PathsAsync(
         AdminClient admin, IEnumerable<KeyValuePair<TopicPartition, ImmutableArray<int>>> partitions, CancellationToken cancellation)
     {
-        var replicas = partitions.SelectMany(static pair => pair.Value.Select(broker => new TopicPartitionReplica(pair.Key, broker)));
+        int[] live = await LiveBrokers.ListAsync(admin, cancellation).ConfigureAwait(false);
+        var replicas = partitions.SelectMany(pair => pair.Value.Intersect(live).Select(broker => new TopicPartitionReplica(pair.Key, broker)));
         var described = await admin.DescribeReplicaLogDirsAsync(replicas, null, cancellation).ConfigureAwait(false);
         return described.Where(static pair => pair.Value is { IsSuccess: true, Value.Path: not null }).ToDictionary(static pair => pair.Key, static pair => pair.Value.Value.Path!);
     }
@@ -78,8 +79,17 @@ internal sealed class DirectoryMoves(Invocation run, AdminClient admin)
     private static IEnumerable<TopicPartitionReplica> InOrder(IEnumerable<TopicPartitionReplica> replicas) =>
         replicas.OrderBy(static replica => replica.BrokerId).ThenBy(static replica => replica.Partition.Topic, StringComparer.Ordinal).ThenBy(static replica => replica.Partition.Partition).ToArray();
 
-    private async Task<IReadOnlyDictionary<TopicPartitionReplica, ReplicaLogDirs>> PlacesAsync(IEnumerable<TopicPartitionReplica> replicas) =>
-        (await admin.DescribeReplicaLogDirsAsync(replicas, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+    private async Task<IReadOnlyDictionary<TopicPartitionReplica, ReplicaLogDirs>> PlacesAsync(IEnumerable<TopicPartitionReplica> replicas)
+    {
+        int[] live = await LiveBrokers.ListAsync(admin, run.Cancellation).ConfigureAwait(false);
+        if (replicas.Select(static replica => replica.BrokerId).Except(live).ToArray() is [var down, ..])
+        {
+            throw new ToolException(
+                $"Broker {down} is down, so the log directories of its replicas are unknown. Start it, or set its log_dirs in the file to \"any\".");
+        }
+
+        return (await admin.DescribeReplicaLogDirsAsync(replicas, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+    }
 
     private void Say(string sentence)
     {

@@ -47,7 +47,7 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
 
         if (throttle is >= 0 and { } rate)
         {
-            await ReplicationThrottle.LimitMovesAsync(admin, plan.Partitions, replicas, moving, rate, run.Cancellation).ConfigureAwait(false);
+            await ReplicationThrottle.LimitMovesAsync(admin, plan.Partitions, replicas, moving, present, rate, run.Cancellation).ConfigureAwait(false);
             Say($"The inter-broker throttle limit was set to {rate} B/s");
         }
 
@@ -167,15 +167,19 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
 
     private async Task ClearThrottlesAsync()
     {
-        int[] brokers = [.. (await BrokersAsync().ConfigureAwait(false)).Union(plan.Partitions.Values.SelectMany(static replicas => replicas)).Order()];
+        int[] brokers = [.. (await BrokersAsync().ConfigureAwait(false)).Order()];
+        foreach (int down in plan.Partitions.Values.SelectMany(static replicas => replicas).Except(brokers))
+        {
+            run.Context.Error.WriteLine($"Broker {down} is down, so it keeps any throttle that it has. Run --verify again when it is back.");
+        }
+
         string[] topics = [.. plan.Partitions.Keys.Select(static partition => partition.Topic).Distinct().Order(StringComparer.Ordinal)];
         Say($"Clearing broker-level throttles on broker{Plural(brokers.Length)} {string.Join(',', brokers)}");
         Say($"Clearing topic-level throttles on topic{Plural(topics.Length)} {string.Join(',', topics)}");
         await ReplicationThrottle.ClearAsync(admin, brokers, topics, run.Cancellation).ConfigureAwait(false);
     }
 
-    private async Task<int[]> BrokersAsync() =>
-        [.. (await admin.DescribeClusterAsync(null, run.Cancellation).ConfigureAwait(false)).Nodes.Select(static node => node.Id)];
+    private Task<int[]> BrokersAsync() => LiveBrokers.ListAsync(admin, run.Cancellation);
 
     /// <summary>The current replicas of the plan's partitions. Unknown partitions are left out.</summary>
     private async Task<Dictionary<TopicPartition, ImmutableArray<int>>> ReplicasAsync()

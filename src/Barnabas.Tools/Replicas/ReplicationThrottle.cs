@@ -21,13 +21,14 @@ internal static class ReplicationThrottle
 
     /// <summary>
     /// Throttles each broker's replication traffic for the moves from the <paramref name="present"/> replicas to the <paramref name="targets"/>, and for the
-    /// moves that are already in progress (<paramref name="moving"/>).
+    /// moves that are already in progress (<paramref name="moving"/>). Only <paramref name="live"/> brokers can be configured.
     /// </summary>
     public static async Task LimitMovesAsync(
         AdminClient admin,
         IReadOnlyDictionary<TopicPartition, ImmutableArray<int>> targets,
         IReadOnlyDictionary<TopicPartition, ImmutableArray<int>> present,
         ImmutableDictionary<TopicPartition, PartitionReassignment> moving,
+        int[] live,
         long bytesPerSecond,
         CancellationToken cancellation)
     {
@@ -49,7 +50,7 @@ internal static class ReplicationThrottle
         }
 
         string rate = bytesPerSecond.ToString(CultureInfo.InvariantCulture);
-        foreach (int broker in moves.Values.SelectMany(static move => move.From.Concat(move.To)).Distinct())
+        foreach (int broker in moves.Values.SelectMany(static move => move.From.Concat(move.To)).Intersect(live))
         {
             alterations[ConfigResource.Broker(broker)] = [ConfigAlteration.Set(LeaderRate, rate), ConfigAlteration.Set(FollowerRate, rate)];
         }

@@ -59,6 +59,20 @@ public sealed partial class BrokerMovesTests : IAsyncLifetime
         await DescribeAsync("under-min-isr", "--under-min-isr-partitions");
     }
 
+    [Fact]
+    public async Task Partition_moves_away_from_a_stopped_broker_without_a_wait_for_it()
+    {
+        await _kafka.Node(2).StopAsync();
+        await Wait.UntilAsync(() => Task.FromResult(_kafka.Nodes.All(static node => !node.IsRunning || node.Broker.Image.Cluster.Broker(2)!.Fenced)));
+        string server = $"--bootstrap-server {_kafka.Node(1).Address}";
+
+        var moved = await OurTool.RunAsync("reassign-partitions", $"{server} --reassignment-json-file {_directory}/by-ours --execute --throttle 5000000");
+
+        // A call that waits would say so on standard error.
+        Assert.Equal("", moved.Succeeded().Error);
+        Assert.Contains("Successfully started", moved.Out);
+    }
+
     private Task UntilAsync(Func<PartitionRegistration, bool> holds) => Wait.UntilAsync(() => Task.FromResult(
         _kafka.Nodes.Where(static node => node.IsRunning).All(node => Topics.All(topic => holds(node.Broker.Image.Topics.Partition(topic, 0)!)))));
 

@@ -2,6 +2,7 @@ using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Administration.Calls;
 
@@ -9,8 +10,11 @@ namespace Barnabas.Client.Administration.Calls;
 /// Runs calls to completion. It finds the brokers, sends to all of them concurrently, and retries retriable failures after a back-off until the call times out.
 /// Thread-safe.
 /// </summary>
-internal sealed class CallRunner(ClusterClient cluster, AdminOptions options, Random random)
+internal sealed partial class CallRunner(ClusterClient cluster, AdminOptions options, Random random)
 {
+    private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(5);
+
+    private readonly ILogger _logger = options.Logging.CreateLogger<AdminClient>();
     private readonly Lock _gate = new();
 
     public ClusterClient Cluster => cluster;
@@ -41,6 +45,8 @@ internal sealed class CallRunner(ClusterClient cluster, AdminOptions options, Ra
         using var either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, cancellation);
         var state = new CallState<TKey, TValue>(wanted);
         Backoff backoff = NewBackoff();
+        // A call that gives up soon says why by its own error.
+        bool mayWarn = timeout >= 3 * WarnAfter;
         try
         {
             for (int attempt = 1; state.Pending.Count > 0; attempt++)
@@ -50,6 +56,12 @@ internal sealed class CallRunner(ClusterClient cluster, AdminOptions options, Ra
                 if (attempt > options.Retries)
                 {
                     state.GiveUp();
+                }
+
+                if (mayWarn && options.Time.GetElapsedTime(started) >= WarnAfter && state.Obstacle is { } obstacle)
+                {
+                    mayWarn = false;
+                    LogWaiting(_logger, call.Name, (long)timeout.TotalSeconds, obstacle.Message);
                 }
 
                 if (state.Pending.Count > 0)
@@ -131,4 +143,7 @@ internal sealed class CallRunner(ClusterClient cluster, AdminOptions options, Ra
             return new(options.RetryBackoffMs, options.RetryBackoffMaxMs, new Random(random.Next()));
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Call} has not succeeded yet, and is retried for up to {Seconds} s: {Reason}")]
+    private static partial void LogWaiting(ILogger logger, string call, long seconds, string reason);
 }

@@ -16,6 +16,10 @@ internal sealed class CallState<TKey, TValue>
 
     public HashSet<TKey> Pending { get; }
 
+    /// <summary>Why a pending key has failed, other than by a quota; null if none has.</summary>
+    public KafkaException? Obstacle =>
+        Pending.Select(_failures.GetValueOrDefault).FirstOrDefault(static failure => failure is { Code: not ErrorCode.ThrottlingQuotaExceeded });
+
     public Outcome<TValue> OutcomeOf(TKey key) => _outcomes[key];
 
     public void Note(KeyedCall<TKey, TValue> call, TKey key, Outcome<TValue> outcome)
