@@ -1,7 +1,6 @@
 namespace Barnabas.Broker.Authentication;
 
-/// <summary>A mechanism that a listener offers. Immutable.</summary>
-/// <param name="LongestSessionMs"><c>connections.max.reauth.ms</c>; 0 for no limit.</param>
+/// <summary>A mechanism that a listener offers. Its longest session is <c>connections.max.reauth.ms</c>, or 0 for no limit. Immutable.</summary>
 internal sealed record OfferedMechanism(string Name, Func<ILoginExchange> Begin, long LongestSessionMs)
 {
     /// <summary>Returns how long a session lasts: until the limit or the credential's expiry, whichever comes first; 0 if there is neither.</summary>
