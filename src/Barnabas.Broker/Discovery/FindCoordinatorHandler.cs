@@ -24,7 +24,7 @@ internal sealed class FindCoordinatorHandler(
     private const sbyte TransactionType = 1;
     private const sbyte ShareType = 2;
 
-    /// <summary>Each key is checked for itself: see <see cref="RefusalOf"/>.</summary>
+    /// <summary>Each key is checked separately: see <see cref="RefusalOf"/>.</summary>
     private protected override FindCoordinatorResponse? Authorize(RequestContext context, FindCoordinatorRequest request) => null;
 
     protected override async Task<FindCoordinatorResponse> AnswerAsync(RequestContext context, FindCoordinatorRequest request)

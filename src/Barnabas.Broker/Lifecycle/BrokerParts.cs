@@ -91,7 +91,7 @@ internal sealed class BrokerParts
 
     public LocalRequests Local { get; }
 
-    /// <summary>Has the listeners of clients or, on a node that is only a controller, those of the other nodes.</summary>
+    /// <summary>The server for the client listeners or, on a controller-only node, for the controller listeners.</summary>
     public SocketServer Server => _clients.Server ?? _controllers.Server!;
 
     public static async Task<BrokerParts> StartAsync(BrokerOptions options, CancellationToken cancellation)

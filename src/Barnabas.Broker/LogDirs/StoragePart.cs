@@ -22,7 +22,7 @@ internal sealed class StoragePart : NodePart
         node.Current.Changed += Cordon;
     }
 
-    /// <summary>A directory has failed, and the node goes on with the others.</summary>
+    /// <summary>Raised when a directory has failed and the node continues with the others.</summary>
     public event Action? DirectoryLost;
 
     public StorageContext Context { get; }
@@ -32,7 +32,7 @@ internal sealed class StoragePart : NodePart
     /// <summary>The replicas that this broker cannot serve, although their directory is online.</summary>
     public WithdrawnReplicas Withdrawn { get; } = new();
 
-    /// <summary>The epoch that a clean stop leaves on the disk.</summary>
+    /// <summary>The epoch that a clean shutdown writes to disk.</summary>
     public long BrokerEpoch { get; set; } = -1;
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>

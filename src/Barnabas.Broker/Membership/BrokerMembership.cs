@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Membership;
 
 /// <summary>
-/// Keeps this broker a member of its cluster: carries out what <see cref="MembershipMachine"/> decides, one request at a time, until the broker leaves.
+/// Keeps this broker a member of its cluster: sends the requests that <see cref="MembershipMachine"/> asks for, one at a time, until the broker leaves.
 /// Thread-safe; the machine belongs to the loop.
 /// </summary>
 internal sealed partial class BrokerMembership : IDisposable
@@ -36,13 +36,6 @@ internal sealed partial class BrokerMembership : IDisposable
     private long _brokerEpoch = -1;
     private long _heartbeats;
 
-    /// <param name="controller">Knows the members.</param>
-    /// <param name="registration">Sent at the start, and again if the cluster forgets the broker.</param>
-    /// <param name="metadataOffset">How far this broker has applied the metadata log.</param>
-    /// <param name="options">Interval and limits.</param>
-    /// <param name="threads">For those who wait for a change of the state.</param>
-    /// <param name="time">For pauses.</param>
-    /// <param name="logger">For changes of the state.</param>
     public BrokerMembership(
         IClusterController controller,
         BrokerRegistrationRequest registration,
@@ -61,7 +54,7 @@ internal sealed partial class BrokerMembership : IDisposable
         _time = time;
         _logger = logger;
         _began = time.GetTimestamp();
-        _timer = time.CreateTimer(_ => Wish(static () => { }), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => Post(static () => { }), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The ids of the log directories that have failed since the start.</summary>
@@ -107,23 +100,23 @@ internal sealed partial class BrokerMembership : IDisposable
     /// <exception cref="BrokerStartException">The controller keeps the broker fenced, or there was none for too long.</exception>
     public Task UnfenceAsync()
     {
-        Wish(() => _isReady = true);
+        Post(() => _isReady = true);
         return _unfenced.Task;
     }
 
     /// <summary>Sends the next heartbeat at once, because the controller has to know that a log directory has failed.</summary>
-    public void ReportLostDirectory() => Wish(static () => { });
+    public void ReportLostDirectory() => Post(static () => { });
 
     /// <summary>Performs a controlled shutdown: hands over leadership of as many partitions as possible.</summary>
-    /// <exception cref="ControllerUnavailableException">The hand-over is incomplete.</exception>
+    /// <exception cref="ControllerUnavailableException">The handover is incomplete.</exception>
     public Task LeaveAsync()
     {
-        Wish(() => _isLeaving = true);
+        Post(() => _isLeaving = true);
         return _isStarted ? _left.Task : Task.CompletedTask;
     }
 
-    /// <summary>Ends the heartbeats without a controlled shutdown, like a crash. The controller fences the broker when its session is over.</summary>
-    public void Dispose() => Wish(() => _isDisposed = true);
+    /// <summary>Stops the heartbeats without a controlled shutdown, like a crash. The controller fences the broker when its session expires.</summary>
+    public void Dispose() => Post(() => _isDisposed = true);
 
     private static string GoalOf(MembershipState state) => state switch
     {
@@ -136,11 +129,11 @@ internal sealed partial class BrokerMembership : IDisposable
     private static void Fail(Completion source, Exception reason)
     {
         source.Fail(reason);
-        // Perhaps nobody waits for it, which is no reason to report an unobserved exception.
+        // There may be no waiter, and that must not be reported as an unobserved exception.
         _ = source.Task.Exception;
     }
 
-    private void Wish(Action change)
+    private void Post(Action change)
     {
         lock (_gate)
         {
@@ -162,7 +155,7 @@ internal sealed partial class BrokerMembership : IDisposable
                 await _wake.Task.ConfigureAwait(false);
             }
 
-            if (!TakeWishes())
+            if (!ApplyPosted())
             {
                 End("The broker has been stopped.");
                 break;
@@ -206,8 +199,8 @@ internal sealed partial class BrokerMembership : IDisposable
         }
     }
 
-    /// <summary>Passes on what others have wished for meanwhile. Returns false if the loop has to end.</summary>
-    private bool TakeWishes()
+    /// <summary>Passes on the changes that other threads have requested meanwhile. Returns false if the loop has to stop.</summary>
+    private bool ApplyPosted()
     {
         bool isReady, isLeaving;
         lock (_gate)
@@ -247,7 +240,7 @@ internal sealed partial class BrokerMembership : IDisposable
             _unfenced.Complete();
         }
 
-        // What the first retry solves is not worth a warning, and one is enough for all the others.
+        // A problem that the first retry solves is not worth a warning, and one warning is enough for the rest.
         bool isStuck = _machine.Problem is not null && pause != TimeSpan.Zero && !_isDisposed;
         if (isStuck && !_hasWarned)
         {

@@ -24,7 +24,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Modes;
 
-/// <summary>A KRaft node's metadata loop, its way to the active controller, and its broker's membership.</summary>
+/// <summary>A KRaft node's metadata loop, its channel to the active controller, and its broker's membership.</summary>
 internal sealed class QuorumMetadata : INodeMetadata
 {
     private readonly QuorumMember _member;
@@ -222,7 +222,7 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     private IApiHandler[] ClusterChangesBy(IClusterController controller) => [new UpdateFeaturesHandler(controller, _options.Time), new UnregisterBrokerHandler(controller)];
 
-    /// <summary>A quorum that merely has the id of a cluster on ZooKeeper knows none of its topics.</summary>
+    /// <summary>A quorum that only shares its id with a cluster on ZooKeeper has none of that cluster's topics.</summary>
     private void RequireMigration()
     {
         if (Image is { IsEmpty: false, Features.Migration: MigrationState.None } && _logs.Directories.FirstOrDefault(static directory => directory.Meta?.IsOfZooKeeperMode == true) is { } old)
@@ -239,7 +239,7 @@ internal sealed class QuorumMetadata : INodeMetadata
         }
         catch (RaftStorageException)
         {
-            // Another node is the active controller, and watches too.
+            // Another node is the active controller, and checks this too.
             return false;
         }
     }
@@ -258,12 +258,14 @@ internal sealed class QuorumMetadata : INodeMetadata
             }
             catch (ControllerUnavailableException) when (_options.Time.GetElapsedTime(began) < MembershipOptions.Of(_options.Configuration).JoinLimit)
             {
-                // This has taken some seconds. Perhaps another controller is elected now, or this one.
+                // That took several seconds, so another controller, or this one, may have been elected by now.
             }
         }
     }
 
-    /// <summary>Waits for something that needs a controller. Returns false as soon as it is clear that there will be none, because all other voters have ended.</summary>
+    /// <summary>
+    /// Waits for something that needs a controller. Returns false as soon as it is clear that there will be none, because all other voters have stopped.
+    /// </summary>
     private async Task<bool> TryAwaitAsync(Task work)
     {
         using var over = new CancellationTokenSource();

@@ -26,7 +26,7 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
     /// </summary>
     public Task<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(IReadOnlyCollection<string> names) => CreateAsync(names, client: null);
 
-    /// <summary>Creates topics for a client, which needs CREATE on the cluster or on each topic, or with null for the broker itself.</summary>
+    /// <summary>Creates topics for a client, which needs CREATE on the cluster or on each topic. A null client stands for the broker itself.</summary>
     internal async Task<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(IReadOnlyCollection<string> names, RequestContext? client)
     {
         var failures = new Dictionary<string, ErrorCode>(StringComparer.Ordinal);
