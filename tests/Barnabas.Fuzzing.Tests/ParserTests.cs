@@ -45,6 +45,12 @@ public sealed class ParserTests
         }
     }
 
+    [Theory]
+    [InlineData("jks", "jks-damaged-public-key.bin")]
+    [InlineData("rules", "rules-surrogate-pair.bin")]
+    public void Input_that_the_fuzzer_found_keeps_the_contract(string name, string file) =>
+        Assert.Null(Record.Exception(() => FuzzTarget.Named(name)!.Check(File.ReadAllBytes(Path.Combine(Repository.Root, "tests", "Barnabas.Fuzzing.Tests", "Found", file)))));
+
     private static async Task<bool> CheckAsync(FuzzTarget target, byte[] input)
     {
         try

@@ -32,11 +32,24 @@ internal sealed record TlsIdentity(X509Certificate2 Certificate, IReadOnlyList<X
         }
 
         List<AsymmetricAlgorithm> keys = keyStore.Keys();
-        X509Certificate2? own = certificates
-            .Select(certificate => certificate.HasPrivateKey ? certificate : keys.Select(key => Join(certificate, key)).FirstOrDefault(static joined => joined is not null))
-            .OfType<X509Certificate2>()
-            .MinBy(static certificate => certificate.FaultOfDates() is not null);
-        keys.ForEach(static key => key.Dispose());
+        X509Certificate2? own;
+        try
+        {
+            own = certificates
+                .Select(certificate => certificate.HasPrivateKey ? certificate : keys.Select(key => Join(certificate, key)).FirstOrDefault(static joined => joined is not null))
+                .OfType<X509Certificate2>()
+                .MinBy(static certificate => certificate.FaultOfDates() is not null);
+        }
+        catch (CryptographicException e)
+        {
+            // The parts of a certificate are decoded only when they are first used.
+            throw new SettingException($"A certificate in {chainStore.Source} is damaged ({e.Message.TrimEnd('.')}): copy or export it again.");
+        }
+        finally
+        {
+            keys.ForEach(static key => key.Dispose());
+        }
+
         return own is not null ? new(own, certificates, chainStore.Source) : throw new SettingException(keys.Count == 0
             ? $"{keyStore.Source} has no private key, so it may be a trust store: give both the private key and its certificate."
             : $"The private key in {keyStore.Source} does not belong to the certificate {certificates[0].Label}: use the key that the certificate was issued for.");
