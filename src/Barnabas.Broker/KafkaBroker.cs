@@ -70,7 +70,7 @@ public sealed class KafkaBroker : IAsyncDisposable
         var logger = options.Logging.CreateLogger(BrokerLog.Name);
         BrokerLog.Starting(logger, BuildVersion.Current, RuntimeInformation.FrameworkDescription, RuntimeInformation.RuntimeIdentifier);
         long began = options.Time.GetTimestamp();
-        var parts = await BrokerParts.StartAsync(options, cancellation).ConfigureAwait(false);
+        var parts = await StartInTimeAsync(options, cancellation).ConfigureAwait(false);
         BrokerLog.Started(logger, parts.Node.Id, parts.Node.Identity.ClusterId, options.Time.GetElapsedTime(began).TotalMilliseconds);
         return new(parts, logger);
     }
@@ -117,4 +117,24 @@ public sealed class KafkaBroker : IAsyncDisposable
     }
 
     public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
+
+    private static async Task<BrokerParts> StartInTimeAsync(BrokerOptions options, CancellationToken cancellation)
+    {
+        long limitMs = options.Configuration.ServerMaxStartupTimeMs;
+        if (limitMs > int.MaxValue)
+        {
+            return await BrokerParts.StartAsync(options, cancellation).ConfigureAwait(false);
+        }
+
+        using CancellationTokenSource limit = new(TimeSpan.FromMilliseconds(limitMs), options.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
+        try
+        {
+            return await BrokerParts.StartAsync(options, either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        {
+            throw new BrokerStartException($"The node did not start within server.max.startup.time.ms ({limitMs} ms). See its log for what it waited for, or raise the limit.");
+        }
+    }
 }

@@ -105,9 +105,9 @@ internal sealed class BrokerSasl : IAsyncDisposable
                 return;
             }
 
-            if (settings.IgnoredJaasKey is { } ignored)
+            if (settings.IgnoredJaasKey is { } ignored && settings.Enabled is [var first, ..])
             {
-                AuthenticationLog.JaasWithoutPrefix(_logger, ignored, settings.JaasKey(settings.Enabled[0]));
+                AuthenticationLog.JaasWithoutPrefix(_logger, ignored, settings.JaasKey(first));
             }
 
             OfferedMechanism[] mechanisms = [.. settings.Enabled.Select(mechanism => _catalog.Offer(settings, mechanism))];

@@ -68,7 +68,8 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
             string mechanism = SaslMechanisms.Require(key, _settings.Text(key)!);
             return Enabled.Contains(mechanism) || !_configuration.Listeners.Any(listener => listener.Name == name)
                 ? SaslLogin.Of(SettingsOf(mechanism, key))
-                : throw new SettingException($"{key} is {mechanism}, which is not in {_settings.NameOf(EnabledKey)}: set it to {string.Join(" or ", Enabled)}.");
+                : throw new SettingException($"{key} is {mechanism}, which is not in {_settings.NameOf(EnabledKey)}: "
+                    + (Enabled.Length == 0 ? "add it there." : $"set it to {string.Join(" or ", Enabled)}."));
         }
         catch (SettingException e)
         {

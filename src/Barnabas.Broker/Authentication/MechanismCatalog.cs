@@ -106,7 +106,8 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
         string realm = KerberosSetup.DefaultRealm(settings) ?? principal.Split('@').ElementAtOrDefault(1) ?? throw new SettingException(
             $"principal in {settings.Jaas.Source} has no realm, and krb5.conf has no default_realm: write it as {principal}@REALM.");
         string qualified = principal.Contains('@') ? principal : $"{principal}@{realm}";
-        string[] rules = JavaText.Items(settings[KerberosNames.RulesKey] ?? "DEFAULT", ',');
+        // The key has a default, so it is blank only if it was set so. Such a list maps no name.
+        string[] rules = JavaText.Items(settings[KerberosNames.RulesKey], ',');
         if (rules.Contains("DEFAULT") && !qualified.EndsWith($"@{realm}", StringComparison.Ordinal))
         {
             AuthenticationLog.OtherDefaultRealm(logger, realm, qualified);

@@ -78,6 +78,8 @@ public sealed class BrokerConfiguration
     public int BrokerSessionTimeoutMs => Int("broker.session.timeout.ms");
     public int BrokerHeartbeatIntervalMs => Int("broker.heartbeat.interval.ms");
     internal int InitialBrokerRegistrationTimeoutMs => Int("initial.broker.registration.timeout.ms");
+    internal bool ControlledShutdownEnable => Flag("controlled.shutdown.enable");
+    internal long ServerMaxStartupTimeMs => Long("server.max.startup.time.ms");
 
     // Listeners
     public IReadOnlyList<ListenerEndpoint> Listeners { get; }
@@ -111,6 +113,8 @@ public sealed class BrokerConfiguration
     public IReadOnlyDictionary<string, int> MaxConnectionsPerIpOverrides => BrokerConfigurationRules.ParseConnectionOverrides(Text("max.connections.per.ip.overrides")!, []);
 
     public long ConnectionsMaxIdleMs => Long("connections.max.idle.ms");
+    internal long SocketConnectionSetupTimeoutMs => Long("socket.connection.setup.timeout.ms");
+    internal long SocketConnectionSetupTimeoutMaxMs => Long("socket.connection.setup.timeout.max.ms");
 
     // Quotas
     internal int QuotaWindowNum => Int("quota.window.num");
@@ -289,7 +293,17 @@ public sealed class BrokerConfiguration
     /// <exception cref="ConfigurationException">The configuration is invalid; the message lists every error.</exception>
     public static BrokerConfiguration Parse(IReadOnlyDictionary<string, string> properties)
     {
-        Dictionary<string, string> file = ProvidedValues.OfFile(properties, out var unresolved);
+        BrokerConfiguration configuration = Unchecked(properties, out var unresolved);
+        string[] errors = [.. unresolved.Where(fault => ProvidedValues.IsNeeded(fault.Key, configuration)).Select(static fault => fault.Value), .. configuration.Errors];
+        return errors.Length == 0 ? configuration : throw new ConfigurationException(string.Join(Environment.NewLine, errors));
+    }
+
+    /// <summary>Reads properties that may be incomplete or invalid, so that defaults can depend on them.</summary>
+    internal static BrokerConfiguration Unchecked(IReadOnlyDictionary<string, string> properties) => Unchecked(properties, out _);
+
+    private static BrokerConfiguration Unchecked(IReadOnlyDictionary<string, string> properties, out Dictionary<string, string> unresolved)
+    {
+        Dictionary<string, string> file = ProvidedValues.OfFile(properties, out unresolved);
         // Each of the two keys stands in for the other, unless its value is invalid: that error is reported once, under the key that was set.
         if (file.TryGetValue("broker.id", out string? brokerId) && IsReadable("node.id", brokerId))
         {
@@ -300,9 +314,7 @@ public sealed class BrokerConfiguration
             file.TryAdd("broker.id", nodeId);
         }
 
-        BrokerConfiguration configuration = new(new(file, Nothing, Nothing));
-        string[] errors = [.. unresolved.Where(fault => ProvidedValues.IsNeeded(fault.Key, configuration)).Select(static fault => fault.Value), .. configuration.Errors];
-        return errors.Length == 0 ? configuration : throw new ConfigurationException(string.Join(Environment.NewLine, errors));
+        return new(new(file, Nothing, Nothing));
     }
 
     /// <summary>
@@ -355,6 +367,8 @@ public sealed class BrokerConfiguration
 
     private bool IsWithoutEffect(string name, string text) =>
         ConfigTable.Broker.TryFindWithListenerPrefix(name, out ConfigDefinition? definition)
+        && definition.Status != ConfigStatus.NotNeeded
+        && !(definition.Status == ConfigStatus.NotActedOn && definition.Type == ConfigType.List && string.IsNullOrWhiteSpace(text))
         && !(definition.IsOfZooKeeperMode && (ZooKeeper.IsMode || ZooKeeper.IsMigrating))
         && (definition.Status != ConfigStatus.ActedOn || (definition.Name != name && !ListenerSettings.Covers(definition.Name)))
         && (definition.DefaultText is null || definition.DefaultText != text.Trim());

@@ -33,6 +33,9 @@ public sealed record ConfigDefinition(string Name, ConfigType Type, ConfigImport
     /// <inheritdoc cref="WithZooKeeper"/>
     internal bool IsOfZooKeeperMode { get; private init; }
 
+    /// <summary>Why a key is <see cref="ConfigStatus.NotNeeded"/>.</summary>
+    internal string? WhyNotNeeded { get; private init; }
+
     /// <summary>Whether the key's value is never shown.</summary>
     public bool IsSensitive => Type == ConfigType.Password;
 
@@ -75,6 +78,8 @@ public sealed record ConfigDefinition(string Name, ConfigType Type, ConfigImport
     internal ConfigDefinition Internal() => this with { IsInternal = true };
 
     internal ConfigDefinition ActedOn() => this with { Status = ConfigStatus.ActedOn };
+
+    internal ConfigDefinition NotNeeded(string reason) => this with { Status = ConfigStatus.NotNeeded, WhyNotNeeded = reason };
 
     /// <summary>A key of ZooKeeper mode: Kafka 4 does not know it, but it has its effect here.</summary>
     internal ConfigDefinition WithZooKeeper() => Only39() with { IsOfZooKeeperMode = true };

@@ -11,4 +11,7 @@ public enum ConfigStatus
 
     /// <summary>Removed in Kafka 4. Accepted for older files, clients and tools, but only causes a warning.</summary>
     Only39,
+
+    /// <summary>Tunes a part of Apache Kafka that this broker does not have. Parsed, checked and shown, without a warning.</summary>
+    NotNeeded,
 }

@@ -23,7 +23,7 @@ internal sealed class DiscoveryPart : NodePart
         (_node, _metadata) = (node, metadata);
         string listener = node.Configuration.InterBrokerListenerName;
         var link = links.To(listener, $"broker-{node.Id}-monitor", node.Logging.CreateLogger<PeerQuestions>());
-        _links = new(listener, link with { Connection = new() { Threads = node.Threads } }, new Random(node.Options.Seed));
+        _links = new(listener, link, new Random(node.Options.Seed));
         Peers = new(node.Id, _links, metadata.Image, node.Time);
     }
 

@@ -12,12 +12,14 @@ public static class ConfigurationMarkdown
     {
         StringBuilder page = new();
         page.Append("Every key of Apache Kafka 4.3 and 3.9 is accepted and checked. A key that is *not acted on yet* has no effect and is named in a warning at start when it is set; ");
-        page.Append("*3.9 only* keys were dropped by Kafka 4 and are accepted, with the same warning, for older files, clients and tools.\n\n");
-        page.Append("| keys of | acted on | not acted on yet | 3.9 only |\n|---|---:|---:|---:|\n");
+        page.Append("*3.9 only* keys were dropped by Kafka 4 and are accepted, with the same warning, for older files, clients and tools. ");
+        page.Append("A key that is *not needed here* tunes a part of Apache Kafka that Barnabas does not have, and causes no warning.\n\n");
+        page.Append("| keys of | acted on | not needed here | not acted on yet | 3.9 only |\n|---|---:|---:|---:|---:|\n");
         ConfigTable[] tables = [ConfigTable.Broker, ConfigTable.Topic, ConfigTable.Group];
         foreach (ConfigTable table in tables)
         {
-            page.Append($"| {NameOf(table.Scope)} | {Count(table, ConfigStatus.ActedOn)} | {Count(table, ConfigStatus.NotActedOn)} | {Count(table, ConfigStatus.Only39)} |\n");
+            page.Append($"| {NameOf(table.Scope)} | {Count(table, ConfigStatus.ActedOn)} | {Count(table, ConfigStatus.NotNeeded)} | ");
+            page.Append($"{Count(table, ConfigStatus.NotActedOn)} | {Count(table, ConfigStatus.Only39)} |\n");
         }
 
         foreach (ConfigTable table in tables)
@@ -60,6 +62,7 @@ public static class ConfigurationMarkdown
         string status = definition.Status switch
         {
             ConfigStatus.ActedOn => "acted on",
+            ConfigStatus.NotNeeded => $"not needed here: {definition.WhyNotNeeded}",
             ConfigStatus.Only39 => definition.IsOfZooKeeperMode ? "3.9 only; acted on with ZooKeeper" : "3.9 only",
             _ => "not acted on yet",
         };

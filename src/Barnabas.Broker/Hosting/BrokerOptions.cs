@@ -46,6 +46,9 @@ public sealed record BrokerOptions
     /// <summary>The cluster id for formatting empty log directories; null generates one. Directories of another cluster are refused.</summary>
     internal string? ClusterId { get; init; }
 
+    /// <summary>The cluster id for formatting empty log directories if there is no <see cref="ClusterId"/>. Directories of another cluster are accepted.</summary>
+    internal string? DefaultClusterId { get; init; }
+
     /// <summary>Called once for every handler at start, so that tests can observe or replace it.</summary>
     public Func<IApiHandler, IApiHandler> Decorate { get; init; } = static handler => handler;
 

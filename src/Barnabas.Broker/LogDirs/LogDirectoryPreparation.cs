@@ -24,7 +24,7 @@ namespace Barnabas.Broker.LogDirs;
 /// </summary>
 internal sealed partial class LogDirectoryPreparation(BrokerConfiguration configuration, StorageContext storage, Random random, ILogger logger)
 {
-    public PreparedNode Prepare(string? requiredClusterId = null)
+    public PreparedNode Prepare(string? requiredClusterId, string? defaultClusterId)
     {
         string metadataDirectory = LogDirectory.FullPath(configuration.MetadataLogDir);
         var formatter = new StorageFormatter(storage, random);
@@ -32,7 +32,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         {
             // The metadata directory comes first, so that interrupted formatting can be resumed.
             string[] directories = [metadataDirectory, .. configuration.LogDirs.Select(LogDirectory.FullPath).Distinct().Where(directory => directory != metadataDirectory && IsReadable(storage.Disk, directory, logger))];
-            FormatEmpty(directories, formatter, requiredClusterId);
+            FormatEmpty(directories, formatter, requiredClusterId ?? defaultClusterId);
             var metas = directories.ToDictionary(directory => directory, ReadMeta);
             RequireOneCluster(metas, metadataDirectory);
             if (requiredClusterId is not null && metas[metadataDirectory].ClusterId != requiredClusterId)
@@ -83,7 +83,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         return wasOnlyVoter ? [configuration.NodeId] : [];
     }
 
-    private void FormatEmpty(string[] directories, StorageFormatter formatter, string? requiredClusterId)
+    private void FormatEmpty(string[] directories, StorageFormatter formatter, string? givenClusterId)
     {
         string[] unformatted = [.. directories.Where(directory => !IsFormatted(directory))];
         if (unformatted.Length == 0)
@@ -105,7 +105,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
 
         string? clusterId = directories.Except(unformatted).Select(directory => ReadMeta(directory).ClusterId).FirstOrDefault();
         bool founds = clusterId is null && !configuration.ExpectsOtherNodes && BootstrapServers.AreThisNode(configuration);
-        if ((clusterId ?? requiredClusterId) is null && !founds)
+        if ((clusterId ?? givenClusterId) is null && !founds)
         {
             throw new BrokerStartException(
                 $"{unformatted[0]} is not formatted, and the configuration names other nodes. Format each node of a cluster with the cluster's id before its first start.");
@@ -115,7 +115,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         {
             LogDirectories = directories,
             MetadataDirectory = LogDirectory.FullPath(configuration.MetadataLogDir),
-            ClusterId = clusterId ?? requiredClusterId ?? formatter.NewClusterId(),
+            ClusterId = clusterId ?? givenClusterId ?? formatter.NewClusterId(),
             NodeId = configuration.NodeId,
             BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.Latest).Select(record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
         });

@@ -20,12 +20,12 @@ internal sealed class FollowingPart(NodeContext node, INodeMetadata metadata) : 
         _ = PassOnFailureAsync();
     }
 
-    /// <summary>Performs the controlled shutdown, unless that has been done.</summary>
+    /// <summary>Performs the controlled shutdown, unless that has been done or is turned off.</summary>
     public async Task LeaveAsync()
     {
         try
         {
-            await (_hasLeft ? Task.CompletedTask : metadata.LeaveAsync()).ConfigureAwait(false);
+            await (_hasLeft || !node.Configuration.ControlledShutdownEnable ? Task.CompletedTask : metadata.LeaveAsync()).ConfigureAwait(false);
         }
         catch (ControllerUnavailableException failure)
         {

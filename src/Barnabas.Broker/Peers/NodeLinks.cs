@@ -3,6 +3,7 @@ using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Tls;
 using Barnabas.Client.Clusters;
 using Barnabas.Network.Brokers;
+using Barnabas.Network.Connecting;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tls;
@@ -20,6 +21,15 @@ internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
     /// <summary>Opens bare connections, which are enough to see whether a process is there.</summary>
     public IBrokerDialer Dialer { get; } = options.Dialer ?? new SocketDialer(options.Time);
 
+    /// <summary>The options of each connection. Callers add their own limits.</summary>
+    public KafkaConnectionOptions Connection => new()
+    {
+        Threads = options.Threads,
+        ConnectTimeout = TimeSpan.FromMilliseconds(Math.Min(TimeoutMs(options.Configuration.SocketConnectionSetupTimeoutMs), LongestConnectMs)),
+    };
+
+    private int LongestConnectMs => TimeoutMs(options.Configuration.SocketConnectionSetupTimeoutMaxMs);
+
     /// <summary>The options of links to a listener of other nodes. Callers add their own limits.</summary>
     public BrokerLinkOptions To(string listenerName, string clientId, ILogger logger) => new()
     {
@@ -28,6 +38,8 @@ internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
         Dialer = options.Configuration.OfListener(listenerName).Protocol.HasTls ? WithTls(listenerName) : Dialer,
         Login = _logins[listenerName],
         Logger = logger,
+        Connection = Connection,
+        ConnectTimeoutMaxMs = LongestConnectMs,
     };
 
     /// <summary>Creates links for the requests between a controller and brokers in ZooKeeper mode. Whoever asks says what came of it.</summary>
@@ -38,6 +50,9 @@ internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
             Connection = new() { RequestTimeout = TimeSpan.FromMilliseconds(options.Configuration.RequestTimeoutMs), Threads = options.Threads },
         },
         new Random(options.Seed));
+
+    /// <summary>Kafka accepts any number. One that would let no connection succeed counts as a day, like those that are too large for a timer.</summary>
+    private static int TimeoutMs(long configured) => (int)(configured is > 0 and < TimeSpan.MillisecondsPerDay ? configured : TimeSpan.MillisecondsPerDay);
 
     private TlsDialer WithTls(string listenerName)
     {

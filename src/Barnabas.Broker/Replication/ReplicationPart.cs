@@ -8,7 +8,6 @@ using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
-using Barnabas.Network.Connecting;
 using Barnabas.Storage;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
@@ -128,10 +127,9 @@ internal sealed partial class ReplicationPart : NodePart
             {
                 // The fetchers log which leader they cannot follow.
                 FailureLevel = LogLevel.Debug,
-                Connection = new KafkaConnectionOptions
+                Connection = links.Connection with
                 {
                     HasOwnThread = true,
-                    Threads = _node.Threads,
                     RequestTimeout = TimeSpan.FromMilliseconds(configuration.ReplicaSocketTimeoutMs),
                     ReceiveBufferBytes = configuration.ReplicaSocketReceiveBufferBytes,
                 },

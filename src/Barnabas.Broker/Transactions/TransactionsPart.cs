@@ -10,7 +10,6 @@ using Barnabas.Broker.Peers;
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Transactions;
-using Barnabas.Network.Connecting;
 using Barnabas.Protocol.History;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
@@ -39,7 +38,7 @@ internal sealed class TransactionsPart : NodePart
         ProducerIds = new(metadata.Source.ActiveController, node.Identity, image) { Threads = node.Threads, BrokerEpoch = () => metadata.Own.Epoch, Logger = logger };
         var link = links.To(configuration.InterBrokerListenerName, $"broker-{node.Id}-transactions", logger) with
         {
-            Connection = new KafkaConnectionOptions { Threads = node.Threads, RequestTimeout = TimeSpan.FromMilliseconds(configuration.RequestTimeoutMs) },
+            Connection = links.Connection with { RequestTimeout = TimeSpan.FromMilliseconds(configuration.RequestTimeoutMs) },
         };
 
         // A connection answers in order. On a shared one, a marker that waits for a slow replica would hold up the beginning of every transaction.

@@ -1,10 +1,11 @@
+using Barnabas.Broker.Configuration;
 using Barnabas.Protocol.Java;
 
 namespace Barnabas.Cli.Server;
 
 /// <summary>
 /// The broker's configuration in environment variables, by the rules of Apache Kafka's container image: <c>KAFKA_NODE_ID</c> is <c>node.id</c>; in a name
-/// <c>_</c> stands for a dot, <c>__</c> for an underscore and <c>___</c> for a dash. Stateless.
+/// <c>_</c> stands for a dot, <c>__</c> for an underscore and <c>___</c> for a dash. Bitnami's <c>KAFKA_CFG_NODE_ID</c> means the same. Stateless.
 /// </summary>
 internal static class ContainerEnvironment
 {
@@ -20,18 +21,28 @@ internal static class ContainerEnvironment
     /// <summary>The id that empty log directories are formatted with.</summary>
     public const string ClusterId = "CLUSTER_ID";
 
+    /// <summary>The id of Apache Kafka's image. Compose files of several nodes rely on all of them choosing the same one.</summary>
+    private const string ClusterIdOfImage = "5L6g3nShT-eMCtK--X86sw";
+
     /// <summary>The level of loggers that have none of their own.</summary>
     public const string RootLogLevel = "KAFKA_LOG4J_ROOT_LOGLEVEL";
 
+    /// <summary>The id for empty log directories if <see cref="ClusterId"/> is not set. Formatted directories keep theirs.</summary>
+    public static string DefaultClusterId(IReadOnlyDictionary<string, string> environment) =>
+        BitnamiVariables.ClusterId(BitnamiVariables.WithFileContents(environment)) ?? ClusterIdOfImage;
+
     /// <summary>The configuration keys that the variables set.</summary>
+    /// <exception cref="ConfigurationException">Two variables give one key different values.</exception>
     public static Dictionary<string, string> Properties(IReadOnlyDictionary<string, string> environment)
     {
         Dictionary<string, string> properties = new(StringComparer.Ordinal);
-        foreach (var (name, value) in environment)
+        foreach (var (name, text) in environment.Where(static variable => SetsKey(variable.Key)))
         {
-            if (name.StartsWith(Prefix, StringComparison.Ordinal) && !OtherVariables.Contains(name))
+            string key = KeyOf(name), value = JavaText.Trim(text);
+            if (!properties.TryAdd(key, value) && properties[key] != value)
             {
-                properties[KeyOf(name)] = JavaText.Trim(value);
+                var names = environment.Keys.Where(other => SetsKey(other) && KeyOf(other) == key).Order(StringComparer.Ordinal);
+                throw new ConfigurationException($"{string.Join(" and ", names)} give {key} different values: remove one of them.");
             }
         }
 
@@ -39,8 +50,38 @@ internal static class ContainerEnvironment
         return properties;
     }
 
-    private static string KeyOf(string variable) => variable[Prefix.Length..].ToLowerInvariant()
-        .Replace('_', '.').Replace("...", "-", StringComparison.Ordinal).Replace("..", "_", StringComparison.Ordinal);
+    /// <summary>The key that a variable with the prefix <c>KAFKA_</c> sets.</summary>
+    public static string KeyOf(string variable)
+    {
+        bool isOfBitnami = variable.StartsWith(BitnamiVariables.KeyPrefix, StringComparison.Ordinal);
+        string key = variable[(isOfBitnami ? BitnamiVariables.KeyPrefix : Prefix).Length..].ToLowerInvariant()
+            .Replace('_', '.').Replace("...", "-", StringComparison.Ordinal).Replace("..", "_", StringComparison.Ordinal);
+        return key is "zookeeper.clientcnxnsocket" or "zookeeper.client.cnxn.socket" ? "zookeeper.clientCnxnSocket"
+            // Bitnami's image knows that these two listener names have an underscore.
+            : isOfBitnami ? key.Replace("sasl.ssl", "sasl_ssl", StringComparison.Ordinal).Replace("sasl.plaintext", "sasl_plaintext", StringComparison.Ordinal)
+            : key;
+    }
+
+    /// <summary>The value of a variable; null if it is unset or blank.</summary>
+    public static string? ValueOf(IReadOnlyDictionary<string, string> environment, string variable) =>
+        JavaText.Trim(environment.GetValueOrDefault(variable, "")) is { Length: > 0 } value ? value : null;
+
+    /// <summary>The text of a file that a variable leads to, without the line break at its end.</summary>
+    /// <exception cref="ConfigurationException">The file cannot be read.</exception>
+    public static string ReadFile(string variable, string path)
+    {
+        try
+        {
+            return JavaText.Trim(File.ReadAllText(path));
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new ConfigurationException($"{variable} leads to {path}, which cannot be read ({failure.Message.TrimEnd('.')}): mount it, readable for the container's user.");
+        }
+    }
+
+    private static bool SetsKey(string variable) =>
+        variable.StartsWith(Prefix, StringComparison.Ordinal) && !OtherVariables.Contains(variable) && !SecretFiles.Owns(variable) && !BitnamiVariables.Owns(variable);
 
     /// <summary>A broker that was only told its addresses for clients listens on the same ports of all interfaces.</summary>
     private static void AddListeners(Dictionary<string, string> properties)

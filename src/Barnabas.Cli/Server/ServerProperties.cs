@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Network.Serving;
 using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.Cli.Server;
@@ -15,29 +16,21 @@ internal static class ServerProperties
     /// <param name="file">The configuration file; null if none was named.</param>
     /// <param name="overrides"><c>key=value</c>.</param>
     /// <param name="environment">The variables of a container, which count as well; null outside of one.</param>
-    /// <exception cref="ConfigurationException">The file cannot be read, or an override has no key.</exception>
-    public static Dictionary<string, string> Read(string? file, IEnumerable<string> overrides, IReadOnlyDictionary<string, string>? environment)
+    /// <param name="root">Comes before the fixed paths of a container.</param>
+    /// <exception cref="ConfigurationException">A file cannot be read, an override has no key, or a variable cannot be applied.</exception>
+    public static Dictionary<string, string> Read(string? file, IReadOnlyCollection<string> overrides, IReadOnlyDictionary<string, string>? environment, string root = "")
     {
-        if (environment is not null && file is null && File.Exists(MountedFile))
+        if (environment is not null)
         {
-            file = MountedFile;
+            return OfContainer(file, overrides, BitnamiVariables.WithFileContents(environment), root);
         }
 
         Dictionary<string, string> properties = file is null ? new(StringComparer.Ordinal) : PropertiesReader.ReadFile(file);
-        foreach (var (key, value) in environment is null ? [] : ContainerEnvironment.Properties(environment))
-        {
-            properties[key] = value;
-        }
-
         PropertiesReader.Override(properties, overrides);
-        if (environment is not null)
+        if (file is null)
         {
-            AddContainerDefaults(properties, isWithoutFile: file is null);
-        }
-        else if (file is null)
-        {
-            SingleNodeDefaults.AddTo(properties);
             SingleNodeDefaults.AddLocalListener(properties);
+            SingleNodeDefaults.AddTo(properties);
             properties.TryAdd(HttpAddress.Key, HttpService.Automatic);
             SingleNodeDefaults.AddDataDirectory(properties, SingleNodeDefaults.UserDataDirectory);
         }
@@ -45,14 +38,48 @@ internal static class ServerProperties
         return properties;
     }
 
-    private static void AddContainerDefaults(Dictionary<string, string> properties, bool isWithoutFile)
+    private static Dictionary<string, string> OfContainer(string? file, IReadOnlyCollection<string> overrides, Dictionary<string, string> environment, string root)
     {
-        SingleNodeDefaults.AddDataDirectory(properties, static () => ContainerDataDirectory);
-        if (!isWithoutFile)
+        file ??= BitnamiVariables.ConfigDirectories.Select(static directory => $"{directory}/server.properties").Prepend(MountedFile)
+            .Select(path => root + path).FirstOrDefault(File.Exists);
+        Dictionary<string, string> properties = file is null ? new(StringComparer.Ordinal) : PropertiesReader.ReadFile(file);
+        foreach (var (key, value) in ContainerEnvironment.Properties(environment))
         {
-            return;
+            properties[key] = value;
         }
 
+        PropertiesReader.Override(properties, overrides);
+        SingleNodeDefaults.AddDataDirectory(properties, () => DataDirectory(root));
+        if (file is null)
+        {
+            AddContainerDefaults(properties);
+        }
+
+        // A broker connects to the controller listeners, although it does not open them.
+        var draft = BrokerConfiguration.Unchecked(properties);
+        SecurityProtocol[] protocols =
+            [.. draft.Listeners.Select(static listener => listener.Name).Concat(draft.ControllerListenerNames).Select(name => draft.OfListener(name).Protocol)];
+        RefusedVariables.Check(environment, properties, protocols);
+        if (protocols.Any(static protocol => protocol.HasTls))
+        {
+            SecretFiles.AddTo(properties, environment, root);
+            BitnamiTls.AddTo(properties, environment, root);
+
+            // The files may have replaced a value, but the command line has the last word.
+            PropertiesReader.Override(properties, overrides);
+        }
+
+        return properties;
+    }
+
+    /// <summary>Data must not end up beside a volume that was mounted for Bitnami's image, where it would vanish with the container.</summary>
+    private static string DataDirectory(string root) =>
+        Directory.Exists(root + BitnamiVariables.Volume) && !File.Exists($"{root}{ContainerDataDirectory}/meta.properties")
+            ? $"{root}{BitnamiVariables.Volume}/data"
+            : root + ContainerDataDirectory;
+
+    private static void AddContainerDefaults(Dictionary<string, string> properties)
+    {
         SingleNodeDefaults.AddTo(properties);
         // Clients reach the published port from outside, by this machine's name.
         if (properties.TryAdd("listeners", "PLAINTEXT://:9092"))

@@ -41,9 +41,15 @@ internal static class ServerStartCommand
         try
         {
             var configuration = Configure(arguments, parsed);
-            string? clusterId = container?.GetValueOrDefault(ContainerEnvironment.ClusterId);
+            BrokerOptions options = new()
+            {
+                Configuration = configuration,
+                Logging = logging,
+                ClusterId = container is null ? null : ContainerEnvironment.ValueOf(container, ContainerEnvironment.ClusterId),
+                DefaultClusterId = container is null ? null : ContainerEnvironment.DefaultClusterId(container),
+            };
             await using var http = HttpService.Begin(configuration, logging);
-            await using var broker = await KafkaBroker.StartAsync(new() { Configuration = configuration, Logging = logging, ClusterId = clusterId is "" ? null : clusterId }, stop.Token);
+            await using var broker = await KafkaBroker.StartAsync(options, stop.Token);
             StartGarbage.CollectIfLarge();
             await using var otlp = configuration.Monitoring.OtlpEndpoint is "" ? null : PushMetrics(broker, logging);
             if (http is not null)

@@ -7,15 +7,25 @@ internal static class SingleNodeDefaults
 {
     private const string DataDirectory = "log.dirs";
 
-    /// <summary>The keys that a node without others needs, unless they are set.</summary>
+    /// <summary>Makes the node a broker and a controller unless it uses ZooKeeper, and lets it keep one copy of its internal topics if it names no other node.</summary>
     public static void AddTo(Dictionary<string, string> properties)
     {
+        if (properties.GetValueOrDefault("zookeeper.connect", "").Length > 0 && !properties.ContainsKey("process.roles"))
+        {
+            return;
+        }
+
         if (!properties.ContainsKey("broker.id"))
         {
             properties.TryAdd("node.id", "1");
         }
 
         properties.TryAdd("process.roles", "broker,controller");
+        if (BrokerConfiguration.Unchecked(properties).ExpectsOtherNodes)
+        {
+            return;
+        }
+
         // With Kafka's default of three copies a single broker could not create these topics.
         properties.TryAdd("offsets.topic.replication.factor", "1");
         properties.TryAdd("transaction.state.log.replication.factor", "1");

@@ -57,6 +57,34 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
     }
 
     [Fact]
+    public async Task Default_cluster_id_formats_empty_directories_and_leaves_others_their_id()
+    {
+        KafkaBroker earlier = await StartAsync(1, clusterId: null);
+        await earlier.StopAsync();
+        const string voters = "controller.quorum.voters=2@node-2:9093,3@node-3:9093";
+
+        KafkaBroker[] nodes = await Task.WhenAll(WithDefaultAsync(1), WithDefaultAsync(2, voters), WithDefaultAsync(3, voters));
+
+        Assert.Equal([earlier.ClusterId, ClusterId, ClusterId], nodes.Select(static node => node.ClusterId));
+
+        async Task<KafkaBroker> WithDefaultAsync(int id, params string[] settings)
+        {
+            KafkaBroker node = await KafkaBroker.StartAsync(OptionsOf(id, clusterId: null, settings) with { DefaultClusterId = ClusterId });
+            _nodes.Push(node);
+            return node;
+        }
+    }
+
+    [Fact]
+    public async Task Node_gives_up_after_the_longest_startup_time()
+    {
+        var failure = await Assert.ThrowsAsync<BrokerStartException>(
+            () => StartAsync(1, ClusterId, "controller.quorum.voters=1@node-1:9093,2@node-2:9093", "server.max.startup.time.ms=300"));
+
+        Assert.Contains("did not start within server.max.startup.time.ms (300 ms)", failure.Message);
+    }
+
+    [Fact]
     public async Task Only_voter_keeps_its_data_and_warns_when_its_bootstrap_servers_name_others()
     {
         KafkaBroker node = await StartAsync(1, clusterId: null);

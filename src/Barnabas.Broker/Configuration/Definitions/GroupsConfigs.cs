@@ -19,11 +19,11 @@ internal static class GroupsConfigs
             .Doc("Largest number of members in a classic group."),
         Int("group.coordinator.threads", High).Default(4).AtLeast(1).ActedOn()
             .Doc("Most threads that load groups, compute assignments, and take work off the network threads when a coordinator is busy."),
-        Int("group.coordinator.background.threads", High).Default(2).AtLeast(1)
+        Int("group.coordinator.background.threads", High).Default(2).AtLeast(1).NotNeeded("the broker sizes this itself")
             .Doc("Threads for computing assignments and matching topic patterns."),
-        Int("group.coordinator.append.linger.ms", Medium).Default(-1).AtLeast(-1)
+        Int("group.coordinator.append.linger.ms", Medium).Default(-1).AtLeast(-1).NotNeeded("writes are batched without a timer")
             .Doc("How long the coordinator collects writes for one batch; -1 adapts to the load."),
-        Int("group.coordinator.cached.buffer.max.bytes", Medium, ClusterWide).Default(1_048_588).AtLeast(524_288)
+        Int("group.coordinator.cached.buffer.max.bytes", Medium, ClusterWide).Default(1_048_588).AtLeast(524_288).NotNeeded("the broker sizes this itself")
             .Doc("Largest write buffer that the coordinator keeps for reuse."),
         Boolean("group.coordinator.new.enable", Medium).Default(false).Internal().Only39()
             .Doc("Use the newer group coordinator of Kafka 3.x; always on here."),

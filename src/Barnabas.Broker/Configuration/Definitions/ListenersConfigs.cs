@@ -24,7 +24,7 @@ internal static class ListenersConfigs
             .Doc("Listeners of the controller quorum; brokers use the first one."),
         String("control.plane.listener.name", High).Only39()
             .Doc("Separate listener for requests from a controller in ZooKeeper mode."),
-        List("early.start.listeners", High).DistinctNonEmpty().ActedOn()
+        List("early.start.listeners", High).Distinct().ActedOn()
             .Doc("Listeners that accept connections before the authorizer is ready."),
         Int("socket.listen.backlog.size", Medium).Default(50).AtLeast(1).ActedOn()
             .Doc("Connections that may wait to be accepted."),
@@ -34,11 +34,11 @@ internal static class ListenersConfigs
             .Doc("SO_RCVBUF of server sockets; -1 uses the system's default."),
         Int("socket.request.max.bytes", High).Default(104_857_600).AtLeast(1).ActedOn()
             .Doc("Largest request accepted; a client that sends a larger one is disconnected."),
-        Long("socket.connection.setup.timeout.ms", Medium).Default(10_000)
+        Long("socket.connection.setup.timeout.ms", Medium).Default(10_000).ActedOn()
             .Doc("Initial time limit for connecting to another node."),
-        Long("socket.connection.setup.timeout.max.ms", Medium).Default(30_000)
+        Long("socket.connection.setup.timeout.max.ms", Medium).Default(30_000).ActedOn()
             .Doc("Longest time limit for connecting to another node, after repeated failures."),
-        Int("num.network.threads", High, ClusterWide).Default(3).AtLeast(1)
+        Int("num.network.threads", High, ClusterWide).Default(3).AtLeast(1).NotNeeded("the broker sizes its network threads itself")
             .Doc("Threads per listener that move data between sockets and the request queue."),
         Int("queued.max.requests", High).Default(500).AtLeast(1).ActedOn()
             .Doc("Most requests in progress before the broker stops reading more."),

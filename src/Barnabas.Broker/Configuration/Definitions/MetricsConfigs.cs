@@ -12,17 +12,17 @@ internal static class MetricsConfigs
     [
         List("metric.reporters", Low, ClusterWide).Default("org.apache.kafka.common.metrics.JmxReporter").Distinct()
             .Doc("Classes that report metrics."),
-        Int("metrics.num.samples", Low).Default(2).AtLeast(1)
+        Int("metrics.num.samples", Low).Default(2).AtLeast(1).NotNeeded("the collector computes rates")
             .Doc("Samples kept per metric."),
-        Long("metrics.sample.window.ms", Low).Default(30_000).AtLeast(1)
+        Long("metrics.sample.window.ms", Low).Default(30_000).AtLeast(1).NotNeeded("the collector computes rates")
             .Doc("Length of a metric sample."),
-        String("metrics.recording.level", Low).Default("INFO")
+        String("metrics.recording.level", Low).Default("INFO").NotNeeded("metrics have no levels")
             .Doc("Most detailed level of metrics that is recorded."),
         Boolean("auto.include.jmx.reporter", Low).Default(true).Only39()
             .Doc("Report metrics through JMX even if metric.reporters does not name it."),
         List("kafka.metrics.reporters", Low).Default("").Distinct()
             .Doc("Classes that report the older kind of metrics (Yammer)."),
-        Int("kafka.metrics.polling.interval.secs", Low).Default(10).AtLeast(1)
+        Int("kafka.metrics.polling.interval.secs", Low).Default(10).AtLeast(1).NotNeeded("there are no Java reporters")
             .Doc("Interval between reports of kafka.metrics.reporters."),
         Int("telemetry.max.bytes", Low).Default(1_048_576).AtLeast(1)
             .Doc("Most bytes of metrics that a client may push in one request."),

@@ -25,17 +25,17 @@ internal static class QuorumConfigs
             .Doc("Longest wait for a response from another quorum member."),
         Int("controller.quorum.retry.backoff.ms", Low).Default(20).AtLeast(0).ActedOn()
             .Doc("Back-off before a failed quorum request is retried."),
-        Int("controller.quorum.append.linger.ms", Medium).Default(25).AtLeast(0)
+        Int("controller.quorum.append.linger.ms", Medium).Default(25).AtLeast(0).NotNeeded("writes are batched without a timer")
             .Doc("How long the leader collects writes before it flushes them to disk."),
-        Int("controller.quorum.fetch.max.bytes", Low).Default(1_048_576).AtLeast(1)
+        Int("controller.quorum.fetch.max.bytes", Low).Default(1_048_576).AtLeast(1).NotNeeded("the size is fixed")
             .Doc("Most bytes in one fetch of the metadata log."),
-        Int("controller.quorum.fetch.snapshot.max.bytes", Low).Default(1_048_576).AtLeast(1)
+        Int("controller.quorum.fetch.snapshot.max.bytes", Low).Default(1_048_576).AtLeast(1).NotNeeded("the size is fixed")
             .Doc("Most bytes in one fetch of a metadata snapshot."),
-        Int("controller.socket.timeout.ms", Medium).Default(30_000)
+        Int("controller.socket.timeout.ms", Medium).Default(30_000).NotNeeded("request.timeout.ms limits these requests")
             .Doc("Time limit for requests between broker and controller."),
-        Long("controller.performance.sample.period.ms", Medium).Default(60_000).AtLeast(100).Internal()
+        Long("controller.performance.sample.period.ms", Medium).Default(60_000).AtLeast(100).Internal().NotNeeded("events are not sampled")
             .Doc("Period over which the controller samples the duration of its events."),
-        Long("controller.performance.always.log.threshold.ms", Medium).Default(2000).AtLeast(0).Internal()
+        Long("controller.performance.always.log.threshold.ms", Medium).Default(2000).AtLeast(0).Internal().NotNeeded("events are not sampled")
             .Doc("Controller events slower than this are always logged."),
         String("metadata.log.dir", High).ActedOn()
             .Doc("Directory of the metadata log; by default the first log directory."),
@@ -53,13 +53,13 @@ internal static class QuorumConfigs
             .Doc("Size of the metadata log and its snapshots above which old ones are deleted."),
         Long("metadata.max.retention.ms", High).Default(604_800_000).ActedOn()
             .Doc("Age at which metadata segments and snapshots are deleted."),
-        Int("metadata.max.idle.interval.ms", Low).Default(500).AtLeast(0)
+        Int("metadata.max.idle.interval.ms", Low).Default(500).AtLeast(0).NotNeeded("an idle controller writes nothing")
             .Doc("How long the active controller may be idle before it writes a no-op record; 0 turns this off."),
-        Int("internal.metadata.log.segment.bytes", Low).Internal()
+        Int("internal.metadata.log.segment.bytes", Low).Internal().ActedOn()
             .Doc("Segment size of the metadata log without a lower limit, for tests."),
-        Int("internal.metadata.max.batch.size.in.bytes", Low).Default(8_388_608).Internal()
+        Int("internal.metadata.max.batch.size.in.bytes", Low).Default(8_388_608).Internal().NotNeeded("only Apache Kafka's tests set it")
             .Doc("Largest batch that is appended to the metadata log."),
-        Long("internal.metadata.delete.delay.millis", Low).Default(60_000).Internal()
+        Long("internal.metadata.delete.delay.millis", Low).Default(60_000).Internal().NotNeeded("only Apache Kafka's tests set it")
             .Doc("Delay before metadata files are removed."),
     ];
 }

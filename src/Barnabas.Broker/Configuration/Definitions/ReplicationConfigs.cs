@@ -51,11 +51,11 @@ internal static class ReplicationConfigs
             .Doc("Most bytes in one fetch response."),
         Int("max.incremental.fetch.session.cache.slots", Medium).Default(1000).AtLeast(0).ActedOn()
             .Doc("Most fetch sessions kept at a time."),
-        Int("fetch.purgatory.purge.interval.requests", Medium).Default(1000)
+        Int("fetch.purgatory.purge.interval.requests", Medium).Default(1000).NotNeeded("a completed request leaves its wait list at once")
             .Doc("Completed fetches that may stay in purgatory before it is purged."),
-        Int("producer.purgatory.purge.interval.requests", Medium).Default(1000)
+        Int("producer.purgatory.purge.interval.requests", Medium).Default(1000).NotNeeded("a completed request leaves its wait list at once")
             .Doc("Completed produce requests that may stay in purgatory before it is purged."),
-        Int("delete.records.purgatory.purge.interval.requests", Medium).Default(1)
+        Int("delete.records.purgatory.purge.interval.requests", Medium).Default(1).NotNeeded("a completed request leaves its wait list at once")
             .Doc("Completed DeleteRecords requests that may stay in purgatory before it is purged."),
         Int("share.fetch.purgatory.purge.interval.requests", Medium).Default(1000)
             .Doc("Completed share fetches that may stay in purgatory before it is purged."),

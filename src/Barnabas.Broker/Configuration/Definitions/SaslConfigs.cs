@@ -9,7 +9,7 @@ internal static class SaslConfigs
 {
     public static IReadOnlyList<ConfigDefinition> All { get; } =
     [
-        List("sasl.enabled.mechanisms", Medium, PerBroker).Default("GSSAPI").DistinctNonEmpty().ActedOn()
+        List("sasl.enabled.mechanisms", Medium, PerBroker).Default("GSSAPI").Distinct().ActedOn()
             .Doc("SASL mechanisms offered to clients."),
         String("sasl.mechanism.inter.broker.protocol", Medium, PerBroker).Default("GSSAPI").ActedOn()
             .Doc("SASL mechanism for connections between brokers."),
@@ -31,35 +31,36 @@ internal static class SaslConfigs
             .Doc("Time limit for connecting to the identity provider."),
         Int("sasl.login.read.timeout.ms", Low).ActedOn()
             .Doc("Time limit for a response from the identity provider."),
-        Long("sasl.login.retry.backoff.ms", Low).Default(100)
+        Long("sasl.login.retry.backoff.ms", Low).Default(100).NotNeeded("the next connection retries")
             .Doc("Initial back-off before a failed login is retried."),
-        Long("sasl.login.retry.backoff.max.ms", Low).Default(10_000)
+        Long("sasl.login.retry.backoff.max.ms", Low).Default(10_000).NotNeeded("the next connection retries")
             .Doc("Longest back-off before a failed login is retried."),
         Double("sasl.login.refresh.window.factor", Medium, PerBroker).Default(0.8).ActedOn()
             .Doc("Share of a credential's lifetime after which it is refreshed."),
-        Double("sasl.login.refresh.window.jitter", Medium, PerBroker).Default(0.05)
+        Double("sasl.login.refresh.window.jitter", Medium, PerBroker).Default(0.05).NotNeeded("a login renews the token, not a timer")
             .Doc("Largest random share of the lifetime that is added to the refresh time."),
-        Short("sasl.login.refresh.min.period.seconds", Medium, PerBroker).Default(60)
+        Short("sasl.login.refresh.min.period.seconds", Medium, PerBroker).Default(60).NotNeeded("a login renews the token, not a timer")
             .Doc("Shortest time before a credential is refreshed."),
-        Short("sasl.login.refresh.buffer.seconds", Medium, PerBroker).Default(300)
+        Short("sasl.login.refresh.buffer.seconds", Medium, PerBroker).Default(300).NotNeeded("a login renews the token, not a timer")
             .Doc("Time before expiry that is reserved for refreshing a credential."),
         String("sasl.kerberos.service.name", Medium, PerBroker).ActedOn()
             .Doc("Kerberos principal that the brokers run as."),
-        String("sasl.kerberos.kinit.cmd", Medium, PerBroker).Default("/usr/bin/kinit")
+        String("sasl.kerberos.kinit.cmd", Medium, PerBroker).Default("/usr/bin/kinit").NotNeeded("the system's Kerberos library gets tickets from the keytab")
             .Doc("Path of kinit."),
-        Long("sasl.kerberos.min.time.before.relogin", Medium, PerBroker).Default(60_000)
+        Long("sasl.kerberos.min.time.before.relogin", Medium, PerBroker).Default(60_000).NotNeeded("the system's Kerberos library gets tickets from the keytab")
             .Doc("Shortest time between two Kerberos logins."),
         Double("sasl.kerberos.ticket.renew.window.factor", Medium, PerBroker).Default(0.8)
+            .NotNeeded("the system's Kerberos library gets tickets from the keytab")
             .Doc("Share of a ticket's lifetime after which it is renewed."),
-        Double("sasl.kerberos.ticket.renew.jitter", Medium, PerBroker).Default(0.05)
+        Double("sasl.kerberos.ticket.renew.jitter", Medium, PerBroker).Default(0.05).NotNeeded("the system's Kerberos library gets tickets from the keytab")
             .Doc("Largest random share that is added to the renewal time."),
-        List("sasl.kerberos.principal.to.local.rules", Medium, PerBroker).Default("DEFAULT").DistinctNonEmpty().ActedOn()
+        List("sasl.kerberos.principal.to.local.rules", Medium, PerBroker).Default("DEFAULT").Distinct().ActedOn()
             .Doc("Rules that map Kerberos principals to short names."),
         String("sasl.oauthbearer.token.endpoint.url", Medium).ActedOn()
             .Doc("URL that issues tokens."),
         String("sasl.oauthbearer.scope", Medium).ActedOn()
             .Doc("Scope to request with a token."),
-        String("sasl.oauthbearer.scope.claim.name", Low).Default("scope")
+        String("sasl.oauthbearer.scope.claim.name", Low).Default("scope").NotNeeded("only Java plug-ins read the scope")
             .Doc("Name of the claim with the scope."),
         String("sasl.oauthbearer.sub.claim.name", Low).Default("sub").ActedOn()
             .Doc("Name of the claim with the subject."),
@@ -73,7 +74,7 @@ internal static class SaslConfigs
             .Doc("URL of the issuer's public keys."),
         Long("sasl.oauthbearer.jwks.endpoint.refresh.ms", Low).Default(3_600_000).ActedOn()
             .Doc("Interval between fetches of the issuer's keys."),
-        Long("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", Low).Default(100)
+        Long("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", Low).Default(100).NotNeeded("a login retries, after the longest back-off")
             .Doc("Initial back-off before a failed fetch of keys is retried."),
         Long("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", Low).Default(10_000).ActedOn()
             .Doc("Longest back-off before a failed fetch of keys is retried."),

@@ -46,13 +46,13 @@ internal static class ServerConfigs
             .Doc("Pass only the changed keys to the policy class, as ZooKeeper mode did."),
         List("config.providers", Low, ClusterWide).Default("").Distinct().ActedOn()
             .Doc("Names of providers that resolve ${provider:path:key} references."),
-        Boolean("controlled.shutdown.enable", Medium).Default(true)
+        Boolean("controlled.shutdown.enable", Medium).Default(true).ActedOn()
             .Doc("Hand over leadership before the broker stops."),
         Int("controlled.shutdown.max.retries", Medium).Default(3).Only39()
             .Doc("Attempts at a controlled shutdown before the broker stops anyway."),
         Long("controlled.shutdown.retry.backoff.ms", Medium).Default(5000).Only39()
             .Doc("Back-off between attempts at a controlled shutdown."),
-        Long("server.max.startup.time.ms", Medium).Default(long.MaxValue).AtLeast(0).Internal()
+        Long("server.max.startup.time.ms", Medium).Default(long.MaxValue).AtLeast(0).Internal().ActedOn()
             .Doc("Give up if the start takes longer than this."),
         Int("broker.heartbeat.interval.ms", Medium).Default(2000).ActedOn()
             .Doc("Interval between a broker's heartbeats to the controller. Unless it is set, Barnabas uses 500."),
@@ -60,9 +60,9 @@ internal static class ServerConfigs
             .Doc("Time without a heartbeat after which the controller fences a broker."),
         Int("initial.broker.registration.timeout.ms", Medium).Default(60_000).ActedOn()
             .Doc("Longest wait for the broker's first registration with the controller."),
-        Boolean("unstable.api.versions.enable", High).Default(false).Internal()
+        Boolean("unstable.api.versions.enable", High).Default(false).Internal().NotNeeded("only final versions exist")
             .Doc("Offer API versions that are not final yet."),
-        Boolean("unstable.feature.versions.enable", High).Default(false).Internal()
+        Boolean("unstable.feature.versions.enable", High).Default(false).Internal().NotNeeded("only final versions exist")
             .Doc("Allow feature levels that are not final yet."),
         String("inter.broker.protocol.version", Medium).Default("3.9-IV0").Must(new ReleaseConstraint(MetadataVersions.Names)).WithZooKeeper()
             .Doc("Protocol version between brokers in ZooKeeper mode."),

@@ -45,15 +45,17 @@ internal static class TlsConfigs
             .Doc("Accept a new key store with a different distinguished name."),
         Boolean("ssl.allow.san.changes", Low).Default(false).ActedOn()
             .Doc("Accept a new key store with different alternative names."),
-        Class("ssl.engine.factory.class", Low, PerBroker)
+        Class("ssl.engine.factory.class", Low, PerBroker).NotNeeded("the system provides TLS, which refuses all but Java's built-in values")
             .Doc("Class that creates TLS engines."),
-        String("ssl.provider", Medium, PerBroker)
+        String("ssl.provider", Medium, PerBroker).NotNeeded("the system provides TLS, which refuses all but Java's built-in values")
             .Doc("Java security provider for TLS."),
         String("ssl.keymanager.algorithm", Medium, PerBroker).Default("SunX509")
+            .NotNeeded("the system provides TLS, which refuses all but Java's built-in values")
             .Doc("Java key manager algorithm."),
         String("ssl.trustmanager.algorithm", Medium, PerBroker).Default("PKIX")
+            .NotNeeded("the system provides TLS, which refuses all but Java's built-in values")
             .Doc("Java trust manager algorithm."),
-        String("ssl.secure.random.implementation", Low, PerBroker)
+        String("ssl.secure.random.implementation", Low, PerBroker).NotNeeded("the system provides randomness")
             .Doc("Java source of randomness for TLS."),
     ];
 }

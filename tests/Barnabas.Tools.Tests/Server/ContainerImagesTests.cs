@@ -1,0 +1,156 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Cli.Server;
+
+namespace Barnabas.Tools.Tests.Server;
+
+/// <summary>The variables and paths of the images of Apache Kafka, Confluent and Bitnami.</summary>
+public sealed class ContainerImagesTests : IDisposable
+{
+    private const string Tls = "KAFKA_ADVERTISED_LISTENERS=SSL://a:9093", BitnamiTls = "KAFKA_CFG_LISTENERS=SSL://:9093";
+
+    private readonly string _root = Directory.CreateTempSubdirectory().FullName;
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [Theory]
+    [InlineData(1, "controller.quorum.voters=1@a:9093")]
+    [InlineData(1, "controller.quorum.bootstrap.servers=a:9093")]
+    [InlineData(3, "controller.quorum.voters=1@a:9093,2@b:9093")]
+    [InlineData(3, "controller.quorum.bootstrap.servers=a:9093,b:9093")]
+    [InlineData(3, "controller.quorum.voters=9@b:9093", "process.roles=broker", "listeners=PLAINTEXT://a:9092")]
+    public void Internal_topics_have_one_copy_only_if_no_other_node_is_named(short copies, params string[] quorum)
+    {
+        string[] settings = ["listeners=PLAINTEXT://a:9092,CONTROLLER://a:9093", "controller.listener.names=CONTROLLER", .. quorum];
+        string[] variables = [.. settings.Select(static line => line.Split('=')).Select(static pair => $"KAFKA_{pair[0].ToUpperInvariant().Replace('.', '_')}={pair[1]}")];
+
+        Assert.All([Read(variables), ServerProperties.Read(null, settings, environment: null)], properties =>
+        {
+            var node = BrokerConfiguration.Parse(properties);
+            Assert.Equal((copies, copies), (node.OffsetsTopicReplicationFactor, node.TransactionStateLogReplicationFactor));
+            Assert.Equal(copies == 1 ? 1 : 2, node.TransactionStateLogMinInSync);
+        });
+    }
+
+    [Theory]
+    [InlineData("KAFKA_ZOOKEEPER_CONNECT=zk:2181")]
+    [InlineData("KAFKA_CFG_ZOOKEEPER_CONNECT=zk:2181")]
+    public void ZooKeeper_without_roles_means_ZooKeeper_mode_and_a_generated_id(string variable)
+    {
+        var node = BrokerConfiguration.Parse(Read(variable));
+        Assert.Equal((true, -1, 3), (node.ZooKeeper.IsMode, node.NodeId, node.OffsetsTopicReplicationFactor));
+    }
+
+    [Fact]
+    public void Default_cluster_id_is_that_of_Apaches_image_unless_Bitnamis_variable_is_set()
+    {
+        Assert.Equal("5L6g3nShT-eMCtK--X86sw", ContainerEnvironment.DefaultClusterId(Variables("KAFKA_KRAFT_CLUSTER_ID=")));
+        Assert.Equal("abcdefghijklmnopqrstuv", ContainerEnvironment.DefaultClusterId(Variables("KAFKA_KRAFT_CLUSTER_ID=abcdefghijklmnopqrstuv")));
+    }
+
+    [Fact]
+    public void Secret_files_become_locations_and_passwords()
+    {
+        string keys = Mount("/etc/kafka/secrets/node.jks"), trust = Mount("/etc/kafka/secrets/trust.jks");
+        Array.ForEach(["store", "key", "trust"], name => Mount($"/etc/kafka/secrets/{name}", $"{name} secret\n"));
+
+        var properties = Read(
+            Tls, "KAFKA_SSL_KEYSTORE_FILENAME=node.jks", "KAFKA_SSL_KEYSTORE_CREDENTIALS=store", "KAFKA_SSL_KEY_CREDENTIALS=key", "KAFKA_SSL_KEY_PASSWORD=replaced",
+            "KAFKA_SSL_TRUSTSTORE_FILENAME=trust.jks", "KAFKA_SSL_TRUSTSTORE_CREDENTIALS=trust");
+
+        Assert.Equal(
+            ["ssl.key.password=key secret", $"ssl.keystore.location={keys}", "ssl.keystore.password=store secret", $"ssl.truststore.location={trust}", "ssl.truststore.password=trust secret"],
+            TlsKeys(properties));
+    }
+
+    [Fact]
+    public void Missing_secret_file_does_no_harm_without_TLS_or_if_the_key_is_set()
+    {
+        Assert.Empty(TlsKeys(Read("KAFKA_SSL_KEYSTORE_FILENAME=gone.jks")));
+        Assert.Equal(["ssl.keystore.location=/own.jks"], TlsKeys(Read(Tls, "KAFKA_SSL_KEYSTORE_FILENAME=gone.jks", "KAFKA_SSL_KEYSTORE_LOCATION=/own.jks")));
+    }
+
+    [Theory]
+    [InlineData("KAFKA_CFG_AUTHORIZER_CLASS_NAME", "authorizer.class.name")]
+    [InlineData("KAFKA_CFG_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH", "listener.name.sasl_ssl.ssl.client.auth")]
+    [InlineData("KAFKA_CFG_SASL_OAUTHBEARER_ASSERTION_FILE", "sasl.oauthbearer.assertion.file")]
+    [InlineData("KAFKA_CFG_ZOOKEEPER_CLIENTCNXNSOCKET", "zookeeper.clientCnxnSocket")]
+    public void Bitnamis_variable_sets_its_key(string variable, string key) => Assert.Equal("x", Read($"{variable}=x")[key]);
+
+    [Fact]
+    public void Bitnamis_stores_are_found_and_clients_need_certificates()
+    {
+        string keys = Mount("/opt/bitnami/kafka/config/certs/kafka.keystore.jks"), trust = Mount("/bitnami/kafka/config/certs/kafka.truststore.jks");
+
+        var properties = Read(BitnamiTls, $"KAFKA_CERTIFICATE_PASSWORD_FILE={Mount("/run/secret", "pw\n")}", "KAFKA_TLS_OUTER_CLIENT_AUTH=none");
+
+        Assert.Equal(
+            [
+                "listener.name.outer.ssl.client.auth=none", "ssl.client.auth=required", $"ssl.keystore.location={keys}", "ssl.keystore.password=pw",
+                $"ssl.truststore.location={trust}", "ssl.truststore.password=pw",
+            ],
+            TlsKeys(properties));
+        Assert.Empty(BrokerConfiguration.Unchecked(properties).UnknownKeys);
+    }
+
+    [Fact]
+    public void Bitnamis_PEM_files_are_found()
+    {
+        Mount("/bitnami/kafka/config/certs/kafka.keystore.key", "KEY");
+        Mount("/bitnami/kafka/config/certs/kafka.keystore.pem", "CHAIN");
+        string trust = Mount("/elsewhere/ca.pem");
+
+        Assert.Equal(
+            [
+                "ssl.client.auth=requested", "ssl.keystore.certificate.chain=CHAIN", "ssl.keystore.key=KEY", "ssl.keystore.type=PEM", $"ssl.truststore.location={trust}",
+                "ssl.truststore.type=PEM",
+            ],
+            TlsKeys(Read(BitnamiTls, "KAFKA_TLS_TYPE=PEM", "KAFKA_TLS_CLIENT_AUTH=requested", $"KAFKA_TLS_TRUSTSTORE_FILE={trust}")));
+    }
+
+    [Fact]
+    public void Bitnamis_volume_has_the_configuration_and_the_data_unless_data_is_elsewhere_already()
+    {
+        Mount("/bitnami/kafka/config/server.properties", "super.users=User:admin");
+        Assert.Equal(("User:admin", $"{_root}/bitnami/kafka/data"), (Read()["super.users"], Read()["log.dirs"]));
+
+        Mount("/var/lib/kafka/data/meta.properties");
+        Assert.Equal($"{_root}/var/lib/kafka/data", Read()["log.dirs"]);
+    }
+
+    [Theory]
+    [InlineData("/etc/kafka/secrets/gone.jks", Tls, "KAFKA_SSL_TRUSTSTORE_FILENAME=gone.jks")]
+    [InlineData("/etc/kafka/secrets/gone", Tls, "KAFKA_SSL_KEY_CREDENTIALS=gone")]
+    [InlineData("KAFKA_CFG_SUPER_USERS and KAFKA_SUPER_USERS", "KAFKA_SUPER_USERS=User:a", "KAFKA_CFG_SUPER_USERS=User:hunter2")]
+    [InlineData("there is no trust store", BitnamiTls)]
+    [InlineData("KAFKA_CLIENT_PASSWORDS", "KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:9092", "KAFKA_CLIENT_PASSWORDS=hunter2")]
+    [InlineData("KAFKA_ZOOKEEPER_PROTOCOL", "KAFKA_CFG_ZOOKEEPER_CONNECT=zk:2181", "KAFKA_ZOOKEEPER_PROTOCOL=SASL")]
+    [InlineData("ALLOW_PLAINTEXT_LISTENER", "ALLOW_PLAINTEXT_LISTENER=no")]
+    [InlineData("KAFKA_NODE_ID_COMMAND", "KAFKA_NODE_ID_COMMAND=echo 2")]
+    [InlineData("KAFKA_ENABLE_FIPS", "KAFKA_ENABLE_FIPS=true")]
+    [InlineData("KAFKA_CONFLUENT_AUTHORIZER_ACCESS_RULE_PROVIDERS", "KAFKA_CONFLUENT_AUTHORIZER_ACCESS_RULE_PROVIDERS=CONFLUENT")]
+    public void What_cannot_be_applied_stops_the_start(string named, params string[] variables)
+    {
+        string message = Assert.Throws<ConfigurationException>(() => Read(variables)).Message;
+        Assert.Contains(named, message);
+        Assert.DoesNotContain("hunter2", message);
+    }
+
+    [Fact]
+    public void Variables_that_protect_nothing_on_this_node_are_dropped() => Assert.Empty(BrokerConfiguration.Parse(Read(
+        "KAFKA_CLIENT_USERS=a", "KAFKA_ZOOKEEPER_PROTOCOL=SASL", "KAFKA_TLS_TYPE=PEM", "ALLOW_PLAINTEXT_LISTENER=yes", "KAFKA_ENABLE_KRAFT=yes")).UnknownKeys);
+
+    private static Dictionary<string, string> Variables(params string[] lines) =>
+        lines.Select(static line => line.Split('=', 2)).GroupBy(static pair => pair[0]).ToDictionary(static same => same.Key, static same => same.Last()[1]);
+
+    private static string[] TlsKeys(Dictionary<string, string> properties) =>
+        [.. properties.Where(static pair => pair.Key.Contains("ssl.")).Select(static pair => $"{pair.Key}={pair.Value}").Order(StringComparer.Ordinal)];
+
+    private Dictionary<string, string> Read(params string[] variables) => ServerProperties.Read(null, [], Variables(variables), _root);
+
+    private string Mount(string path, string text = "")
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(_root + path)!);
+        File.WriteAllText(_root + path, text);
+        return _root + path;
+    }
+}
