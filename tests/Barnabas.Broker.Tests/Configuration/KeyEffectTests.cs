@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Broker.Tests.Embedding;
-using Barnabas.Network.Brokers;
+using Barnabas.Client.Clusters;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 
