@@ -179,7 +179,7 @@ public sealed class AuthorizerTests
     {
         var configuration = BrokerConfiguration.Parse(settings.Concat([("node.id", "1"), ("authorizer.class.name", AuthorizerSettings.StandardAuthorizer)]).ToDictionary());
         var client = new ClientConnection("PLAINTEXT", new IPEndPoint(IPAddress.Parse(address), 1)) { Principal = KafkaPrincipal.User(user) };
-        return new(ApiKey.Produce, 0, 1, "test", client) { Authorizer = new(AuthorizerSettings.Of(configuration)!, () => _image, _audit) };
+        return new(ApiKey.Produce, 0, 1, "test", client) { Authorizer = new Authorizer(AuthorizerSettings.Of(configuration)!, () => _image, _audit) };
     }
 
     private sealed class ForgetfulHandler : ApiHandler<ListGroupsRequest, ListGroupsResponse>
