@@ -134,7 +134,8 @@ public sealed class KafkaBroker : IAsyncDisposable
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
-            throw new BrokerStartException($"The node did not start within server.max.startup.time.ms ({limitMs} ms). See its log for what it waited for, or raise the limit.");
+            throw new BrokerStartException(
+                $"The node did not start within server.max.startup.time.ms ({limitMs} ms). See its log for what it waited for, or raise the limit.");
         }
     }
 }

@@ -294,7 +294,8 @@ public sealed class BrokerConfiguration
     public static BrokerConfiguration Parse(IReadOnlyDictionary<string, string> properties)
     {
         BrokerConfiguration configuration = Unchecked(properties, out var unresolved);
-        string[] errors = [.. unresolved.Where(fault => ProvidedValues.IsNeeded(fault.Key, configuration)).Select(static fault => fault.Value), .. configuration.Errors];
+        string[] errors =
+            [.. unresolved.Where(fault => ProvidedValues.IsNeeded(fault.Key, configuration)).Select(static fault => fault.Value), .. configuration.Errors];
         return errors.Length == 0 ? configuration : throw new ConfigurationException(string.Join(Environment.NewLine, errors));
     }
 

@@ -46,7 +46,7 @@ public sealed record BrokerOptions
     /// <summary>The cluster id for formatting empty log directories; null generates one. Directories of another cluster are refused.</summary>
     internal string? ClusterId { get; init; }
 
-    /// <summary>The cluster id for formatting empty log directories if there is no <see cref="ClusterId"/>. Directories of another cluster are accepted.</summary>
+    /// <summary>The cluster id for empty log directories if there is no <see cref="ClusterId"/>. Directories of another cluster are accepted.</summary>
     internal string? DefaultClusterId { get; init; }
 
     /// <summary>Called once for every handler at start, so that tests can observe or replace it.</summary>

@@ -53,7 +53,8 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
             Threads = new(options.Threads, "disk", () => current.Value.NumIoThreads),
             Background = options.Threads.Pool("disk background", () => current.Value.BackgroundThreads),
         };
-        prepared ??= new LogDirectoryPreparation(configuration, storage, new Random(random.Next()), logger).Prepare(options.ClusterId, options.DefaultClusterId);
+        prepared ??= new LogDirectoryPreparation(configuration, storage, new Random(random.Next()), logger)
+            .Prepare(options.ClusterId, options.DefaultClusterId);
         return new(new(options, current, prepared.Identity, history, random), tls, links, disk, storage, prepared);
     }
 

@@ -2,11 +2,12 @@ using Barnabas.Broker.Configuration;
 
 namespace Barnabas.Cli.Server;
 
-/// <summary>TLS as Bitnami's image sets it up: stores with fixed names in <c>certs</c>, and client certificates unless they are turned off. Stateless.</summary>
+/// <summary>TLS as Bitnami's image sets it up: stores with fixed names in <c>certs</c>, and client certificates unless turned off. Stateless.</summary>
 internal static class BitnamiTls
 {
     private const string Prefix = "KAFKA_TLS_", ClientAuthSuffix = "_CLIENT_AUTH";
-    private const string Type = "KAFKA_TLS_TYPE", ClientAuth = "KAFKA_TLS_CLIENT_AUTH", TrustStore = "KAFKA_TLS_TRUSTSTORE_FILE", Password = "KAFKA_CERTIFICATE_PASSWORD";
+    private const string Type = "KAFKA_TLS_TYPE", ClientAuth = "KAFKA_TLS_CLIENT_AUTH";
+    private const string TrustStore = "KAFKA_TLS_TRUSTSTORE_FILE", Password = "KAFKA_CERTIFICATE_PASSWORD";
 
     public static bool Owns(string variable) => variable is Type or ClientAuth or TrustStore or Password || ListenerOf(variable) is not null;
 
@@ -34,8 +35,8 @@ internal static class BitnamiTls
         if (checksClients && !HasStore(properties, "truststore"))
         {
             throw new ConfigurationException(
-                $"With Bitnami's variables, TLS listeners ask for client certificates, but there is no trust store. Mount one in {BitnamiVariables.ConfigDirectories[0]}/certs, "
-                + $"name it in {TrustStore}, or set {ClientAuth}=none.");
+                $"With Bitnami's variables, TLS listeners ask for client certificates, but there is no trust store. "
+                + $"Mount one in {BitnamiVariables.ConfigDirectories[0]}/certs, name it in {TrustStore}, or set {ClientAuth}=none.");
         }
     }
 

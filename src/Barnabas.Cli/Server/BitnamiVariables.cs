@@ -18,16 +18,21 @@ internal static class BitnamiVariables
     /// <summary>From these, the image writes JAAS entries and creates SCRAM users.</summary>
     public static readonly string[] Logins =
     [
-        "KAFKA_CLIENT_USERS", "KAFKA_CLIENT_PASSWORDS", "KAFKA_INTER_BROKER_USER", "KAFKA_INTER_BROKER_PASSWORD", "KAFKA_CONTROLLER_USER", "KAFKA_CONTROLLER_PASSWORD",
+        "KAFKA_CLIENT_USERS", "KAFKA_CLIENT_PASSWORDS", "KAFKA_INTER_BROKER_USER", "KAFKA_INTER_BROKER_PASSWORD",
+        "KAFKA_CONTROLLER_USER", "KAFKA_CONTROLLER_PASSWORD",
     ];
 
     private static readonly string[] ClusterIds = ["KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID"];
 
     private static readonly string[] Others =
-        ["KAFKA_ENABLE_KRAFT", "KAFKA_CLIENT_LISTENER_NAME", "KAFKA_CLIENT_SASL_MECHANISM", "KAFKA_ZOOKEEPER_PROTOCOL", "KAFKA_ZOOKEEPER_USER", "KAFKA_ZOOKEEPER_PASSWORD"];
+    [
+        "KAFKA_ENABLE_KRAFT", "KAFKA_CLIENT_LISTENER_NAME", "KAFKA_CLIENT_SASL_MECHANISM",
+        "KAFKA_ZOOKEEPER_PROTOCOL", "KAFKA_ZOOKEEPER_USER", "KAFKA_ZOOKEEPER_PASSWORD",
+    ];
 
     /// <summary>Whether a variable is for the image itself, and not a configuration key.</summary>
-    public static bool Owns(string variable) => Logins.Contains(variable) || ClusterIds.Contains(variable) || Others.Contains(variable) || BitnamiTls.Owns(variable)
+    public static bool Owns(string variable) =>
+        Logins.Contains(variable) || ClusterIds.Contains(variable) || Others.Contains(variable) || BitnamiTls.Owns(variable)
         || variable.StartsWith("KAFKA_ZOOKEEPER_TLS_", StringComparison.Ordinal);
 
     public static string? ClusterId(IReadOnlyDictionary<string, string> environment) =>

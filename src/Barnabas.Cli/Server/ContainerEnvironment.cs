@@ -76,12 +76,14 @@ internal static class ContainerEnvironment
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException($"{variable} leads to {path}, which cannot be read ({failure.Message.TrimEnd('.')}): mount it, readable for the container's user.");
+            throw new ConfigurationException(
+                $"{variable} leads to {path}, which cannot be read ({failure.Message.TrimEnd('.')}): mount it, readable for the container's user.");
         }
     }
 
     private static bool SetsKey(string variable) =>
-        variable.StartsWith(Prefix, StringComparison.Ordinal) && !OtherVariables.Contains(variable) && !SecretFiles.Owns(variable) && !BitnamiVariables.Owns(variable);
+        variable.StartsWith(Prefix, StringComparison.Ordinal) && !OtherVariables.Contains(variable)
+        && !SecretFiles.Owns(variable) && !BitnamiVariables.Owns(variable);
 
     /// <summary>A broker that was only told its addresses for clients listens on the same ports of all interfaces.</summary>
     private static void AddListeners(Dictionary<string, string> properties)

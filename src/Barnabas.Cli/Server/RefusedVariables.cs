@@ -6,13 +6,14 @@ namespace Barnabas.Cli.Server;
 /// <summary>Refuses the variables of other vendors' images that protect something or identify the node, and cannot be applied here. Stateless.</summary>
 internal static class RefusedVariables
 {
-    private static readonly string[] Commands = ["KAFKA_NODE_ID_COMMAND", "KAFKA_BROKER_ID_COMMAND", "BROKER_ID_COMMAND", "KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND"];
+    private static readonly string[] Commands =
+        ["KAFKA_NODE_ID_COMMAND", "KAFKA_BROKER_ID_COMMAND", "BROKER_ID_COMMAND", "KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND"];
 
     /// <summary>The beginnings of the variables that turn on Confluent Server's roles, audit log, interceptors and FIPS mode.</summary>
     private static readonly string[] OfConfluentServer =
     [
-        "KAFKA_CONFLUENT_AUTHORIZER_", "KAFKA_CONFLUENT_METADATA_BOOTSTRAP_SERVERS", "KAFKA_CONFLUENT_METADATA_SERVER_LISTENERS", "KAFKA_CONFLUENT_SECURITY_EVENT_",
-        "KAFKA_BROKER_INTERCEPTOR_CLASS", "KAFKA_ENABLE_FIPS",
+        "KAFKA_CONFLUENT_AUTHORIZER_", "KAFKA_CONFLUENT_METADATA_BOOTSTRAP_SERVERS", "KAFKA_CONFLUENT_METADATA_SERVER_LISTENERS",
+        "KAFKA_CONFLUENT_SECURITY_EVENT_", "KAFKA_BROKER_INTERCEPTOR_CLASS", "KAFKA_ENABLE_FIPS",
     ];
 
     /// <param name="environment">The container's variables.</param>
@@ -30,8 +31,10 @@ internal static class RefusedVariables
         string? FaultOf(string variable) => ContainerEnvironment.ValueOf(environment, variable)?.ToLowerInvariant() switch
         {
             null => null,
-            _ when Commands.Contains(variable) => $"{variable} is set, but Barnabas runs no commands from variables. Set {variable[..^"_COMMAND".Length]} in a start script.",
-            _ when BitnamiVariables.Logins.Contains(variable) && protocols.Any(static protocol => protocol.HasSasl) =>
+            _ when Commands.Contains(variable) =>
+                $"{variable} is set, but Barnabas runs no commands from variables. Set {variable[..^"_COMMAND".Length]} in a start script.",
+            _ when BitnamiVariables.Logins.Contains(variable)
+                && protocols.Any(static protocol => protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl) =>
                 $"{variable} is set, but Barnabas creates no logins from it. Remove it, and set the listeners' sasl.jaas.config as docs/security/sasl.md says.",
             not "plaintext" when variable == "KAFKA_ZOOKEEPER_PROTOCOL" && properties.GetValueOrDefault("zookeeper.connect", "").Length > 0 =>
                 $"{variable} asks for TLS or SASL, but Barnabas does not apply it. Remove it, and secure the connection as docs/zookeeper-server.md says.",

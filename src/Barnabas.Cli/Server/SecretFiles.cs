@@ -2,7 +2,7 @@ using Barnabas.Broker.Configuration;
 
 namespace Barnabas.Cli.Server;
 
-/// <summary>The variables by which the images of Apache Kafka and Confluent name TLS stores, and files with their passwords, in <c>/etc/kafka/secrets</c>. Stateless.</summary>
+/// <summary>The variables of Apache's and Confluent's images that name TLS stores and password files in <c>/etc/kafka/secrets</c>. Stateless.</summary>
 internal static class SecretFiles
 {
     private const string Directory = "/etc/kafka/secrets";

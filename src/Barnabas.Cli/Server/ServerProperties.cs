@@ -18,7 +18,8 @@ internal static class ServerProperties
     /// <param name="environment">The variables of a container, which count as well; null outside of one.</param>
     /// <param name="root">Comes before the fixed paths of a container.</param>
     /// <exception cref="ConfigurationException">A file cannot be read, an override has no key, or a variable cannot be applied.</exception>
-    public static Dictionary<string, string> Read(string? file, IReadOnlyCollection<string> overrides, IReadOnlyDictionary<string, string>? environment, string root = "")
+    public static Dictionary<string, string> Read(
+        string? file, IReadOnlyCollection<string> overrides, IReadOnlyDictionary<string, string>? environment, string root = "")
     {
         if (environment is not null)
         {
@@ -38,7 +39,8 @@ internal static class ServerProperties
         return properties;
     }
 
-    private static Dictionary<string, string> OfContainer(string? file, IReadOnlyCollection<string> overrides, Dictionary<string, string> environment, string root)
+    private static Dictionary<string, string> OfContainer(
+        string? file, IReadOnlyCollection<string> overrides, Dictionary<string, string> environment, string root)
     {
         file ??= BitnamiVariables.ConfigDirectories.Select(static directory => $"{directory}/server.properties").Prepend(MountedFile)
             .Select(path => root + path).FirstOrDefault(File.Exists);
@@ -60,7 +62,7 @@ internal static class ServerProperties
         SecurityProtocol[] protocols =
             [.. draft.Listeners.Select(static listener => listener.Name).Concat(draft.ControllerListenerNames).Select(name => draft.OfListener(name).Protocol)];
         RefusedVariables.Check(environment, properties, protocols);
-        if (protocols.Any(static protocol => protocol.HasTls))
+        if (protocols.Any(static protocol => protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl))
         {
             SecretFiles.AddTo(properties, environment, root);
             BitnamiTls.AddTo(properties, environment, root);

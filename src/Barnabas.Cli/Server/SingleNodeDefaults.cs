@@ -7,7 +7,7 @@ internal static class SingleNodeDefaults
 {
     private const string DataDirectory = "log.dirs";
 
-    /// <summary>Makes the node a broker and a controller unless it uses ZooKeeper, and lets it keep one copy of its internal topics if it names no other node.</summary>
+    /// <summary>Makes the node broker and controller unless it uses ZooKeeper. If it names no other node, its internal topics get one replica.</summary>
     public static void AddTo(Dictionary<string, string> properties)
     {
         if (properties.GetValueOrDefault("zookeeper.connect", "").Length > 0 && !properties.ContainsKey("process.roles"))

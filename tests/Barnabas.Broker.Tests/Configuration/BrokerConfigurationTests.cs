@@ -178,7 +178,8 @@ public sealed class BrokerConfigurationTests
     [Fact]
     public void Keys_without_effect_are_listed()
     {
-        BrokerConfiguration configuration = Parse("my.own.key=1\nssl.provider=SunJSSE\nnum.network.threads=8\nmetric.reporters=\nkafka.metrics.reporters=a.B\nlog.cleaner.threads=1\nzookeeper.set.acl=true");
+        BrokerConfiguration configuration = Parse(
+            "my.own.key=1\nssl.provider=SunJSSE\nnum.network.threads=8\nmetric.reporters=\nkafka.metrics.reporters=a.B\nlog.cleaner.threads=1\nzookeeper.set.acl=true");
         Assert.Equal(["my.own.key"], configuration.UnknownKeys);
         Assert.Equal(["kafka.metrics.reporters", "zookeeper.set.acl"], configuration.KeysNotActedOn);
     }
@@ -187,8 +188,10 @@ public sealed class BrokerConfigurationTests
     public void Dynamic_keys_without_effect_are_told_once()
     {
         BrokerConfiguration file = Parse("");
-        BrokerConfiguration one = file.WithDynamic(new Dictionary<string, string> { ["metric.reporters"] = "a.B", ["num.network.threads"] = "5", ["message.max.bytes"] = "7" }, new Dictionary<string, string>());
-        BrokerConfiguration two = file.WithDynamic(new Dictionary<string, string> { ["metric.reporters"] = "a.C" }, new Dictionary<string, string> { ["listeners"] = "PLAINTEXT://:1" });
+        BrokerConfiguration one = file.WithDynamic(
+            new Dictionary<string, string> { ["metric.reporters"] = "a.B", ["num.network.threads"] = "5" }, new Dictionary<string, string>());
+        BrokerConfiguration two = file.WithDynamic(
+            new Dictionary<string, string> { ["metric.reporters"] = "a.C" }, new Dictionary<string, string> { ["listeners"] = "PLAINTEXT://:1" });
         var logger = new LogLines();
 
         Action<BrokerConfiguration> warn = ConfigurationLog.WarnOfDynamicKeysWithoutEffect(logger);

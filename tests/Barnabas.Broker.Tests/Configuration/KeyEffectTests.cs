@@ -15,13 +15,13 @@ public sealed class KeyEffectTests
     {
         string[] lists =
         [
-            "sasl.enabled.mechanisms", "sasl.kerberos.principal.to.local.rules", "sasl.oauthbearer.expected.audience", "ssl.enabled.protocols", "ssl.cipher.suites",
-            "early.start.listeners", "config.providers", "metric.reporters", "kafka.metrics.reporters", "cordoned.log.dirs", "log.cleanup.policy",
-            "controller.quorum.bootstrap.servers",
+            "sasl.enabled.mechanisms", "sasl.kerberos.principal.to.local.rules", "sasl.oauthbearer.expected.audience", "ssl.enabled.protocols",
+            "ssl.cipher.suites", "early.start.listeners", "config.providers", "metric.reporters", "kafka.metrics.reporters", "cordoned.log.dirs",
+            "log.cleanup.policy", "controller.quorum.bootstrap.servers",
         ];
+        string[] authorizer = ["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS"];
         await using var site = await QuorumSite.StartAsync(null, [.. lists.Select(static key => $"{key}=")]);
-        KafkaBroker broker = await site.StartBrokerAsync(
-            1, settings: [.. lists.Select(static key => $"{key}="), "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS"]);
+        KafkaBroker broker = await site.StartBrokerAsync(1, settings: [.. lists.Select(static key => $"{key}="), .. authorizer]);
 
         await QuorumSite.CreateTopicAsync(broker, "orders", 1);
 
@@ -53,7 +53,8 @@ public sealed class KeyEffectTests
         await using var site = await QuorumSite.StartAsync();
         ConcurrentQueue<TimeSpan> timeouts = new();
         KafkaBroker leader = await site.StartBrokerAsync(1);
-        await site.StartBrokerAsync(2, adjust: options => options with { Dialer = new WatchedDialer(options.Dialer!, "broker-1", timeouts) }, settings: setting);
+        await site.StartBrokerAsync(
+            2, adjust: options => options with { Dialer = new WatchedDialer(options.Dialer!, "broker-1", timeouts) }, settings: setting);
 
         await QuorumSite.CreateTopicAsync(leader, "orders", 1, 2);
 

@@ -21,7 +21,8 @@ public sealed class ContainerImagesTests : IDisposable
     public void Internal_topics_have_one_copy_only_if_no_other_node_is_named(short copies, params string[] quorum)
     {
         string[] settings = ["listeners=PLAINTEXT://a:9092,CONTROLLER://a:9093", "controller.listener.names=CONTROLLER", .. quorum];
-        string[] variables = [.. settings.Select(static line => line.Split('=')).Select(static pair => $"KAFKA_{pair[0].ToUpperInvariant().Replace('.', '_')}={pair[1]}")];
+        string[] variables =
+            [.. settings.Select(static line => line.Split('=')).Select(static pair => $"KAFKA_{pair[0].ToUpperInvariant().Replace('.', '_')}={pair[1]}")];
 
         Assert.All([Read(variables), ServerProperties.Read(null, settings, environment: null)], properties =>
         {
@@ -54,11 +55,15 @@ public sealed class ContainerImagesTests : IDisposable
         Array.ForEach(["store", "key", "trust"], name => Mount($"/etc/kafka/secrets/{name}", $"{name} secret\n"));
 
         var properties = Read(
-            Tls, "KAFKA_SSL_KEYSTORE_FILENAME=node.jks", "KAFKA_SSL_KEYSTORE_CREDENTIALS=store", "KAFKA_SSL_KEY_CREDENTIALS=key", "KAFKA_SSL_KEY_PASSWORD=replaced",
+            Tls, "KAFKA_SSL_KEYSTORE_FILENAME=node.jks", "KAFKA_SSL_KEYSTORE_CREDENTIALS=store", "KAFKA_SSL_KEY_CREDENTIALS=key",
+            "KAFKA_SSL_KEY_PASSWORD=replaced",
             "KAFKA_SSL_TRUSTSTORE_FILENAME=trust.jks", "KAFKA_SSL_TRUSTSTORE_CREDENTIALS=trust");
 
         Assert.Equal(
-            ["ssl.key.password=key secret", $"ssl.keystore.location={keys}", "ssl.keystore.password=store secret", $"ssl.truststore.location={trust}", "ssl.truststore.password=trust secret"],
+            [
+                "ssl.key.password=key secret", $"ssl.keystore.location={keys}", "ssl.keystore.password=store secret",
+                $"ssl.truststore.location={trust}", "ssl.truststore.password=trust secret",
+            ],
             TlsKeys(properties));
     }
 
@@ -101,8 +106,8 @@ public sealed class ContainerImagesTests : IDisposable
 
         Assert.Equal(
             [
-                "ssl.client.auth=requested", "ssl.keystore.certificate.chain=CHAIN", "ssl.keystore.key=KEY", "ssl.keystore.type=PEM", $"ssl.truststore.location={trust}",
-                "ssl.truststore.type=PEM",
+                "ssl.client.auth=requested", "ssl.keystore.certificate.chain=CHAIN", "ssl.keystore.key=KEY", "ssl.keystore.type=PEM",
+                $"ssl.truststore.location={trust}", "ssl.truststore.type=PEM",
             ],
             TlsKeys(Read(BitnamiTls, "KAFKA_TLS_TYPE=PEM", "KAFKA_TLS_CLIENT_AUTH=requested", $"KAFKA_TLS_TRUSTSTORE_FILE={trust}")));
     }
