@@ -15,6 +15,9 @@ namespace Barnabas.Broker.Cluster;
 public sealed class DescribeClusterHandler(BrokerIdentity identity, Func<MetadataImage> image, ClusterEndpointType endpoints)
     : ApiHandler<DescribeClusterRequest, DescribeClusterResponse>
 {
+    /// <summary>The leader of the quorum, or -1. Admin clients send their requests to the controller that the response names.</summary>
+    internal Func<int> ActiveController { get; init; } = () => identity.NodeId;
+
     /// <summary>Everybody may know the brokers, but only administrators the controllers.</summary>
     private protected override DescribeClusterResponse? Authorize(RequestContext context, DescribeClusterRequest request) =>
         endpoints == ClusterEndpointType.Broker || context.May(Right.AlterCluster) ? null : Failed(ErrorCode.ClusterAuthorizationFailed, Refusals.OfCluster.Message!);
@@ -45,8 +48,9 @@ public sealed class DescribeClusterHandler(BrokerIdentity identity, Func<Metadat
         };
         if (endpoints == ClusterEndpointType.Controller)
         {
-            response.ControllerId = identity.NodeId;
             AddControllers(cluster, listener, response);
+            int active = ActiveController();
+            response.ControllerId = response.Brokers.Exists(controller => controller.BrokerId == active) ? active : -1;
         }
         else
         {

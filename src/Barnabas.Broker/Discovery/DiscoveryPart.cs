@@ -37,7 +37,10 @@ internal sealed class DiscoveryPart : NodePart
         yield return new ApiVersionsHandler(site.Table, _metadata.Image) { KRaftVersion = () => _metadata.Source.Quorum.KRaftVersion };
         if (site.IsOfController)
         {
-            yield return new DescribeClusterHandler(_node.Identity, _metadata.Image, ClusterEndpointType.Controller);
+            yield return new DescribeClusterHandler(_node.Identity, _metadata.Image, ClusterEndpointType.Controller)
+            {
+                ActiveController = () => _metadata.Source.Quorum.Leader.LeaderId,
+            };
             yield return new EnvelopeHandler(site.Table);
         }
         else

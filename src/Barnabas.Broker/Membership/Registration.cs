@@ -17,7 +17,9 @@ internal static class Registration
     /// </summary>
     public static ControllerRegistrationRequest? OfController(BrokerConfiguration configuration, BrokerIdentity identity, Random random)
     {
-        ListenerEndpoint[] listeners = [.. configuration.Listeners.Where(listener => configuration.ControllerListenerNames.Contains(listener.Name))];
+        ListenerEndpoint[] listeners =
+            [.. configuration.Listeners.Where(listener => configuration.ControllerListenerNames.Contains(listener.Name))
+                .Select(listener => Reachable(listener, configuration))];
         return listeners.Length == 0 ? null : new()
         {
             ControllerId = identity.NodeId,
@@ -28,7 +30,7 @@ internal static class Registration
                 .. listeners.Select(static listener => new ControllerRegistrationRequest.Listener
                 {
                     Name = listener.Name,
-                    Host = listener.Host.Length > 0 ? listener.Host : System.Net.Dns.GetHostName(),
+                    Host = listener.Host,
                     Port = (ushort)listener.Port,
                     SecurityProtocol = (short)listener.SecurityProtocol,
                 }),
@@ -75,6 +77,23 @@ internal static class Registration
             ],
             LogDirs = [.. logs.Directories.Where(static directory => directory.IsOnline).Select(static directory => directory.Meta?.DirectoryId).OfType<Guid>()],
         };
+
+    /// <summary>
+    /// Admin clients connect to the registered address, so it is the advertised one, or the voter's if the listener is bound to every interface.
+    /// </summary>
+    private static ListenerEndpoint Reachable(ListenerEndpoint listener, BrokerConfiguration configuration)
+    {
+        ListenerEndpoint chosen = configuration.AdvertisedListeners.FirstOrDefault(advertised => advertised.Name == listener.Name) ?? listener;
+        if (chosen.Host is not ("" or "0.0.0.0"))
+        {
+            return chosen;
+        }
+
+        QuorumVoter? self = configuration.QuorumVoters.FirstOrDefault(voter => voter.Id == configuration.NodeId);
+        return self is not null && listener.Name == configuration.ControllerListenerNames[0]
+            ? chosen with { Host = self.Host, Port = self.Port }
+            : chosen with { Host = System.Net.Dns.GetHostName() };
+    }
 
     /// <summary>A broker in ZooKeeper mode offers only the version that it speaks with the others, so that the quorum cannot leave them behind.</summary>
     private static IEnumerable<KeyValuePair<string, VersionRange>> FeaturesOf(ZooKeeperSettings zooKeeper) => SupportedFeatures.All.Select(feature =>

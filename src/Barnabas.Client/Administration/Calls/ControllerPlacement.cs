@@ -35,7 +35,8 @@ internal sealed class ControllerPlacement<TKey>(ClusterClient cluster) : IPlacem
         }
     }
 
-    public bool IsRetriable(ErrorCode code) => code is ErrorCode.NotController or ErrorCode.NetworkException or ErrorCode.ThrottlingQuotaExceeded;
+    public bool IsRetriable(ErrorCode code) => code is ErrorCode.NotController or ErrorCode.NetworkException or ErrorCode.ThrottlingQuotaExceeded
+        || (cluster.AsksControllers && code == ErrorCode.NotLeaderOrFollower);
 
     public void Forget(TKey key, ErrorCode code) => _isOutOfDate |= code != ErrorCode.ThrottlingQuotaExceeded;
 }
