@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
@@ -14,10 +15,10 @@ internal sealed class BrokerSasl : IAsyncDisposable
     private readonly BrokerOptions _options;
     private readonly ILogger _logger;
     private readonly MechanismCatalog _catalog;
-    private readonly Dictionary<string, SaslListener> _listeners = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, SaslListener> _listeners = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Meter? _meter;
     private readonly Lock _gate = new();
+    private Meter? _meter;
 
     /// <exception cref="ConfigurationException">The SASL settings of a listener cannot be used.</exception>
     public BrokerSasl(BrokerOptions options, CurrentConfiguration current)
@@ -25,13 +26,6 @@ internal sealed class BrokerSasl : IAsyncDisposable
         _options = options;
         _logger = options.Logging.CreateLogger<BrokerSasl>();
         _catalog = new(options, () => Image(), _logger, _stopping.Token);
-        var delay = TimeSpan.FromMilliseconds((int)options.Configuration.Value("connection.failed.authentication.delay.ms")!);
-        foreach (ListenerEndpoint endpoint in options.Configuration.Listeners.Where(static endpoint => endpoint.SecurityProtocol.HasSasl))
-        {
-            _meter ??= new(AuthenticationMetrics.MeterName);
-            _listeners[endpoint.Name] = new(delay, options.Configuration.SaslServerMaxReceiveSize, new(_meter, endpoint.Name), options.Time, options.Threads, _logger);
-        }
-
         foreach (string key in NonAsciiSettings.KeysOf(options.Configuration))
         {
             AuthenticationLog.NotAscii(_logger, key);
@@ -44,7 +38,7 @@ internal sealed class BrokerSasl : IAsyncDisposable
         }
 
         var others = current.FaultOf;
-        current.FaultOf = changed => others(changed) ?? Read(changed, isTrial: true);
+        current.FaultOf = changed => others(changed) ?? FaultOf(changed);
         current.Changed += Follow;
     }
 
@@ -55,7 +49,10 @@ internal sealed class BrokerSasl : IAsyncDisposable
     public Func<MetadataImage> Image { private get; set; } = static () => MetadataImage.Empty;
 
     /// <summary>Returns a processor that lets a request of a SASL listener reach the dispatcher only after a login.</summary>
-    public IRequestProcessor Guard(IRequestProcessor dispatcher) => _listeners.Count == 0 ? dispatcher : new SaslGate(_listeners, dispatcher);
+    public IRequestProcessor Guard(IRequestProcessor dispatcher) => new SaslGate(_listeners, dispatcher);
+
+    /// <summary>Says why the SASL settings in a configuration cannot be used; null if they can.</summary>
+    public string? FaultOf(BrokerConfiguration changed) => Read(changed, isTrial: true);
 
     public ValueTask DisposeAsync()
     {
@@ -77,15 +74,15 @@ internal sealed class BrokerSasl : IAsyncDisposable
         }
     }
 
-    /// <summary>Sets up the listeners whose settings differ from those in use. Returns the first mistake in them, or null.</summary>
+    /// <summary>Sets up the listeners that are new, or whose settings differ from those in use. Returns the first mistake in them, or null.</summary>
     private string? Read(BrokerConfiguration configuration, bool isTrial)
     {
         string? fault = null;
-        foreach (var (name, listener) in _listeners)
+        foreach (ListenerEndpoint endpoint in configuration.Listeners.Where(static endpoint => endpoint.SecurityProtocol.HasSasl))
         {
             try
             {
-                Read(new(_options with { Configuration = configuration }, name), listener, isTrial);
+                Read(new(_options with { Configuration = configuration }, endpoint.Name), endpoint.Name, isTrial);
             }
             catch (Exception e) when (e is SettingException or ConfigurationException)
             {
@@ -96,11 +93,12 @@ internal sealed class BrokerSasl : IAsyncDisposable
         return fault;
     }
 
-    private void Read(ListenerSasl settings, SaslListener listener, bool isTrial)
+    private void Read(ListenerSasl settings, string name, bool isTrial)
     {
         lock (_gate)
         {
-            if (listener.Settings?.DynamicValues.SequenceEqual(settings.DynamicValues) == true)
+            SaslListener? listener = _listeners.GetValueOrDefault(name);
+            if (listener?.Settings?.DynamicValues.SequenceEqual(settings.DynamicValues) == true)
             {
                 return;
             }
@@ -113,8 +111,17 @@ internal sealed class BrokerSasl : IAsyncDisposable
             OfferedMechanism[] mechanisms = [.. settings.Enabled.Select(mechanism => _catalog.Offer(settings, mechanism))];
             if (!isTrial)
             {
+                listener ??= NewListener(name);
                 (listener.Settings, listener.Mechanisms) = (settings, mechanisms);
+                _listeners[name] = listener;
             }
         }
+    }
+
+    private SaslListener NewListener(string name)
+    {
+        var delay = TimeSpan.FromMilliseconds((int)_options.Configuration.Value("connection.failed.authentication.delay.ms")!);
+        _meter ??= new(AuthenticationMetrics.MeterName);
+        return new(delay, _options.Configuration.SaslServerMaxReceiveSize, new(_meter, name), _options.Time, _options.Threads, _logger);
     }
 }

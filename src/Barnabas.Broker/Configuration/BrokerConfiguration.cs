@@ -53,11 +53,10 @@ public sealed class BrokerConfiguration
     public IReadOnlyList<string> KeysNotActedOn =>
         [.. _layers.File.Where(pair => IsWithoutEffect(pair.Key, pair.Value)).Select(pair => pair.Key).Order(StringComparer.Ordinal)];
 
-    /// <summary>
-    /// Like <see cref="KeysNotActedOn"/>, but for keys that were set dynamically. This includes <c>listeners</c>, because only the file's listeners are opened.
-    /// </summary>
+    /// <summary>Like <see cref="KeysNotActedOn"/>, but for keys that were set dynamically.</summary>
     public IReadOnlyList<string> DynamicKeysNotActedOn =>
-        [.. _layers.PerBroker.Concat(_layers.ClusterWide).Where(pair => pair.Key is "listeners" or ConfigProviders.Key || IsWithoutEffect(pair.Key, pair.Value)).Select(pair => pair.Key).Distinct().Order(StringComparer.Ordinal)];
+        [.. _layers.PerBroker.Concat(_layers.ClusterWide).Where(pair => pair.Key is ConfigProviders.Key || IsWithoutEffect(pair.Key, pair.Value))
+            .Select(pair => pair.Key).Distinct().Order(StringComparer.Ordinal)];
 
     // Server
     public IReadOnlyList<string> ProcessRoles => List("process.roles");

@@ -74,10 +74,14 @@ internal static class ProtectiveSettings
         select $"{fault} It was set dynamically: start with --override {pair.Key}={ConfigTable.Broker[PrincipalBuilderKey].DefaultText}, "
             + "and delete it with kafka-configs.sh.").FirstOrDefault();
 
-    /// <summary>Refuses a dynamic change that should close a listener, because the listener would stay open. Returns null for any other change.</summary>
+    /// <summary>The listeners that stay as the file has them, because the node has registered their addresses: advertised ones, and the controller's.</summary>
+    public static IEnumerable<ListenerEndpoint> FixedListeners(BrokerConfiguration file) => file.Listeners.Where(listener =>
+        file.ControllerListenerNames.Contains(listener.Name) || file.AdvertisedListeners.Any(advertised => advertised.Name == listener.Name));
+
+    /// <summary>Refuses a dynamic change that should close a fixed listener, because the listener would stay open. Returns null for any other change.</summary>
     public static string? FaultOfListeners(BrokerConfiguration current, BrokerConfiguration next)
     {
-        var open = current.WithDynamic(ImmutableDictionary<string, string>.Empty, ImmutableDictionary<string, string>.Empty).Listeners;
+        var open = FixedListeners(current.WithDynamic(ImmutableDictionary<string, string>.Empty, ImmutableDictionary<string, string>.Empty));
         return open.Intersect(current.Listeners).Except(next.Listeners).Select(static listener =>
             $"A running broker cannot close or change the listener {listener.Name}: change listeners in server.properties, and restart the broker.").FirstOrDefault();
     }

@@ -5,7 +5,6 @@ using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tls;
 using Barnabas.Network.Serving;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Listeners;
@@ -18,6 +17,8 @@ internal sealed class ListenersPart(NodeContext node, bool isOfController, NodeT
 
     /// <summary>Quotas of IP addresses apply only to the broker's listeners.</summary>
     private readonly AddressQuotas? _addresses = isOfController ? null : new(node.Threads, node.Logging.CreateLogger<AddressQuotas>());
+
+    private readonly DynamicListeners? _dynamic = isOfController ? null : new(node, tls, sasl);
 
     /// <summary>Null before the start, and if the node has no such listener.</summary>
     public SocketServer? Server { get; private set; }
@@ -42,6 +43,7 @@ internal sealed class ListenersPart(NodeContext node, bool isOfController, NodeT
         node.Current.Changed += changed => server.ChangeConnectionLimits(ListenerLimits.Of(changed, _addresses));
         server.ChangeConnectionLimits(ListenerLimits.Of(node.Current.Value, _addresses));
         server.Bind(endpoints);
+        _dynamic?.Follow(server);
         if (isOfController)
         {
             server.Start();

@@ -41,9 +41,38 @@ internal sealed partial class NodeTls
         }
     }
 
+    /// <summary>Says why a listener that is not open yet cannot use its stores; null if it can.</summary>
+    public string? FaultOfNew(string name, BrokerConfiguration changed)
+    {
+        try
+        {
+            _ = new ListenerTls(changed, name, _properties);
+            return null;
+        }
+        catch (Exception e) when (e is SettingException or ConfigurationException)
+        {
+            return e.Message;
+        }
+    }
+
+    /// <summary>Drops the stores of a listener that is not open.</summary>
+    public void Forget(string name)
+    {
+        lock (_loading)
+        {
+            _listeners.TryRemove(name, out _);
+        }
+    }
+
     /// <summary>Reads a listener's stores again if the change calls for it. Returns them, or why they are refused, or neither.</summary>
     private static (ListenerTls? Next, string? Fault) Successor(string name, ListenerTls present, BrokerConfiguration changed)
     {
+        if (present.Server is not null && changed.Listeners.All(listener => listener.Name != name))
+        {
+            // The change removes the listener, and perhaps its stores with it.
+            return (null, null);
+        }
+
         try
         {
             ListenerTls? next = present.IsOutdatedBy(changed) ? new(changed, name, present.Properties) : null;

@@ -19,8 +19,10 @@ public sealed class SocketServer : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly ConnectionQuotas _quotas;
     private readonly ConcurrentDictionary<long, ServerConnection> _connections = new();
-    private readonly List<IAcceptor> _acceptors = [];
+    private readonly Lock _listening = new();
     private readonly Lazy<Action<Action>> _handshakeThreads;
+    private volatile IAcceptor[] _acceptors = [];
+    private bool _isStarted;
     private ITimer? _sweep;
     private Task _accepting = Task.CompletedTask;
     private long _lastIndex;
@@ -73,12 +75,7 @@ public sealed class SocketServer : IAsyncDisposable
         {
             foreach (ListenerEndpoint endpoint in endpoints)
             {
-                if ((endpoint.SecurityProtocol.HasTls && Options.Tls?.Invoke(endpoint.Name) is null) || (endpoint.SecurityProtocol.HasSasl && !Options.ChecksLogins))
-                {
-                    throw new NotSupportedException($"Listener {endpoint.Name}: security protocol {endpoint.SecurityProtocol} is only supported within a broker.");
-                }
-
-                _acceptors.Add(Options.Bind(endpoint, Options));
+                AddListener(endpoint);
             }
         }
         catch
@@ -90,13 +87,13 @@ public sealed class SocketServer : IAsyncDisposable
 
     public void Start()
     {
-        foreach (IAcceptor acceptor in _acceptors)
+        lock (_listening)
         {
-            acceptor.Listen();
-            _logger.Listening(acceptor.Endpoint);
+            Array.ForEach(_acceptors, Listen);
+            Array.ForEach(_acceptors, Accept);
+            _isStarted = true;
         }
 
-        _accepting = Task.WhenAll(_acceptors.Select(acceptor => Options.Threads.Run(() => acceptor.RunAsync(_quotas, Serve, _time, _logger))));
         TimeSpan period = LongestSweepPeriod;
         if (Options.ConnectionsMaxIdle > TimeSpan.Zero && Options.ConnectionsMaxIdle / SweepsPerIdlePeriod < period)
         {
@@ -152,6 +149,55 @@ public sealed class SocketServer : IAsyncDisposable
     /// Closes the connections that match <paramref name="isMeant"/> at once, and returns their number. Other connections, and new ones, are not affected.
     /// </summary>
     public int Disconnect(Func<ConnectionContext, bool> isMeant, string reason) => Disconnect(isMeant, CloseCause.Processor, reason);
+
+    /// <summary>Binds another port, which accepts connections at once if the server has started. Does nothing if it has stopped.</summary>
+    /// <inheritdoc cref="Bind" path="/exception"/>
+    internal void AddListener(ListenerEndpoint endpoint)
+    {
+        if ((endpoint.SecurityProtocol.HasTls && Options.Tls?.Invoke(endpoint.Name) is null) || (endpoint.SecurityProtocol.HasSasl && !Options.ChecksLogins))
+        {
+            throw new NotSupportedException($"Listener {endpoint.Name}: security protocol {endpoint.SecurityProtocol} is only supported within a broker.");
+        }
+
+        lock (_listening)
+        {
+            if (_stopped)
+            {
+                return;
+            }
+
+            IAcceptor acceptor = Options.Bind(endpoint, Options);
+            if (_isStarted)
+            {
+                try
+                {
+                    Listen(acceptor);
+                }
+                catch
+                {
+                    acceptor.Dispose();
+                    throw;
+                }
+
+                Accept(acceptor);
+            }
+
+            _acceptors = [.. _acceptors, acceptor];
+        }
+    }
+
+    /// <summary>Closes the port of a listener. Its connections are closed when its accept loop has ended, so that none is missed.</summary>
+    internal void RemoveListener(string name)
+    {
+        lock (_listening)
+        {
+            if (Array.Find(_acceptors, acceptor => acceptor.Endpoint.Name == name) is { } removed)
+            {
+                _acceptors = Array.FindAll(_acceptors, acceptor => acceptor != removed);
+                removed.Dispose();
+            }
+        }
+    }
 
     /// <summary>Closes the matching connections. The cause determines whether each one is logged as a warning.</summary>
     internal int Disconnect(Func<ConnectionContext, bool> isMeant, CloseCause cause, string reason)
@@ -209,6 +255,21 @@ public sealed class SocketServer : IAsyncDisposable
 
     internal void BudgetExhausted() => Interlocked.Increment(ref _budgetWaits);
 
+    private void Listen(IAcceptor acceptor)
+    {
+        acceptor.Listen();
+        _logger.Listening(acceptor.Endpoint);
+    }
+
+    private void Accept(IAcceptor acceptor) => _accepting = Task.WhenAll(_accepting, Options.Threads.Run(async () =>
+    {
+        await acceptor.RunAsync(_quotas, Serve, _time, _logger).ConfigureAwait(false);
+        if (!_acceptors.Contains(acceptor) && !_stopped)
+        {
+            Disconnect(connection => ReferenceEquals(connection.Listener, acceptor.Endpoint), CloseCause.Stopped, "its listener was removed");
+        }
+    }));
+
     private void OnSweepTimer()
     {
         try
@@ -247,7 +308,11 @@ public sealed class SocketServer : IAsyncDisposable
 
     private async Task StopAcceptingAsync()
     {
-        _stopped = true;
+        lock (_listening)
+        {
+            _stopped = true;
+        }
+
         if (_sweep is not null)
         {
             await _sweep.DisposeAsync().ConfigureAwait(false);

@@ -200,7 +200,7 @@ public sealed class BrokerConfigurationTests
         warn(one);
         warn(two);
 
-        Assert.Equal(["metric.reporters", "listeners"], logger.Texts.Select(static line => line.Split(": ")[^1]));
+        Assert.Equal(["metric.reporters"], logger.Texts.Select(static line => line.Split(": ")[^1]));
     }
 
     [Fact]
