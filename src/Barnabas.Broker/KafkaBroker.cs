@@ -56,13 +56,13 @@ public sealed class KafkaBroker : IAsyncDisposable
     /// <summary>The node's metrics, history and readiness.</summary>
     internal NodeMonitor Monitor => _parts.Monitor;
 
-    /// <summary>Answers requests of this process without a connection.</summary>
+    /// <summary>Serves requests from this process without a connection.</summary>
     internal LocalRequests Local => _parts.Local;
 
-    /// <summary>Whether a stop has begun, or is over.</summary>
+    /// <summary>Whether shutdown has begun or finished.</summary>
     internal bool IsStopping => Volatile.Read(ref _stopped) != 0;
 
-    /// <summary>Opens or formats the log directories, recovers logs if necessary, loads the metadata, and starts to listen.</summary>
+    /// <summary>Opens or formats the log directories, recovers logs if necessary, loads the metadata, and starts listening.</summary>
     /// <exception cref="BrokerStartException">The configuration or the log directories do not allow the broker to start.</exception>
     public static async Task<KafkaBroker> StartAsync(BrokerOptions options, CancellationToken cancellation = default)
     {

@@ -45,7 +45,7 @@ internal sealed class BrokerSasl : IAsyncDisposable
     /// <summary>Counts the logins; null if no listener has SASL.</summary>
     public Meter? Meter => _meter;
 
-    /// <summary>Has the SCRAM credentials and delegation tokens. Set it before the listeners start.</summary>
+    /// <summary>Returns the metadata with the SCRAM credentials and delegation tokens. Set it before the listeners start.</summary>
     public Func<MetadataImage> Image { private get; set; } = static () => MetadataImage.Empty;
 
     /// <summary>Returns a processor that lets a request of a SASL listener reach the dispatcher only after a login.</summary>

@@ -8,7 +8,9 @@ using Barnabas.Network.Serving;
 
 namespace Barnabas.Broker.Authentication;
 
-/// <summary>Reads the SASL settings under one listener name: for this node's own listener, and for its logins to that of other nodes. Immutable.</summary>
+/// <summary>
+/// Reads the SASL settings under one listener name: for this node's own listener, and for its logins to the same listener on other nodes. Immutable.
+/// </summary>
 internal sealed class ListenerSasl(BrokerOptions options, string name)
 {
     private const string EnabledKey = "sasl.enabled.mechanisms";
@@ -38,7 +40,7 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
     public JaasEntry? FindJaas(string mechanism) =>
         JaasLookup.Find(mechanism, JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, Sections);
 
-    /// <summary>All entries that the mechanism's key or the listener's section has, of whichever module.</summary>
+    /// <summary>All entries that the mechanism's key or the listener's section has, for any module.</summary>
     public List<JaasEntry> AllJaas(string mechanism) =>
         JaasLookup.FindAll(JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, Sections);
 

@@ -20,7 +20,7 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
     private const string SignedHandler = "OAuthBearerValidatorCallbackHandler";
     private const string UnsignedHandler = "OAuthBearerUnsecuredValidatorCallbackHandler";
 
-    /// <summary>The mechanisms whose keys and salts outlast a change of the configuration.</summary>
+    /// <summary>The mechanisms whose keys and salts survive a change of the configuration.</summary>
     private readonly Dictionary<(string Listener, string Mechanism), Func<ILoginExchange>> _lasting = [];
     private string? _keytab;
     private Action<Action>? _kerberosPool;

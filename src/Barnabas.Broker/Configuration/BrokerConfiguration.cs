@@ -271,7 +271,7 @@ public sealed class BrokerConfiguration
     public int TransactionStateLogNumPartitions => Int("transaction.state.log.num.partitions");
 
     /// <summary>
-    /// A single broker can keep one copy only. Its server.properties need not say so, because transactions would otherwise fail long after the start.
+    /// A single broker can keep only one replica. Its server.properties need not say so, because transactions would otherwise fail long after startup.
     /// </summary>
     public short TransactionStateLogReplicationFactor =>
         !ExpectsOtherNodes && !_layers.File.ContainsKey(TransactionCopiesKey) ? (short)1 : Short(TransactionCopiesKey);

@@ -63,8 +63,8 @@ internal static class ProtectiveSettings
             : null;
 
     /// <summary>
-    /// Says why a node must not start with the dynamic values that are already in the metadata; null if it may. Deleting such a value takes a running node, so
-    /// the file can overrule it by naming the default class under the same key.
+    /// Returns why a node must not start with the dynamic values that are already in the metadata; null if it may. Deleting such a value requires a running
+    /// node, so the file can override it by naming the default class under the same key.
     /// </summary>
     public static string? FaultOfStored(BrokerConfiguration configuration, ConfigLayers layers) => (
         from pair in layers.PerBroker.Concat(layers.ClusterWide)

@@ -21,7 +21,7 @@ public sealed class ApiVersionsHandler(Func<HandlerTable> handlers, Func<Metadat
     /// <summary>The level of <c>kraft.version</c>, which is not in the metadata.</summary>
     internal Func<short> KRaftVersion { get; init; } = static () => 0;
 
-    /// <summary>Needs no right.</summary>
+    /// <summary>Needs no permission.</summary>
     private protected override ApiVersionsResponse? Authorize(RequestContext context, ApiVersionsRequest request) => null;
 
     protected override ValueTask<ApiVersionsResponse?> AnswerAsync(RequestContext context, ApiVersionsRequest request)

@@ -11,7 +11,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Discovery;
 
-/// <summary>What a client asks first: the APIs, the nodes and the recent history of the cluster. On a controller, also the requests that brokers forward.</summary>
+/// <summary>
+/// Serves a client's first requests: the APIs, the nodes and the recent history of the cluster. On a controller, also the requests that brokers forward.
+/// </summary>
 internal sealed class DiscoveryPart : NodePart
 {
     private readonly NodeContext _node;
@@ -27,7 +29,7 @@ internal sealed class DiscoveryPart : NodePart
         Peers = new(node.Id, _links, metadata.Image, node.Time);
     }
 
-    /// <summary>Asks the other brokers on behalf of an observer.</summary>
+    /// <summary>Queries the other brokers for monitoring.</summary>
     public PeerQuestions Peers { get; }
 
     public override IEnumerable<IMetadataPublisher> Subscribers => _node.Configuration.IsBroker ? [_node.OnNews(Remember)] : [];

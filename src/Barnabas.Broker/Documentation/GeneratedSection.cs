@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Barnabas.Broker.Documentation;
 
-/// <summary>A generated part of a hand-written page. It stands between two markers that carry its name. Stateless.</summary>
+/// <summary>A generated part of a hand-written page. It sits between two markers that carry its name. Stateless.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class GeneratedSection
 {

@@ -20,10 +20,10 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
     private const short FirstVersionWithTopicIds = 13;
     private const short FirstVersionWithReplicaState = 15;
 
-    /// <summary>Gets to know the long polls of followers.</summary>
+    /// <summary>Tracks the long polls of followers.</summary>
     internal FollowerPolls? Followers { get; init; }
 
-    /// <summary>Gets to know what followers get.</summary>
+    /// <summary>Records the bytes sent to followers, for throttling.</summary>
     internal ReplicationThrottle? Throttle { get; init; }
 
     internal LeaderHints? Hints { get; init; }

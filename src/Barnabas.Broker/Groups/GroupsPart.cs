@@ -10,7 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Groups;
 
 /// <summary>
-/// Consumer groups and their offsets. It comes after the listeners in the list, so that members who wait for a rebalance are answered before the listeners wait for them.
+/// Consumer groups and their offsets. It comes after the listeners in the list, so that members waiting for a rebalance get their responses before the
+/// listeners wait for them.
 /// </summary>
 internal sealed class GroupsPart : NodePart
 {

@@ -6,7 +6,7 @@ namespace Barnabas.Broker.History;
 
 /// <summary>
 /// Copies log messages to the history, whatever the log level is: those from Information up whose template begins with "Group {Group}: " or "{Partition}".
-/// Coordinators and logs explain themselves there already, and so need not know of the history. Thread-safe.
+/// Coordinators and logs already explain their actions in these messages, so they need not know about the history. Thread-safe.
 /// </summary>
 internal sealed class HistoryLogging(ILoggerFactory inner, NodeHistory history) : ILoggerFactory
 {

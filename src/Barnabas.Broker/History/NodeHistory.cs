@@ -19,21 +19,21 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
 
     public List<HistoryEvent> Find(HistoryQuery query) => Of(query.Kind).Find(query.Name, query.Partition);
 
-    /// <summary>Notes an event of a group or a transactional id.</summary>
+    /// <summary>Records an event for a group or a transactional id.</summary>
     public void Add(HistoryKind kind, string name, string text)
     {
         var happened = Now(text);
         Of(kind).Add(name, -1, happened, happened.Text);
     }
 
-    /// <summary>Notes an event of a replica on this broker. Of consecutive events of one sort, only the last is kept.</summary>
+    /// <summary>Records an event for a replica on this broker. Of consecutive events of one sort, only the last is kept.</summary>
     public void Add(TopicPartition id, string text, string sort) =>
         Of(HistoryKind.Topic).Add(id.Topic, id.Partition, Now(text) with { Topic = id.Topic, Partition = id.Partition }, sort);
 
-    /// <summary>Notes a decision of the controller.</summary>
+    /// <summary>Records a decision of the controller.</summary>
     public void Add(HistoryEvent decision) => Of(HistoryKind.Topic).Add(decision.Topic!, decision.Partition, decision with { Text = Printable(decision.Text) }, sort: null);
 
-    /// <summary>Notes a batch that a partition refused or already had, both for the partition and for its producer.</summary>
+    /// <summary>Records a batch that a partition refused or already had, both for the partition and for its producer.</summary>
     public void OnNotAppended(TopicPartition id, ReadOnlySpan<byte> batch, in AppendResult result)
     {
         long producerId = batch.Length >= RecordBatchHeader.Size ? new RecordBatchHeader(batch).ProducerId : -1;

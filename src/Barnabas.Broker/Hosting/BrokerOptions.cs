@@ -22,7 +22,7 @@ public sealed record BrokerOptions
     /// <summary>The source of every clock and timer in the broker.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Runs the loops of the broker, and everything else that runs beside a request.</summary>
+    /// <summary>Runs the loops of the broker, and everything else that runs in the background.</summary>
     internal Threads Threads { get; init; } = Threads.System;
 
     /// <summary>Connects the broker to other nodes; through sockets if null.</summary>
@@ -31,7 +31,7 @@ public sealed record BrokerOptions
     /// <summary>Connects the node to ZooKeeper; through sockets if null.</summary>
     internal Func<string, int, CancellationToken, Task<Transport>>? DialZooKeeper { get; init; }
 
-    /// <summary>The <c>-D</c> options that Apache Kafka would have got.</summary>
+    /// <summary>The <c>-D</c> options that Apache Kafka would have been given.</summary>
     internal IReadOnlyDictionary<string, string> SystemProperties { get; init; } = JavaOptions.OfProcess();
 
     /// <summary>Binds the listeners.</summary>

@@ -12,7 +12,7 @@ namespace Barnabas.Broker.Listeners;
 /// <summary>The listeners of a node's broker, or those of its controller, with their TLS, SASL and limits.</summary>
 internal sealed class ListenersPart(NodeContext node, bool isOfController, NodeTls tls, BrokerSasl sasl, Func<RequestDispatcher> dispatcher) : NodePart
 {
-    /// <summary>How long a stop waits for requests in progress, including long polls.</summary>
+    /// <summary>How long a shutdown waits for requests in progress, including long polls.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Quotas of IP addresses apply only to the broker's listeners.</summary>

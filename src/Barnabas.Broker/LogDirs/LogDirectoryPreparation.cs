@@ -62,8 +62,8 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
     }
 
     /// <summary>
-    /// A controller without configured voters is the only one if it was the last time. On its first start it is so only if it has no bootstrap servers: with them, it was
-    /// formatted to join a quorum, and leading one of its own would split the cluster.
+    /// A controller without configured voters is the only voter if it was at its last run. On its first start, it is the only voter only if it has no bootstrap
+    /// servers: with them, it was formatted to join a quorum, and leading one of its own would split the cluster.
     /// </summary>
     private int[] VotersOf(string metadataDirectory)
     {
@@ -166,7 +166,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
     /// </summary>
     private bool HasData(string directory) =>
         storage.Disk.DirectoryExists(directory)
-        // The directories of partitions all have a dash in their names. Others, such as lost+found or a cluster for trying things out, are not the broker's.
+        // The directories of partitions all have a dash in their names. Others, such as lost+found or a scratch cluster, are not the broker's.
         && storage.Disk.Directories(directory).Where(static name => name.Contains('-')).Concat(storage.Disk.Files(directory)).Any(static name => !name.StartsWith('.')
             && !name.StartsWith(StorageFormatter.BootstrapFileName, StringComparison.Ordinal) && !name.StartsWith(MetaProperties.FileName, StringComparison.Ordinal));
 

@@ -29,11 +29,6 @@ public sealed class Partition
     public Partition(TopicPartition id, Guid topicId, int replicas, PartitionLog log)
         : this(id, topicId, log, log.LogEndOffset, ReplicationContext.Alone) => _replicas = replicas;
 
-    /// <param name="id">Topic and index.</param>
-    /// <param name="topicId">The id of the topic.</param>
-    /// <param name="log">The records.</param>
-    /// <param name="highWatermark">What was committed when the broker stopped.</param>
-    /// <param name="context">The other brokers.</param>
     internal Partition(TopicPartition id, Guid topicId, PartitionLog log, long highWatermark, ReplicationContext context)
     {
         Id = id;
@@ -51,7 +46,7 @@ public sealed class Partition
 
     public Guid TopicId { get; }
 
-    /// <summary>The records. Another log takes its place when the replica moves to another log directory.</summary>
+    /// <summary>The log. It is replaced when the replica moves to another log directory.</summary>
     public PartitionLog Log => _log;
 
     public int LeaderEpoch => Role.LeaderEpoch;
@@ -64,7 +59,7 @@ public sealed class Partition
 
     internal PartitionRole Role => _leadership.Role;
 
-    /// <summary>Whether the disk has refused the latest records from the current leader.</summary>
+    /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
     internal bool HasRefusedRecords => _hasRefusedRecords;
 
     /// <summary>Whether this broker leads, and a follower in the ISR has all its records.</summary>
@@ -115,7 +110,7 @@ public sealed class Partition
         _leadership.RequireInSync(minInSyncReplicas);
     }
 
-    /// <summary>Called when the partition is removed. Wakes whoever waits, so that they notice it.</summary>
+    /// <summary>Called when the partition is removed. Wakes all waiters, so that they notice.</summary>
     public void OnRemoved() => OnRemoved(isDeleted: true);
 
     /// <summary>Unless it is deleted, the partition has moved to other brokers, or its disk has failed.</summary>
@@ -189,11 +184,11 @@ public sealed class Partition
     /// </summary>
     internal ValueTask<ErrorCode> WhenCommittedAsync(in AppendResult appended, TimeSpan limit) => _leadership.WhenCommittedAsync(appended.LastOffset + 1, appended.LeaderEpoch, limit);
 
-    /// <summary>Waits until no reachable replica has records below an offset. Returns the first offset that one of them has.</summary>
+    /// <summary>Waits until no reachable replica has records below an offset. Returns their lowest log start offset.</summary>
     internal Task<(ErrorCode Error, long LowWatermark)> WhenDeletedAsync(long offset, TimeSpan limit) => _leadership.WhenDeletedAsync(offset, limit);
 
     /// <summary>
-    /// Lets a copy of the log in another log directory take its place. Returns false if too much is missing in the copy for that, and the error if it is not possible.
+    /// Replaces the log with its copy in another log directory. Returns false if the copy is too far behind, and the error if the log cannot be replaced.
     /// </summary>
     internal (ErrorCode Error, bool IsDone) TryReplaceLog(PartitionLog copy, MovingLogs moving)
     {
@@ -201,7 +196,7 @@ public sealed class Partition
         var result = moving.TryFinish(original, copy, () => _log = copy);
         if (result.IsDone)
         {
-            // Both may have changed between the end of the original and the beginning of the copy.
+            // Both may have changed while the copy was replacing the original.
             copy.UpdateConfig(original.Config);
             _leadership.OnLogReplaced();
             EndPolls();
@@ -210,7 +205,7 @@ public sealed class Partition
         return result;
     }
 
-    /// <summary>Changes the log, and if another one has taken its place meanwhile, that too.</summary>
+    /// <summary>Changes the log, and its replacement too if it was replaced in the meantime.</summary>
     internal void ChangeLog(Action<PartitionLog> change)
     {
         PartitionLog log;
@@ -226,19 +221,19 @@ public sealed class Partition
     public FetchPartitionResult Read(FetchedPartition asked, int maxBytes, bool atLeastOneBatch, FetchLimits limits) =>
         PartitionReading.Read(this, asked, maxBytes, atLeastOneBatch, limits);
 
-    /// <summary>Takes what a fetch says about the follower that sent it. Returns false if that broker is no follower in its current registration.</summary>
+    /// <summary>Updates a follower's state from its fetch. Returns false if the sender is not a follower, or its broker epoch is stale.</summary>
     internal bool OnFollowerFetch(FollowerFetch fetch, long logEnd) => _leadership.OnFetch(fetch, logEnd);
 
-    /// <summary>Returns the broker from which a consumer in a rack should read an offset, or null if from this one.</summary>
+    /// <summary>Returns the broker from which a consumer in a rack should read an offset, or null for this broker.</summary>
     internal int? ReplicaNear(string rack, long offset) => _leadership.ReplicaNear(rack, offset);
 
-    /// <summary>Whether consumers may be sent to followers, which then have to learn at once what is committed.</summary>
+    /// <summary>Whether consumers may be sent to followers, which then have to learn at once when the high watermark moves.</summary>
     internal bool IsReadFromFollowers => _context.ReplicaNear is not null;
 
-    /// <summary>Whether what followers get counts towards the limit of this broker.</summary>
+    /// <summary>Whether the bytes sent to followers count towards this broker's replication throttle.</summary>
     internal bool IsThrottled => _context.Throttle?.Covers(Id) == true;
 
-    /// <summary>Whether a follower gets no records at the moment, because the limit is reached. Replicas in sync are never held up.</summary>
+    /// <summary>Whether a follower currently gets no records because the throttle is exceeded. In-sync replicas are never throttled.</summary>
     internal bool HoldsUp(int brokerId) => _context.Throttle?.RestMs() > 0 && !_leadership.IsInSync(brokerId);
 
     /// <summary>Removes followers from the ISR that have been behind for too long. Called about once a second.</summary>
@@ -250,11 +245,11 @@ public sealed class Partition
         }
     }
 
-    /// <summary>Takes the controller's answer to a proposed ISR. Returns whether it has to be proposed again.</summary>
+    /// <summary>Handles the controller's response to a proposed ISR. Returns whether it has to be proposed again.</summary>
     internal bool OnIsrAnswer(IsrChange change, ErrorCode error, ImmutableArray<int> isr, int partitionEpoch) =>
         _leadership.OnIsrAnswer(change, error, isr, partitionEpoch);
 
-    /// <summary>Appends what the leader of an epoch has sent, and takes over what it says is committed and deleted.</summary>
+    /// <summary>Appends the records from the leader of an epoch, and adopts its high watermark and log start offset.</summary>
     internal ErrorCode AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch, long highWatermark, long logStart)
     {
         if (!batches.IsEmpty)
@@ -285,7 +280,7 @@ public sealed class Partition
         FollowLogStart(logStart);
         if (moved)
         {
-            // What is committed came with earlier answers, so its size is not known here.
+            // The newly committed records came with earlier responses, so their size is not known here.
             HighWatermarkMoved?.Invoke();
             _consumers.OnChanged();
         }
@@ -301,7 +296,7 @@ public sealed class Partition
         return error;
     }
 
-    /// <summary>Drops all records, because the leader of an epoch begins later.</summary>
+    /// <summary>Drops all records, because the log of the epoch's leader starts after them.</summary>
     internal ErrorCode StartOverAsFollower(long offset, int leaderEpoch)
     {
         var error = Log.TruncateFullyAndStartAt(offset, leaderEpoch);
@@ -309,15 +304,15 @@ public sealed class Partition
         return error;
     }
 
-    /// <summary>Answers ListOffsets. The latest offset depends on the isolation level: it is the offset up to which this client may read.</summary>
+    /// <summary>Serves ListOffsets. The latest offset depends on the isolation level: it is the offset up to which this client may read.</summary>
     public TimestampOffset OffsetFor(long timestamp, IsolationLevel isolation) => PartitionReading.OffsetFor(this, timestamp, isolation);
 
     /// <summary>
-    /// Answers ListOffsets v0: the base offsets of at most <paramref name="max"/> segments that were last written before a timestamp, newest first.
+    /// Serves ListOffsets v0: the base offsets of at most <paramref name="max"/> segments that were last written before a timestamp, newest first.
     /// </summary>
     public List<long> OffsetsBefore(long timestamp, int max) => [.. Log.OffsetsBefore(timestamp, HighWatermark, max)];
 
-    /// <summary>Answers DeleteRecords. The low watermark is the offset below which no reachable replica has records.</summary>
+    /// <summary>Serves DeleteRecords. The low watermark is the offset below which no reachable replica has records.</summary>
     public (ErrorCode Error, long LowWatermark) DeleteRecordsBefore(long offset)
     {
         const long UpToHighWatermark = -1;
@@ -335,7 +330,7 @@ public sealed class Partition
 
     public void Watch(FetchWait wait) => _consumers.Add(wait);
 
-    /// <summary>Lets a follower's long poll watch the end of the log, where consumers watch the high watermark.</summary>
+    /// <summary>Lets a follower's long poll watch the end of the log, whereas consumers watch the high watermark.</summary>
     internal void WatchEnd(FetchWait wait) => _followers.Add(wait);
 
     public void Unwatch(FetchWait wait)
@@ -374,7 +369,7 @@ public sealed class Partition
         return IsReplaced(log, result) ? Append(batches, leaderEpoch, origin) : Conclude(result, batches.Span);
     }
 
-    /// <summary>Whether an append came too late, because another log has taken the place of this one meanwhile.</summary>
+    /// <summary>Whether an append came too late, because the log was replaced in the meantime.</summary>
     private bool IsReplaced(PartitionLog log, in AppendResult result) => result.ErrorCode == ErrorCode.NotLeaderOrFollower && log != Log;
 
     private async Task<AppendResult> ConcludeFlushedAsync(AppendResult appended) =>

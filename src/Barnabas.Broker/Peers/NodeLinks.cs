@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Peers;
 
-/// <summary>How this node connects to other nodes: with the security that their listener of a name asks for. Thread-safe.</summary>
+/// <summary>Connects this node to other nodes, with the security settings of the target listener. Thread-safe.</summary>
 internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
 {
     /// <summary>By listener name. Created first, so that incomplete settings stop the node before it opens a log.</summary>
@@ -42,7 +42,7 @@ internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
         ConnectTimeoutMaxMs = LongestConnectMs,
     };
 
-    /// <summary>Creates links for the requests between a controller and brokers in ZooKeeper mode. Whoever asks says what came of it.</summary>
+    /// <summary>Creates links for the requests between a controller and brokers in ZooKeeper mode. Callers log their own failures.</summary>
     public QuorumLinks ToBrokers(string clientId, ILogger logger) => new(
         To(options.Configuration.InterBrokerListenerName, clientId, logger) with
         {

@@ -24,7 +24,7 @@ public sealed class InitProducerIdHandler(ProducerIdAllocator ids) : ApiHandler<
     /// <summary>The coordinators of this broker. Without them, transactional producers are refused.</summary>
     internal TransactionCoordinator? Transactions { get; init; }
 
-    /// <summary>The longest time-out that a transaction may have (<c>transaction.max.timeout.ms</c>).</summary>
+    /// <summary>The longest timeout that a transaction may have (<c>transaction.max.timeout.ms</c>).</summary>
     internal Func<int> LongestTimeoutMs { get; init; } = static () => int.MaxValue;
 
     private protected override InitProducerIdResponse? Authorize(RequestContext context, InitProducerIdRequest request)
@@ -74,7 +74,8 @@ public sealed class InitProducerIdHandler(ProducerIdAllocator ids) : ApiHandler<
 
     private ErrorCode ErrorOf(InitProducerIdRequest request)
     {
-        // An epoch without an id is invalid, and so is an id without an epoch. To a producer without transactions they do not matter otherwise: it gets a new id.
+        // An epoch without an id is invalid, and so is an id without an epoch. Otherwise they are ignored for a non-transactional producer, which gets a new
+        // id.
         if ((request.ProducerId == NoProducerId) != (request.ProducerEpoch == NoProducerEpoch))
         {
             return ErrorCode.InvalidRequest;

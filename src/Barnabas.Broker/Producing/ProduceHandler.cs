@@ -28,7 +28,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     private const short AcksLeader = 1;
     private const short AcksAll = -1;
 
-    /// <summary>Asks the coordinators of transactions. Without it, transactional records are refused.</summary>
+    /// <summary>Verifies partitions with the transaction coordinators. Without it, transactional records are refused.</summary>
     internal TransactionGate? Transactions { get; init; }
 
     internal LeaderHints? Hints { get; init; }
@@ -85,7 +85,9 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
         return appended.IsComplete ? new(Answer(context, request, appended.Response)) : AnswerAfterAsync(context, request, Task.FromResult(appended));
     }
 
-    /// <summary>Waits for what is still being appended, and with acks=all until it is on all in-sync replicas. Later requests of the connection go on meanwhile.</summary>
+    /// <summary>
+    /// Waits for the pending appends, and with acks=all until their records are on all in-sync replicas. Later requests of the connection proceed meanwhile.
+    /// </summary>
     private async ValueTask<ProduceResponse?> AnswerAfterAsync(RequestContext context, ProduceRequest request, Task<ProducedBatches> appending)
     {
         var appended = await appending.ConfigureAwait(false);
@@ -99,7 +101,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
         return Answer(context, request, appended.Response);
     }
 
-    /// <summary>Appends records of which some are the first of a transaction in their partition, once its coordinator has consented.</summary>
+    /// <summary>Appends records that open a transaction in at least one partition, once the coordinator has verified those partitions.</summary>
     private async Task<ProducedBatches> AppendFirstAsync(RequestContext context, ProduceRequest request, ProducedTransaction beginning)
     {
         await beginning.AskAsync(Transactions!).ConfigureAwait(false);
@@ -148,7 +150,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
 
     /// <summary>
     /// Appends to each partition in turn. If an append has to wait for the disk and this thread must not, the partition's result is filled in when its task
-    /// ends.
+    /// completes.
     /// </summary>
     private ProducedBatches Append(RequestContext context, ProduceRequest request, bool mayWait, ProducedTransaction? beginning)
     {

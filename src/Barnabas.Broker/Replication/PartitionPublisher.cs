@@ -167,8 +167,8 @@ internal sealed partial class PartitionPublisher(
     }
 
     /// <summary>
-    /// Keeps replicas of a tiered topic offline, and their logs as they are. A local log lacks the older records. As a leader, this broker would announce a later
-    /// log start offset, and the next leader of Apache Kafka would delete the remote segments below it.
+    /// Keeps replicas of a tiered topic offline, and their logs as they are. A local log lacks the older records. As a leader, this broker would announce a
+    /// later log start offset, and the next leader that runs Apache Kafka would delete the remote segments below it.
     /// </summary>
     private void Refuse(string topic, Guid topicId, LocalReplicaChanges.ChangedReplica[] replicas)
     {
@@ -227,7 +227,7 @@ internal sealed partial class PartitionPublisher(
         var id = new TopicPartition(replica.Topic, replica.Partition);
         if (logs.Get(id) is { } earlier && IsOfAnotherTopic(earlier, replica.TopicId))
         {
-            // An earlier release let topics whose names differ only in case share a directory. It is not a stray then.
+            // An earlier release let topics whose names differ only in case share a directory. Such a directory is not a stray.
             if (topics.Find(earlier.TopicId) is { } owner && owner.Name.Equals(id.Topic, StringComparison.OrdinalIgnoreCase))
             {
                 throw new IOException(

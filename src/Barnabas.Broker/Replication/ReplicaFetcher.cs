@@ -11,29 +11,31 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// Copies partitions from one leader: asks it for what comes next and appends the answer, on the thread of the connection, which may wait for the disk. Runs until
+/// Replicates partitions from one leader: fetches the next records and appends them on the connection's thread, which may wait for the disk. Runs until
 /// disposed. The methods are thread-safe.
 /// </summary>
 internal sealed partial class ReplicaFetcher : IAsyncDisposable
 {
-    /// <summary>The first version with topic ids, which every broker with a metadata quorum of its own supports.</summary>
+    /// <summary>The first version with topic ids, which every KRaft broker supports.</summary>
     private const short LowestFetchVersion = 13;
 
-    /// <summary>The first version that has the follower's id beside its broker epoch (KIP-903).</summary>
+    /// <summary>The first version that has the follower's id together with its broker epoch (KIP-903).</summary>
     private const short FirstVersionWithReplicaState = 15;
 
-    /// <summary>The pauses after this many errors add up to several seconds. Fewer are normal while the leader has not heard of a new topic or epoch yet.</summary>
+    /// <summary>
+    /// The pauses after this many errors add up to several seconds. Fewer are normal while the leader does not know a new topic or epoch yet.
+    /// </summary>
     private const int UsualFailures = 10;
 
     /// <summary>
-    /// A withdrawn replica fetches only this often, to learn which records are deleted. Any fetch may make a leader of Apache Kafka take it back into the ISR, where it
-    /// holds up acks=all.
+    /// A withdrawn replica fetches only this often, to learn which records are deleted. Any fetch may make an Apache Kafka leader take it back into the ISR,
+    /// where it holds up acks=all.
     /// </summary>
     private const long WithdrawnPauseMs = 30_000;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Keeps an unexpected failure that repeats from flooding the log.</summary>
+    /// <summary>Keeps a repeated unexpected failure from flooding the log.</summary>
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
 
     private readonly BrokerLink _link;
@@ -50,14 +52,14 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private readonly Task _running;
     private Completion _work;
 
-    /// <summary>Whether the log says already that the leader does not answer.</summary>
+    /// <summary>Whether it has been logged already that the leader does not respond.</summary>
     private bool _isSilent;
 
-    /// <param name="link">The way to the leader. The fetcher disposes it.</param>
-    /// <param name="options">What its requests have in common.</param>
-    /// <param name="throttle">Limits what it copies; null if nothing does.</param>
-    /// <param name="predecessors">Ends when the fetchers that had its partitions before no longer write to them.</param>
-    /// <param name="threads">Continue it when there is work again.</param>
+    /// <param name="link">The connection to the leader. The fetcher disposes it.</param>
+    /// <param name="options">The settings of its requests.</param>
+    /// <param name="throttle">The replication throttle; null for none.</param>
+    /// <param name="predecessors">Completes when the fetchers that had its partitions before no longer write to them.</param>
+    /// <param name="threads">Resume it when there is work again.</param>
     /// <param name="time">For pauses.</param>
     /// <param name="logger">For truncations and errors.</param>
     public ReplicaFetcher(BrokerLink link, FetchPlanOptions options, ReplicationThrottle? throttle, Task predecessors, Threads threads, TimeProvider time, ILogger logger)
@@ -74,7 +76,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         _running = RunAsync(predecessors);
     }
 
-    /// <summary>The leader that it copies from.</summary>
+    /// <summary>The leader that it fetches from.</summary>
     public BrokerNode Leader => _link.Node;
 
     public bool IsIdle
@@ -303,7 +305,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
     }
 
-    /// <summary>Counts what has been copied. If that is enough for now, the partition rests, unless it has everything that is committed.</summary>
+    /// <summary>Records the fetched bytes. If the throttle is exceeded, the partition is suspended, unless it has all committed records.</summary>
     private void Throttle(ReplicationThrottle throttle, Partition partition, FollowedPartition followed, FetchResponse.PartitionData data)
     {
         throttle.Record(data.Records.Length);
@@ -328,7 +330,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            // Only this partition pauses; the others of the same leader go on.
+            // Only this partition pauses; the others of the same leader continue.
             LogNotTaken(followed.Failures == 0 ? LogLevel.Error : LogLevel.Debug, failure, partition.Id, Leader);
             return ErrorCode.UnknownServerError;
         }
@@ -408,7 +410,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 return;
             }
 
-            // A replica on a full disk still deletes records, and DeleteRecords waits to hear of that.
+            // A replica on a full disk still deletes records, and DeleteRecords waits for it to report that.
             followed.LogStart = partition.Log.LogStartOffset;
             if (!RestIfWithdrawn(partition, followed))
             {
@@ -425,10 +427,10 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {Leader} cannot be followed at the moment: {Reason}")]
     private partial void LogNotAnswered(BrokerNode leader, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Copying from {Leader} has failed unexpectedly; the broker tries again. If this repeats, please report it")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Fetching from {Leader} failed unexpectedly; retrying. If this repeats, please report it")]
     private partial void LogFailed(Exception failure, BrokerNode leader);
 
-    [LoggerMessage(Message = "What {Leader} has sent for {Partition} could not be applied; the broker tries again. If the replica stays behind, please report it")]
+    [LoggerMessage(Message = "The response of {Leader} for {Partition} could not be applied; retrying. If the replica stays behind, please report it")]
     private partial void LogNotTaken(LogLevel level, Exception failure, TopicPartition partition, BrokerNode leader);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} has not been copied from {Leader} for a while: {Error}")]

@@ -14,24 +14,16 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// Moves replicas between the log directories of this broker (KIP-113): copies the log while it is in use, and lets the copy take its place. As a subscriber of the
-/// metadata, after the <see cref="PartitionPublisher"/>, it also goes on with moves that the last stop has interrupted. Thread-safe.
+/// Moves replicas between the log directories of this broker (KIP-113): copies the log while it is in use, and then replaces it with the copy. As a metadata
+/// subscriber, after the <see cref="PartitionPublisher"/>, it also resumes moves that the last shutdown interrupted. Thread-safe.
 /// </summary>
-/// <param name="partitions">The partitions of this broker.</param>
-/// <param name="logs">Their logs.</param>
-/// <param name="configuration">Says how many replicas are copied at a time, and which directories get none.</param>
-/// <param name="throttle">Says when to rest.</param>
-/// <param name="onMoved">Called when a replica has arrived.</param>
-/// <param name="threads">Copy.</param>
-/// <param name="time">For pauses.</param>
-/// <param name="logger">For the beginning and the end of moves.</param>
 internal sealed partial class ReplicaMoves(
     PartitionTable partitions, LogManager logs, CurrentConfiguration configuration, ReplicationThrottle throttle, Action<Partition> onMoved, Threads threads, TimeProvider time, ILogger logger)
     : IMetadataPublisher, IAsyncDisposable
 {
     private const int ChunkBytes = 1 << 20;
 
-    /// <summary>After so many chunks, a replica lets others go first.</summary>
+    /// <summary>After this many chunks, a replica yields to the others.</summary>
     private const int ChunksInARow = 16;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -42,8 +34,8 @@ internal sealed partial class ReplicaMoves(
     private readonly Dictionary<PartitionLog, Task> _running = [];
 
     /// <summary>
-    /// Starts to move a replica to the log directory with this path. That ends a move to another directory, so with the present directory it only cancels. Creates a
-    /// directory, and so waits for the disk.
+    /// Starts to move a replica to the log directory with this path. This cancels any move to another directory, so passing the current directory just cancels.
+    /// Creates a directory, and so waits for the disk.
     /// </summary>
     public ErrorCode Begin(TopicPartition id, string path)
     {
@@ -76,7 +68,7 @@ internal sealed partial class ReplicaMoves(
 
         if (error != ErrorCode.KafkaStorageError)
         {
-            // The replica may come later, and is created there then.
+            // The replica may be assigned later, and will then be created there.
             logs.Moving.Prefer(id, target);
         }
 
@@ -93,7 +85,7 @@ internal sealed partial class ReplicaMoves(
             }
             catch (Exception failure)
             {
-                // This runs on the metadata loop, which must go on.
+                // This runs on the metadata loop, which must keep running.
                 LogNotResumed(failure, copy.TopicPartition);
             }
         }
@@ -192,7 +184,7 @@ internal sealed partial class ReplicaMoves(
                 lastError = error;
                 if (error != ErrorCode.None || throttle.RestMs() > 0)
                 {
-                    // Not the whole rest: the limit may change.
+                    // Do not wait for the whole delay, because the limit may change.
                     await threads.Delay(Pause, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
             }
@@ -227,7 +219,7 @@ internal sealed partial class ReplicaMoves(
         }
     }
 
-    /// <summary>Copies for a while, and finishes the move if little is missing then.</summary>
+    /// <summary>Copies for a while, and finishes the move if the copy has nearly caught up.</summary>
     private ErrorCode Copy(Partition partition, PartitionLog copy)
     {
         var original = partition.Log;

@@ -15,7 +15,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// The replicas of this broker and what copies them: fetchers for those that it follows, the check of the followers of those that it leads, and moves between its directories.
+/// The replicas of this broker and their replication: fetchers for those that it follows, ISR checks for those that it leads, and moves between its log
+/// directories.
 /// </summary>
 internal sealed partial class ReplicationPart : NodePart
 {
@@ -73,7 +74,7 @@ internal sealed partial class ReplicationPart : NodePart
     /// <summary>The followers that wait for records of this broker.</summary>
     public FollowerPolls Followers { get; } = new();
 
-    /// <summary>The limits of what is copied.</summary>
+    /// <summary>The replication throttles.</summary>
     public ReplicationThrottles Throttles { get; }
 
     /// <summary>Gives the replicas of this broker their roles.</summary>
@@ -82,10 +83,10 @@ internal sealed partial class ReplicationPart : NodePart
     /// <summary>Tells the controller which log directory holds which replica.</summary>
     public DirectoryReporter Directories { get; }
 
-    /// <summary>Leaves replicas that cannot be written to other brokers.</summary>
+    /// <summary>Hands replicas that cannot be written to other brokers.</summary>
     public ReplicaHandover Handover { get; }
 
-    /// <summary>The replicas that are on their way to another log directory of this broker.</summary>
+    /// <summary>The replicas that are being moved to another log directory of this broker.</summary>
     public ReplicaMoves Moves { get; }
 
     public override IEnumerable<IMetadataPublisher> Subscribers =>
@@ -200,7 +201,7 @@ internal sealed partial class ReplicationPart : NodePart
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The followers of {Partition} could not be checked; the broker tries again in a second")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The followers of {Partition} could not be checked; retrying in a second")]
     private static partial void LogCheckFailed(ILogger logger, Exception failure, TopicPartition partition);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "replica.selector.class is {Selector}, but only RackAwareReplicaSelector is built in: consumers read from leaders")]

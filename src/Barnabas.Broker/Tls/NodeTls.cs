@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Tls;
 
 /// <summary>
-/// The TLS of all listeners of a node, reloaded when their dynamic configuration changes. Open connections keep what they began with. A listener's stores are
-/// first read when it is bound, because by then the metadata may name others than the file does. Thread-safe.
+/// The TLS of all listeners of a node, reloaded when their dynamic configuration changes. Open connections keep the stores that they started with. A listener's
+/// stores are first read when it is bound, because by then the metadata may name other stores than the file does. Thread-safe.
 /// </summary>
 internal sealed partial class NodeTls
 {
@@ -100,7 +100,7 @@ internal sealed partial class NodeTls
     private string? FaultOf(BrokerConfiguration changed) => _listeners
         .Select(listener => Successor(listener.Key, listener.Value, changed) switch
         {
-            // Nodes change one at a time, so old and new stores must accept each other, unless the old ones are past saving.
+            // Nodes change one at a time, so old and new stores must accept each other, unless the old ones are already unusable.
             ({ } next, _) when listener.Value is var present && present.FaultBefore(present) is null => next.FaultBefore(present) ?? present.FaultBefore(next),
             (_, var fault) => fault,
         })

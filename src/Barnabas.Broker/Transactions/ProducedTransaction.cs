@@ -5,29 +5,29 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Broker.Transactions;
 
 /// <summary>
-/// The partitions to which one request writes records or offsets of a transaction. The coordinator is asked about those in which the transaction is not open yet; what it
-/// refuses must not be appended. Owned by the request.
+/// The partitions to which one request writes transactional records or offsets. Those in which the transaction is not open yet are verified with the
+/// coordinator; nothing may be appended to the ones that it rejects. Owned by the request.
 /// </summary>
-/// <param name="transactionalId">Names the coordinator.</param>
+/// <param name="transactionalId">Determines the coordinator.</param>
 /// <param name="adds">Whether the client leaves it to the broker to add its partitions (transaction.version 2).</param>
 internal sealed class ProducedTransaction(string transactionalId, bool adds)
 {
-    /// <summary>How often to ask. A consent is void if a marker was written meanwhile, and that is often the one of the transaction before.</summary>
+    /// <summary>A verification is void if a marker was written in the meantime, often that of the previous transaction, so it is retried.</summary>
     private const int MostAttempts = 3;
 
     private readonly List<(Partition Partition, int FirstSequence, long Ticket)> _asked = [];
     private readonly Dictionary<Partition, ErrorCode> _errors = [];
     private (long Id, short Epoch) _producer;
 
-    /// <summary>Whether <see cref="AskAsync"/> has to come before the append.</summary>
+    /// <summary>Whether <see cref="AskAsync"/> must be called before the append.</summary>
     public bool NeedsConsent => _asked.Count > 0;
 
-    /// <summary>Notes a transactional batch.</summary>
+    /// <summary>Records a transactional batch.</summary>
     public void Add(Partition partition, long producerId, short producerEpoch, int firstSequence)
     {
         if (_errors.Count > 0 && _producer != (producerId, producerEpoch))
         {
-            // A consent is for one id and epoch.
+            // A verification is valid for one producer id and epoch.
             _errors[partition] = _producer.Id == producerId ? ErrorCode.ProducerFenced : ErrorCode.InvalidProducerIdMapping;
         }
         else if (_errors.TryAdd(partition, ErrorCode.None))
@@ -39,7 +39,7 @@ internal sealed class ProducedTransaction(string transactionalId, bool adds)
         }
     }
 
-    /// <summary>Asks the coordinator. Afterwards the logs take the records of the partitions that it consents to.</summary>
+    /// <summary>Verifies the partitions with the coordinator. Afterwards, the logs of the verified partitions accept the records.</summary>
     public async Task AskAsync(TransactionGate gate)
     {
         for (int attempt = 0; attempt < MostAttempts && NeedsConsent; attempt++)
@@ -65,7 +65,7 @@ internal sealed class ProducedTransaction(string transactionalId, bool adds)
         _asked.ForEach(unanswered => _errors[unanswered.Partition] = ErrorCode.CoordinatorLoadInProgress);
     }
 
-    /// <summary>Why a partition must not take the records. Nobody was asked about one that this broker has come to lead since the request arrived.</summary>
+    /// <summary>Why a partition must not accept the records. If this broker became its leader after the request arrived, it was not verified.</summary>
     public ErrorCode ErrorOf(Partition partition) => _errors.GetValueOrDefault(partition, ErrorCode.NotLeaderOrFollower);
 
     private static TransactionPartition NameOf(Partition partition) => new(partition.Id.Topic, partition.Id.Partition);

@@ -50,7 +50,7 @@ public sealed partial class ProducerIdAllocator(IActiveController controller, Br
         }
     }
 
-    /// <summary>Returns the next id if one is at hand; otherwise has new ones fetched.</summary>
+    /// <summary>Returns the next id if one is available; otherwise starts fetching a new block.</summary>
     internal long? TryTake()
     {
         lock (_gate)
@@ -113,6 +113,6 @@ public sealed partial class ProducerIdAllocator(IActiveController controller, Br
         return error;
     }
 
-    [LoggerMessage(Message = "The broker got no producer ids from the controller, and asks again for the next producer")]
+    [LoggerMessage(Message = "The broker got no producer ids from the controller, and will retry for the next producer")]
     private static partial void LogFailed(ILogger logger, LogLevel level, Exception failure);
 }

@@ -41,7 +41,7 @@ internal sealed class TransactionsPart : NodePart
             Connection = links.Connection with { RequestTimeout = TimeSpan.FromMilliseconds(configuration.RequestTimeoutMs) },
         };
 
-        // A connection answers in order. On a shared one, a marker that waits for a slow replica would hold up the beginning of every transaction.
+        // Responses on a connection come in order. On a shared one, a marker that waits for a slow replica would hold up the start of every transaction.
         _toLeaders = new(configuration.InterBrokerListenerName, link, node.NewRandom());
         _toCoordinators = new(configuration.InterBrokerListenerName, link, node.NewRandom());
         _metrics = new(node.Identity.ClusterId, node.Id, partitions, configuration.TransactionMaxTimeoutMs, node.Time);
