@@ -21,25 +21,38 @@ internal static class BootstrapServers
         _ => true,
     };
 
-    /// <summary>Whether every server is definitely this node. May do a DNS lookup.</summary>
-    public static bool AreThisNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count > 0 || (!NameAnotherNode(configuration) && Of(configuration).All(server =>
-        configuration.Listeners.Concat(configuration.AdvertisedListeners).Any(listener => listener.Host.Equals(server.Host, StringComparison.OrdinalIgnoreCase))
-        || IsThisMachine(server.Host)));
+    /// <summary>Whether it is certain that no server is another node. May ask the name service.</summary>
+    public static bool AreThisNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count > 0 || Of(configuration) switch
+    {
+        [] => true,
+        [var server] => OwnListeners(configuration).Any(listener => listener.Port == server.Port && Leads(server.Host, listener.Host)),
+        _ => false,
+    };
 
     private static ListenerEndpoint[] OwnListeners(BrokerConfiguration configuration) =>
         [.. configuration.Listeners.Concat(configuration.AdvertisedListeners).Where(listener => configuration.ControllerListenerNames.Contains(listener.Name))];
 
     private static bool MayBe(string own, string host) =>
-        own is "" or "0.0.0.0" or "::" || own.Equals(host, StringComparison.OrdinalIgnoreCase) || (IsLocalhost(own) && IsLocalhost(host));
+        IsWildcard(own) || own.Equals(host, StringComparison.OrdinalIgnoreCase) || (IsLocalhost(own) && IsLocalhost(host));
 
     private static bool IsLocalhost(string host) => host is "localhost" or "127.0.0.1" or "::1";
 
-    private static bool IsThisMachine(string host)
+    private static bool IsWildcard(string host) => host is "" or "0.0.0.0" or "::";
+
+    /// <summary>All addresses of the name must be this node's: the name of a headless service leads to every node of a cluster.</summary>
+    private static bool Leads(string host, string listenerHost)
     {
+        if (IsWildcard(listenerHost) ? IsLocalhost(host) : MayBe(listenerHost, host))
+        {
+            return true;
+        }
+
         try
         {
-            return IsLocalhost(host) || Dns.GetHostAddresses(host).Intersect(NetworkInterface.GetAllNetworkInterfaces()
-                .SelectMany(static card => card.GetIPProperties().UnicastAddresses).Select(static unicast => unicast.Address)).Any();
+            IEnumerable<IPAddress> own = IsWildcard(listenerHost)
+                ? NetworkInterface.GetAllNetworkInterfaces().SelectMany(static card => card.GetIPProperties().UnicastAddresses).Select(static unicast => unicast.Address)
+                : Dns.GetHostAddresses(listenerHost);
+            return Dns.GetHostAddresses(host) is [_, ..] addresses && addresses.Except(own).All(address => IsWildcard(listenerHost) && IPAddress.IsLoopback(address));
         }
         catch (Exception failure) when (failure is SocketException or NetworkInformationException or ArgumentException)
         {

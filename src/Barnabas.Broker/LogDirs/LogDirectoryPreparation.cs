@@ -74,7 +74,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
 
         bool wasOnlyVoter = QuorumDirectory.LastVoters(storage.Disk, metadataDirectory) is { } last
             ? last is [var only] && only == configuration.NodeId
-            : configuration.QuorumBootstrapServers.Count == 0;
+            : configuration is { IsBroker: true, QuorumBootstrapServers.Count: 0 };
         if (wasOnlyVoter && BootstrapServers.NameAnotherNode(configuration))
         {
             LogOwnCluster();
@@ -104,7 +104,13 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         }
 
         string? clusterId = directories.Except(unformatted).Select(directory => ReadMeta(directory).ClusterId).FirstOrDefault();
-        bool founds = clusterId is null && !configuration.ExpectsOtherNodes && BootstrapServers.AreThisNode(configuration);
+        bool founds = clusterId is null && configuration is { IsBroker: true, IsController: true }
+            && configuration.QuorumVoters.All(voter => voter.Id == configuration.NodeId) && BootstrapServers.AreThisNode(configuration);
+        if (clusterId is null && !founds && configuration.ControllerListenerNames.Count == 0)
+        {
+            throw new BrokerStartException("controller.quorum.bootstrap.servers is set, but this node has no controller listener. Add one, or remove the key for a single node.");
+        }
+
         if ((clusterId ?? givenClusterId) is null && !founds)
         {
             throw new BrokerStartException(

@@ -85,6 +85,28 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
     }
 
     [Fact]
+    public async Task Node_without_a_controller_listener_does_not_take_its_bootstrap_server_for_itself()
+    {
+        var failure = await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync(
+            1, ClusterId, "controller.listener.names=", "listeners=BROKERS://node-1:9092", "controller.quorum.bootstrap.servers=localhost:9093"));
+
+        Assert.Contains("has no controller listener", failure.Message);
+    }
+
+    [Fact]
+    public async Task Dedicated_controller_without_quorum_settings_founds_no_cluster()
+    {
+        ManualTime time = new();
+        using CancellationTokenSource stop = new();
+        Task start = KafkaBroker.StartAsync(OptionsOf(7, ClusterId, ["process.roles=controller", "listeners=CONTROLLERS://node-7:9093"]) with { Time = time }, stop.Token);
+
+        await Wait.UntilAsync(() => Task.FromResult(start.IsCompleted || _warnings.Any(static line => line.Contains("waiting for an active controller"))), () => time.AdvanceMs(250));
+
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
+    }
+
+    [Fact]
     public async Task Only_voter_keeps_its_data_and_warns_when_its_bootstrap_servers_name_others()
     {
         KafkaBroker node = await StartAsync(1, clusterId: null);

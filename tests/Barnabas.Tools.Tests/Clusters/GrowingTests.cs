@@ -58,6 +58,9 @@ public sealed class GrowingTests : IAsyncDisposable
         await RunAsync("reassign-partitions", 1, $"--execute --reassignment-json-file {plan}");
         await Poll.UntilAsync("every partition on three nodes", Bound, async () => (await RunAsync("reassign-partitions", 1, "--list")).Out.StartsWith("No ", StringComparison.Ordinal));
 
+        await RunAsync("configs", 1, "--alter --entity-type brokers --entity-default --add-config min.insync.replicas=2");
+        Assert.Contains("min.insync.replicas=2", (await RunAsync("topics", 1, "--describe --topic grown")).Out);
+
         await first.StopAsync();
         Directory.Delete(Path.Combine(_directory.Path, "data"), recursive: true);
         Assert.Equal(before, await ContentsAsync(2));
