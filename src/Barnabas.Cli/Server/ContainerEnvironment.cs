@@ -107,7 +107,7 @@ internal static class ContainerEnvironment
     {
         int host = listener.IndexOf("://", StringComparison.Ordinal) + 3;
         int port = listener.LastIndexOf(':');
-        // Without a host or a port it is left to the check of the configuration, which says what is wrong.
+        // A missing host or port is left to the configuration check, which reports it.
         return host < 3 || port < host ? listener : $"{listener[..host]}0.0.0.0{listener[port..]}";
     }
 }

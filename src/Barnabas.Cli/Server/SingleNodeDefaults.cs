@@ -45,7 +45,7 @@ internal static class SingleNodeDefaults
         }
     }
 
-    /// <summary>The same for each start of a user, from wherever: <c>~/.local/share/barnabas</c> on Linux.</summary>
+    /// <summary>The default data directory of a user, independent of the working directory: <c>~/.local/share/barnabas</c> on Linux.</summary>
     /// <exception cref="ConfigurationException">The user has no home directory.</exception>
     public static string UserDataDirectory()
     {

@@ -25,7 +25,7 @@ public sealed class Assignment : IEquatable<Assignment>
 
     public bool IsEmpty => Count == 0;
 
-    /// <summary>Creates an assignment from partitions in any order, as records and requests have them.</summary>
+    /// <summary>Creates an assignment from partitions in any order, as found in records and requests.</summary>
     public static Assignment Of(IEnumerable<(Guid TopicId, IEnumerable<int> Partitions)> topics)
     {
         SortedDictionary<Guid, SortedSet<int>> sorted = [];

@@ -3,6 +3,6 @@ namespace Barnabas.Coordination.Groups;
 /// <summary>The sender of a request, and the request's version.</summary>
 public readonly record struct ClientOrigin(short ApiVersion, string ClientId, string ClientHost)
 {
-    /// <summary>Whether the sender may know of a topic; null if it may know of all. Thread-safe.</summary>
+    /// <summary>Whether the sender may describe a topic; null if it may describe all topics. Thread-safe.</summary>
     internal Func<string, bool>? MayDescribe { get; init; }
 }

@@ -9,7 +9,7 @@ public static class GroupTimer
     /// <summary>The time limit for joining with a newly assigned member id, by group and member.</summary>
     public const int ClassicPendingMember = 2;
 
-    /// <summary>The end of a classic group's join phase, after the initial delay or the rebalance time-out, by group.</summary>
+    /// <summary>The end of a classic group's join phase, after the initial delay or the rebalance timeout, by group.</summary>
     public const int ClassicJoin = 3;
 
     /// <summary>The time limit for joined members to fetch their assignment, by group.</summary>

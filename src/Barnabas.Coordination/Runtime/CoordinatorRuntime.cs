@@ -61,8 +61,8 @@ public sealed class CoordinatorRuntime<TShard>(
     }
 
     /// <summary>
-    /// Ends the coordinator of a partition that this broker no longer leads, either as of an epoch, which is ignored if it is not newer than the
-    /// known one, or for good (null).
+    /// Ends the coordinator of a partition that this broker no longer leads, either as of an epoch, which is ignored if it is not newer than the known one, or
+    /// permanently (null).
     /// </summary>
     public void Unload(int partition, int? leaderEpoch)
     {
@@ -77,8 +77,8 @@ public sealed class CoordinatorRuntime<TShard>(
     }
 
     /// <summary>
-    /// Asks the coordinator of a partition. The answer comes once everything that it depends on is committed. It is <c>NOT_COORDINATOR</c> if there
-    /// is no coordinator here, or <c>COORDINATOR_LOAD_IN_PROGRESS</c> if it is still loading.
+    /// Sends a request to the coordinator of a partition. The response comes once everything that it depends on is committed. It is <c>NOT_COORDINATOR</c> if
+    /// there is no coordinator here, or <c>COORDINATOR_LOAD_IN_PROGRESS</c> if it is still loading.
     /// </summary>
     public Task<CoordinatorAnswer<TResponse>> AskAsync<TResponse>(int partition, Action<TShard, Decision, PendingReply<TResponse>> request)
         where TResponse : class =>
@@ -87,8 +87,8 @@ public sealed class CoordinatorRuntime<TShard>(
             : Task.FromResult(new CoordinatorAnswer<TResponse>(ErrorCode.NotCoordinator, null));
 
     /// <summary>
-    /// Like <see cref="AskAsync"/>, but gives a coordinator that is loading a moment to end that. For requests whose errors some clients report to the application
-    /// instead of trying again.
+    /// Like <see cref="AskAsync"/>, but waits briefly for a loading coordinator. For requests whose errors some clients report to the application instead of
+    /// retrying.
     /// </summary>
     internal Task<CoordinatorAnswer<TResponse>> AskLoadedAsync<TResponse>(int partition, Action<TShard, Decision, PendingReply<TResponse>> request)
         where TResponse : class =>
@@ -96,7 +96,7 @@ public sealed class CoordinatorRuntime<TShard>(
             ? loop.Ask(request, awaitsLoad: true)
             : Task.FromResult(new CoordinatorAnswer<TResponse>(ErrorCode.NotCoordinator, null));
 
-    /// <summary>Tells every shard about changed topics. Must be called from one thread, in order.</summary>
+    /// <summary>Notifies every shard of changed topics. Must be called from one thread, in order.</summary>
     public void ChangeTopics(CatalogChange change)
     {
         _topics = change.Catalog;
@@ -106,7 +106,7 @@ public sealed class CoordinatorRuntime<TShard>(
         }
     }
 
-    /// <summary>Ends all shards and answers everybody who waits. Once this completes, nothing more is appended.</summary>
+    /// <summary>Stops all shards and responds to all waiting requests. Once this completes, nothing more is appended.</summary>
     public async Task StopAsync()
     {
         Task[] ending;

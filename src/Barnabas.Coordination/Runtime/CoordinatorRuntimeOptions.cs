@@ -12,7 +12,7 @@ public sealed record CoordinatorRuntimeOptions
     /// <summary>How long a reply waits for its records to be committed, in milliseconds (<c>offsets.commit.timeout.ms</c>).</summary>
     public int CommitTimeoutMs { get; init; } = 5000;
 
-    /// <summary>How long a request may wait for the end of a load, in milliseconds. Nothing that comes after it on its connection is answered meanwhile.</summary>
+    /// <summary>How long a request may wait for the end of a load, in milliseconds. Later requests on its connection are blocked meanwhile.</summary>
     internal int LoadWaitMs { get; init; } = 1000;
 
     /// <summary>The compression of the batches that are written (<c>offsets.topic.compression.codec</c>).</summary>
@@ -21,9 +21,9 @@ public sealed record CoordinatorRuntimeOptions
     /// <summary>Runs loads, background work and long queues: on the thread pool, except in tests.</summary>
     public Action<Action> RunElsewhere { get; init; } = Threads.System.Post;
 
-    /// <summary>Hears how many milliseconds each load has taken.</summary>
+    /// <summary>Receives the duration of each load in milliseconds.</summary>
     internal Action<long>? Loaded { get; init; }
 
-    /// <summary>For those who wait for an answer.</summary>
+    /// <summary>The threads on which callers wait for responses.</summary>
     internal Threads Answers { get; init; } = Threads.System;
 }

@@ -77,7 +77,7 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
     /// <summary>Runs a computation on immutable values outside the loop, then continues on the loop with a new decision.</summary>
     /// <param name="work">The computation.</param>
     /// <param name="next">Receives the result.</param>
-    /// <param name="failed">Runs if the computation throws, which is also logged, so that nobody waits for its result for ever.</param>
+    /// <param name="failed">Runs if the computation throws, which is also logged, so that nobody waits for its result forever.</param>
     public void Compute<T>(Func<T> work, Action<Decision, T> next, Action<Decision> failed) => _background.Add(new(
         () =>
         {

@@ -1,13 +1,13 @@
 namespace Barnabas.Coordination.Runtime;
 
-/// <summary>Requests that wait a moment for their shard to load, in their order. Owned by the shard's loop.</summary>
+/// <summary>Requests that wait briefly for their shard to load, in order of arrival. Owned by the shard's loop.</summary>
 internal sealed class EarlyRequests(ShardClock clock, int maxWaitMs)
 {
     private readonly Queue<Action> _requests = new();
     private long _untilMs;
     private bool _hasLoadEnded;
 
-    /// <summary>Has a request handled when the load has ended, or when the first request has waited too long for that.</summary>
+    /// <summary>Queues a request until the load has ended, or until the first request has waited too long.</summary>
     public void Add(Action handle)
     {
         _requests.Enqueue(handle);

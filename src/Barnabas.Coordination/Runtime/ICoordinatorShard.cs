@@ -20,7 +20,7 @@ public interface ICoordinatorShard
     /// <summary>Called after the whole partition has been replayed. From now on timers run.</summary>
     void OnLoaded(Decision decision);
 
-    /// <summary>Called when the partition is led elsewhere. Everybody who waits is told so, and the shard is not used again.</summary>
+    /// <summary>Called when the partition has another leader. All waiting requests get an error, and the shard is not used again.</summary>
     void OnUnloaded(Decision decision);
 
     void OnTimer(TimerKey timer, Decision decision);

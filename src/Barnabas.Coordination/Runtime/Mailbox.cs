@@ -3,14 +3,14 @@ using System.Collections.Concurrent;
 namespace Barnabas.Coordination.Runtime;
 
 /// <summary>
-/// Runs posted work one item at a time and in order, without a thread of its own. Whoever posts into an empty mailbox works until it is empty again,
+/// Runs posted work one item at a time and in order, without a thread of its own. A thread that posts into an empty mailbox runs items until it is empty again,
 /// and hands over to another thread if others keep it busy for too long. Thread-safe.
 /// </summary>
 /// <param name="runElsewhere">Runs work on another thread.</param>
-/// <param name="onFault">Receives what an item throws. The next item runs all the same.</param>
+/// <param name="onFault">Receives the exceptions of items. The next item still runs.</param>
 internal sealed class Mailbox(Action<Action> runElsewhere, Action<Exception> onFault)
 {
-    /// <summary>How many items a poster works off for others before it hands over.</summary>
+    /// <summary>How many items of other threads a posting thread runs before it hands over.</summary>
     private const int MostAtOnce = 64;
 
     private readonly ConcurrentQueue<Action> _queue = new();

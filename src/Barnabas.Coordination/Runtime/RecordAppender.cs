@@ -11,7 +11,7 @@ internal sealed class RecordAppender(ICoordinatorLog log, CoordinatorBatchWriter
 
     public void OnLoaded() => EndOffset = log.EndOffset;
 
-    /// <summary>Returns the offset of the first record, or the error for those who wait for the decision. On an error nothing was written.</summary>
+    /// <summary>Returns the offset of the first record, or the error for the requests that wait for the decision. On an error nothing was written.</summary>
     public (ErrorCode Error, long BaseOffset) Append(Decision decision, int leaderEpoch)
     {
         CoordinatorAppend appended;

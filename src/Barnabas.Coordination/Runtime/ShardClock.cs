@@ -6,7 +6,7 @@ namespace Barnabas.Coordination.Runtime;
 /// </summary>
 internal sealed class ShardClock : IDisposable
 {
-    /// <summary>The most that a system timer is late on a machine that is busy, but not stalled.</summary>
+    /// <summary>The maximum lateness of a system timer on a machine that is busy, but not stalled.</summary>
     private const int UsualLatenessMs = 100;
 
     private readonly TimeProvider _time;
@@ -63,7 +63,7 @@ internal sealed class ShardClock : IDisposable
         return false;
     }
 
-    /// <summary>Notes that the wake-up has come, so that the next one is requested anew.</summary>
+    /// <summary>Notes that the wake-up has come, so that the next one is requested again.</summary>
     public void OnWoken() => _wakesAtMs = long.MaxValue;
 
     /// <summary>

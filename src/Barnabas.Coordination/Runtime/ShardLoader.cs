@@ -10,7 +10,7 @@ namespace Barnabas.Coordination.Runtime;
 /// </summary>
 internal sealed class ShardLoader(ICoordinatorShard shard, ICoordinatorLog log, CoordinatorRecordCodec codec, int bufferSize)
 {
-    /// <summary>The size limit of a decompressed batch, so that a damaged length cannot ask for any amount of memory.</summary>
+    /// <summary>The size limit of a decompressed batch, so that a damaged length cannot allocate an unbounded amount of memory.</summary>
     private const int MaxDecompressedBytes = 512 * 1024 * 1024;
 
     private readonly SortedSet<short> _unknownTypes = [];

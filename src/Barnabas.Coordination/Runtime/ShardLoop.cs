@@ -64,12 +64,12 @@ internal sealed class ShardLoop<TShard>
     /// <summary>The leader epoch with which the shard appends.</summary>
     public int Epoch => _epoch;
 
-    /// <summary>Only to tell one shard of a partition from the next; its state belongs to the mailbox.</summary>
+    /// <summary>Only used to distinguish successive shards of a partition; its state belongs to the mailbox.</summary>
     public TShard Shard => _shard;
 
     public ShardState State => _state;
 
-    /// <summary>Completes when nothing of the shard runs any more.</summary>
+    /// <summary>Completes when all of the shard's work has finished.</summary>
     public Task Ended => _ended.Task;
 
     public void StartLoading() => _options.RunElsewhere(Load);
@@ -111,7 +111,7 @@ internal sealed class ShardLoop<TShard>
         }
     });
 
-    /// <summary>Called when the partition is led elsewhere or the broker stops. Everybody who waits is told so.</summary>
+    /// <summary>Called when the partition has another leader or the broker stops. All waiting requests get an error.</summary>
     public void Close()
     {
         _ending.Cancel();
@@ -178,7 +178,7 @@ internal sealed class ShardLoop<TShard>
     private void Handle<TResponse>(Action<TShard, Decision, PendingReply<TResponse>> request, PendingReply<TResponse> reply)
         where TResponse : class
     {
-        // A session that has ended has ended for this request too.
+        // Fire due timers first, so that this request does not see an expired session as alive.
         while (_state == ShardState.Active && _clock.TryTakeLate(out var late))
         {
             Fire(late);
@@ -226,10 +226,10 @@ internal sealed class ShardLoop<TShard>
         return true;
     }
 
-    /// <summary>Treats a decision that an exception cut short like a failed append, so that the shard takes back what it has noted.</summary>
+    /// <summary>Treats a decision that an exception cut short like a failed append, so that the shard rolls back its unrecorded state.</summary>
     private void Undo(Decision decision)
     {
-        // A continuation that registers itself again and then throws would recurse without end.
+        // A continuation that registers itself again and then throws would recurse forever.
         if (_isUndoing)
         {
             _replies.Refuse(decision, ErrorCode.UnknownServerError);
@@ -310,7 +310,7 @@ internal sealed class ShardLoop<TShard>
     }
 
     /// <summary>
-    /// Takes the shard offline, because a half-applied decision is not a valid state. Everybody gets an error until another leader epoch loads the
+    /// Takes the shard offline, because a half-applied decision is not a valid state. Every request gets an error until another leader epoch loads the
     /// partition again.
     /// </summary>
     private void GoOffline()
@@ -367,7 +367,7 @@ internal sealed class ShardLoop<TShard>
         return _ending.IsCancellationRequested ? -1 : committed;
     }
 
-    /// <summary>A periodic timer is set again by its handler, so an exception there would otherwise end it for good.</summary>
+    /// <summary>A periodic timer is set again by its handler, so an exception there would otherwise stop it permanently.</summary>
     private void Fire(TimerKey due)
     {
         if (!Run(decision => _shard.OnTimer(due, decision)))

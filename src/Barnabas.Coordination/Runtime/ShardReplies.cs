@@ -2,7 +2,9 @@ using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Coordination.Runtime;
 
-/// <summary>Makes sure that everybody who asks a shard gets one answer: its reply once the decision is committed, or an error. Owned by the shard's loop.</summary>
+/// <summary>
+/// Ensures that every request to a shard gets exactly one response: its reply once the decision is committed, or an error. Owned by the shard's loop.
+/// </summary>
 /// <param name="committedOffset">The high watermark.</param>
 /// <param name="run">Passes the continuation of a decision to the shard.</param>
 internal sealed class ShardReplies(Func<long> committedOffset, Action<Action<Decision>> run)
@@ -46,7 +48,7 @@ internal sealed class ShardReplies(Func<long> committedOffset, Action<Action<Dec
                 Give(committed);
             }
 
-            // Either the log's owner sees that somebody waits, or this thread sees the log's new high watermark.
+            // Either the log's owner sees that a reply is waiting, or this thread sees the log's new high watermark.
             _awaitsCommit = _commits.Count > 0;
             Interlocked.MemoryBarrier();
         }
@@ -115,7 +117,7 @@ internal sealed class ShardReplies(Func<long> committedOffset, Action<Action<Dec
         _held.Clear();
     }
 
-    /// <summary>Sends everybody to another coordinator, because the shard is broken.</summary>
+    /// <summary>Redirects all waiting clients to another coordinator, because the shard is broken.</summary>
     public void Abandon()
     {
         while (_commits.TakeAny() is { } pending)

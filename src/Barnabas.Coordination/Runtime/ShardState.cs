@@ -9,6 +9,6 @@ internal enum ShardState
     /// <summary>The partition could not be loaded or a record could not be replayed, so there is no valid state.</summary>
     Failed,
 
-    /// <summary>The partition is led elsewhere.</summary>
+    /// <summary>The partition has another leader.</summary>
     Closed,
 }

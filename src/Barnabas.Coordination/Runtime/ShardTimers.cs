@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Barnabas.Coordination.Runtime;
 
 /// <summary>
-/// A shard's timers, ordered by deadline in milliseconds of any clock. Moving a timer to a later time costs only a look-up: its heap entry stays and
-/// is corrected when it comes up. Owned by the shard's loop.
+/// A shard's timers, ordered by deadline in milliseconds of any clock. Moving a timer to a later time costs only a lookup: its heap entry stays and is
+/// corrected when it comes up. Owned by the shard's loop.
 /// </summary>
 internal sealed class ShardTimers
 {

@@ -4,8 +4,8 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Coordination.Transactions;
 
 /// <summary>
-/// Adds partitions to transactions. A busy producer begins its next transaction while the markers of the last one are still on their way, so such a request waits here for
-/// a moment, instead of coming back after a back-off. Owned by the shard's loop.
+/// Adds partitions to transactions. A busy producer begins its next transaction while the markers of the last one are still in flight, so such a request waits
+/// here briefly instead of being retried after a backoff. Owned by the shard's loop.
 /// </summary>
 internal sealed class Enlistments(TransactionTable transactions, TransactionSweep sweep, Func<TransactionSettings> settings)
 {

@@ -16,7 +16,7 @@ internal sealed record Transaction(string Id)
     /// <summary>The transaction.version from which each transaction has an epoch of its own (KIP-890).</summary>
     public const short VersionWithEpochs = 2;
 
-    /// <summary>The time-out with which Kafka records a transaction that only an external coordinator may end (KIP-939).</summary>
+    /// <summary>The timeout with which Kafka records a transaction that only an external coordinator may end (KIP-939).</summary>
     public const int NoTimeout = int.MaxValue;
 
     public long ProducerId { get; init; } = NoProducerId;

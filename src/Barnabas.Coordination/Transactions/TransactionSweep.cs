@@ -73,7 +73,7 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
 
         var late = OneBatchOf(ongoing.Where(transaction => IsLate(transaction, decision)), decision, out bool hasMore);
 
-        // As in Kafka, a producer can ask for its new epoch after a time-out only with transaction.version 2.
+        // As in Kafka, a producer can ask for its new epoch after a timeout only with transaction.version 2.
         int aborted = late.Count(transaction => endings.TryAbort(decision, transaction, fences: settings().Version < Transaction.VersionWithEpochs));
         if (aborted < ongoing.Count)
         {

@@ -1,8 +1,8 @@
 namespace Barnabas.Coordination.Assignors.Uniform;
 
 /// <summary>
-/// Assigns partitions to members that all have the same subscription. Everybody gets the same number, and some get one more if it does not divide
-/// evenly. The extra partitions go to members that already have them, so nothing moves without need. Linear in members and partitions.
+/// Assigns partitions to members that all have the same subscription. Every member gets the same number, and some get one more if it does not divide evenly.
+/// The extra partitions go to members that already have them, so nothing moves unnecessarily. Linear in members and partitions.
 /// </summary>
 internal sealed class EqualShares(int members, PartitionOwners owners)
 {
@@ -56,7 +56,7 @@ internal sealed class EqualShares(int members, PartitionOwners owners)
     }
 
     /// <summary>
-    /// Releases the surplus of each member at regular intervals, so that what it keeps and what it gives up are spread alike over its topics.
+    /// Releases the surplus of each member at regular intervals, so that what it keeps and what it gives up are spread evenly over its topics.
     /// </summary>
     private void Release(int[] had, int[] shares)
     {
@@ -78,7 +78,7 @@ internal sealed class EqualShares(int members, PartitionOwners owners)
         }
     }
 
-    /// <summary>Hands partitions out in turn, so that each topic is spread over as many members as possible.</summary>
+    /// <summary>Hands partitions out round-robin, so that each topic is spread over as many members as possible.</summary>
     private void HandOut(int[] had, int[] shares)
     {
         List<int> open = [];

@@ -38,7 +38,7 @@ internal sealed class PathSearch
         _isHungry = new bool[_members];
     }
 
-    /// <summary>Gives a partition to each hungry member that can get one. Members that no path reaches stay in the list.</summary>
+    /// <summary>Gives a partition to each member that needs one and can get one. Members that no path reaches stay in the list.</summary>
     public void Feed(List<int> hungry)
     {
         foreach (int member in hungry)
@@ -75,7 +75,7 @@ internal sealed class PathSearch
     }
 
     /// <summary>
-    /// Runs Dijkstra's algorithm from all nodes with spare partitions to the nearest hungry member. Returns false if it reaches none.
+    /// Runs Dijkstra's algorithm from all nodes with spare partitions to the nearest member that needs one. Returns false if it reaches none.
     /// </summary>
     private bool MeasureDistances()
     {
@@ -141,10 +141,9 @@ internal sealed class PathSearch
     }
 
     /// <summary>
-    /// Searches depth-first from the member backwards, over arcs of reduced cost zero, for the nearest nodes with spare partitions. Of several it
-    /// takes the one with the most, and each search starts from another arc, so that all of them are drawn on evenly: exhausted nodes make paths
-    /// long. If there is no path, the nodes seen are skipped until the potentials change, because no path taken in the meantime can open one into
-    /// them.
+    /// Searches depth-first from the member backwards, over arcs of reduced cost zero, for the nearest nodes with spare partitions. If there are several, it
+    /// takes the one with the most, and each search starts from another arc, so that all of them are drawn on evenly: exhausted nodes make paths long. If there
+    /// is no path, the nodes seen are skipped until the potentials change, because no path taken in the meantime can open one into them.
     /// </summary>
     private bool FindWayTo(int member, out int start)
     {

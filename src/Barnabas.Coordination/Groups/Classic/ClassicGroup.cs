@@ -55,7 +55,7 @@ public sealed class ClassicGroup : Group
 
     public override bool IsEmpty => State == ClassicGroupState.Empty;
 
-    /// <summary>A group is kept while somebody who was given a member id has yet to join.</summary>
+    /// <summary>A group is kept while a client that was given a member id has yet to join.</summary>
     public override bool IsDisposable => IsEmpty && _pendingMembers.Count == 0;
 
     public ClassicGroupState State { get; private set; }
@@ -93,7 +93,7 @@ public sealed class ClassicGroup : Group
     /// <summary>The member ids that were handed out but not yet used to join.</summary>
     internal IReadOnlyCollection<string> PendingMembers => _pendingMembers;
 
-    /// <summary>Members of this generation that have not asked for their assignment yet.</summary>
+    /// <summary>Members of this generation that have not requested their assignment yet.</summary>
     internal IReadOnlyCollection<string> PendingSyncs => _pendingSyncs;
 
     internal int AwaitingJoin => _members.AwaitingJoin;
@@ -319,7 +319,7 @@ public sealed class ClassicGroup : Group
 
     internal void ClearPendingSyncs() => _pendingSyncs.Clear();
 
-    /// <summary>Makes sure that the leader is a member that has joined. Returns false if nobody has.</summary>
+    /// <summary>Makes sure that the leader is a member that has joined. Returns false if no member has.</summary>
     internal bool ElectJoinedLeader()
     {
         if (LeaderId is not null && _members.Find(LeaderId) is { AwaitsJoin: true })

@@ -44,7 +44,7 @@ public sealed class ClassicMember
     /// </summary>
     internal bool IsNew { get; set; }
 
-    /// <summary>Whether an expired session is ignored, because the member is waiting for a response from us.</summary>
+    /// <summary>Whether an expired session is ignored, because the member is waiting for a response from the coordinator.</summary>
     internal bool IsExcused => !IsNew && (AwaitsJoin || AwaitsSync);
 
     /// <summary>The member's metadata for a protocol, or null if it does not support the protocol.</summary>

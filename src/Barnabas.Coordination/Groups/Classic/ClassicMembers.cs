@@ -19,7 +19,7 @@ internal sealed class ClassicMembers
     /// <summary>The number of members that wait for the response to their join.</summary>
     public int AwaitingJoin { get; private set; }
 
-    /// <summary>The longest rebalance time-out of all members.</summary>
+    /// <summary>The longest rebalance timeout of all members.</summary>
     public int RebalanceTimeoutMs => _members.Values.Aggregate(0, (longest, member) => Math.Max(longest, member.RebalanceTimeoutMs));
 
     public bool Contains(string id) => _members.ContainsKey(id);

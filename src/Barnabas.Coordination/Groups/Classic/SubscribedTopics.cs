@@ -24,7 +24,7 @@ internal static class SubscribedTopics
         }
         catch (ProtocolException)
         {
-            // This is no error for the coordinator: members may exchange anything they like under this protocol name.
+            // This is not an error for the coordinator: members may exchange anything they like under this protocol name.
             return false;
         }
 

@@ -65,9 +65,7 @@ internal sealed class CurrentAssignmentBuilder(ConsumerMember member)
         }
     }
 
-    /// <summary>
-    /// The short way for a member that has reached its target or is waiting for it: it gives up only the topics that it unsubscribed from.
-    /// </summary>
+    /// <summary>The fast path for a member that has reached its target or is waiting for it: it gives up only the topics that it unsubscribed from.</summary>
     private ConsumerMember WithoutUnsubscribed()
     {
         PartitionEpochs.Builder assigned = new();

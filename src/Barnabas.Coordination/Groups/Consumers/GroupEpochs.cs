@@ -6,7 +6,7 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// <summary>Starts new epochs of consumer groups.</summary>
 internal static class GroupEpochs
 {
-    /// <summary>How long until a group checks its subscribed topics again without having heard of a change.</summary>
+    /// <summary>How long until a group checks its subscribed topics again without a change notification.</summary>
     public const long RefreshIntervalMs = int.MaxValue;
 
     public static int Bump(Decision decision, ConsumerGroup group, long metadataHash, ILogger logger)

@@ -44,7 +44,9 @@ internal sealed partial class RegexResolution(GroupTable groups, IGroupConfigura
         return !isNew || TopicPattern.TryParse(updated.SubscribedRegex!, out _, out fault);
     }
 
-    /// <summary>Applies a member's expression, and starts to resolve the group's expressions if that is due, to the topics that this member may know of.</summary>
+    /// <summary>
+    /// Applies a member's expression, and starts to resolve the group's expressions if that is due, to the topics that this member may describe.
+    /// </summary>
     public RegexChange Update(Decision decision, ClientOrigin origin, ConsumerGroup group, ConsumerMember old, ConsumerMember updated)
     {
         RegexChange change = Change(decision, group, old, updated, out bool isNew);
@@ -145,7 +147,7 @@ internal sealed partial class RegexResolution(GroupTable groups, IGroupConfigura
         bool isChanged = false;
         foreach ((string regex, ResolvedRegularExpression next) in wanted)
         {
-            // The first result counts even if it is empty: the member has given up its old topics, and the epoch was put off until now.
+            // The first result counts even if it is empty: the member has given up its old topics, and the epoch was deferred until now.
             isChanged |= !group.ResolvedRegexes.TryGetValue(regex, out ResolvedRegularExpression? last) || !last.Topics.AsSpan().SequenceEqual(next.Topics.AsSpan());
             decision.Append(ConsumerRecords.Regex(groupId, regex, next));
         }

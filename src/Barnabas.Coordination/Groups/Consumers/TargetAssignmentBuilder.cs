@@ -34,7 +34,7 @@ internal sealed class TargetAssignmentBuilder(ITopicCatalog topics)
         return this;
     }
 
-    /// <summary>Leaves out a member. Whoever removes it also appends the tombstone of its target.</summary>
+    /// <summary>Leaves out a member. The caller also appends the tombstone of its target.</summary>
     public TargetAssignmentBuilder Remove(string memberId)
     {
         _changes[memberId] = null;
@@ -92,7 +92,7 @@ internal sealed class TargetAssignmentBuilder(ITopicCatalog topics)
             ? member.SubscribedTopics.Concat(resolved.Topics)
             : member.SubscribedTopics;
 
-    /// <summary>A subscription as a dictionary key, equal for members that subscribe in the same words.</summary>
+    /// <summary>A subscription as a dictionary key, equal for members with identical subscriptions.</summary>
     private readonly struct Subscription(ConsumerMember member) : IEquatable<Subscription>
     {
         private readonly ConsumerMember _member = member;

@@ -6,7 +6,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Coordination.Groups.Migration;
 
-/// <summary>Converts members between classic and consumer groups. A converted member goes on speaking the classic protocol.</summary>
+/// <summary>Converts members between classic and consumer groups. A converted member keeps using the classic protocol.</summary>
 internal static class ClassicConversion
 {
     /// <returns>What prevents the conversion, or null if nothing does.</returns>

@@ -81,7 +81,7 @@ internal static class EmbeddedProtocol
         }
         catch (ProtocolException)
         {
-            // Members may exchange anything they like, so this is no error here; the caller informs the member.
+            // Members may exchange anything they like, so this is not an error here; the caller informs the member.
             return false;
         }
     }

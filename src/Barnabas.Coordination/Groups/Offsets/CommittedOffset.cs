@@ -21,7 +21,7 @@ public readonly record struct CommittedOffset
     /// <summary>Set by clients that still choose the retention themselves (versions 2 to 4), otherwise <see cref="NeverExpires"/>.</summary>
     public long ExpireTimestampMs { get; init; }
 
-    /// <summary>The id of the topic, which tells it from earlier topics of the same name. Empty in records that are older than topic ids.</summary>
+    /// <summary>The id of the topic, which distinguishes it from earlier topics of the same name. Empty in records that are older than topic ids.</summary>
     public Guid TopicId { get; init; }
 
     /// <summary>The offset of this record in the coordinator's partition.</summary>

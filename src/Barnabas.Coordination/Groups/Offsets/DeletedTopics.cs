@@ -11,7 +11,7 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
 {
     /// <summary>
     /// How long a topic must stay unknown to count as deleted, because the catalog may be behind that of the previous coordinator. A deletion is also
-    /// remembered at least this long, for commits that were on their way.
+    /// remembered at least this long, for commits that were in flight.
     /// </summary>
     private const int GraceMs = 60_000;
 

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Coordination.Groups.Offsets;
 
 /// <summary>
-/// Writes offsets that were recorded without a topic id again with the id that their topic has now, so that a later topic of the same name cannot inherit
-/// them. What cannot be written waits for the next retention check. Owned by the shard's loop; the remaining work is not recorded.
+/// Rewrites offsets that were recorded without a topic id, adding the current id of their topic, so that a later topic of the same name cannot inherit them.
+/// Offsets that cannot be written wait for the next retention check. Owned by the shard's loop; the remaining work is not recorded.
 /// </summary>
 internal sealed partial class TopicIdBackfill(OffsetTable committed, PendingOffsets pending, DeletedTopics deleted, ILogger logger)
 {

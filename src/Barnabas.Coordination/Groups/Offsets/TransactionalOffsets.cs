@@ -63,7 +63,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics dele
     {
         if (groups.Find(request.GroupId) is not { } group)
         {
-            // Whoever names a generation was a member once.
+            // A client that sends a generation was once a member.
             return request.GenerationId < 0 ? ErrorCode.None : ErrorCode.IllegalGeneration;
         }
 

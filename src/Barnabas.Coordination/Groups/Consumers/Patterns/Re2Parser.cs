@@ -62,7 +62,7 @@ internal sealed class Re2Parser(string text)
                 break;
             case '{':
                 Atom(AsciiSet.Of('{'));
-                // Kafka's library treats a brace that does not start a repetition as one here all the same.
+                // Kafka's library treats a brace that does not start a repetition as one here anyway.
                 _isRepeated = true;
                 break;
             case '^':
