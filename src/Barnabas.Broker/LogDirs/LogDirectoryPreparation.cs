@@ -62,8 +62,8 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
     }
 
     /// <summary>
-    /// A controller without configured voters is the only voter if it was at its last run. On its first start, it is the only voter only if it has no bootstrap
-    /// servers: with them, it was formatted to join a quorum, and leading one of its own would split the cluster.
+    /// A controller without configured voters is the only voter if it was at its last start. At its first start it must also be a broker and have no bootstrap
+    /// servers. Otherwise it was formatted to join a quorum, and leading one of its own would split the cluster.
     /// </summary>
     private int[] VotersOf(string metadataDirectory)
     {
