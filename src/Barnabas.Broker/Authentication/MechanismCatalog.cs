@@ -1,7 +1,7 @@
 using Barnabas.Broker.Authentication.Kerberos;
 using Barnabas.Broker.Authentication.OAuth;
 using Barnabas.Broker.Authentication.Scram;
-using Barnabas.Broker.Credentials;
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Sasl;

@@ -1,7 +1,6 @@
-using Barnabas.Broker.Configuration;
 using Barnabas.Metadata.Security;
 
-namespace Barnabas.Broker.Credentials;
+namespace Barnabas.Broker.Configuration;
 
 /// <summary>The keys of server.properties about delegation tokens. Stateless.</summary>
 internal static class TokenConfiguration

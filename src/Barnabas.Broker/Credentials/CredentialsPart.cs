@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;

@@ -1,6 +1,5 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Credentials;
 using Barnabas.Metadata.Control;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
