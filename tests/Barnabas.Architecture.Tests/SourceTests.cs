@@ -21,6 +21,11 @@ public sealed partial class SourceTests
     [Fact]
     public void There_are_no_regions() => Assert.Empty(Containing(Region(), "src", "tests", "tools", "benchmarks", "samples"));
 
+    /// <summary>It would stop the whole process, which may be a program that embeds the broker.</summary>
+    [Fact]
+    public void The_product_forces_no_garbage_collection() => Assert.DoesNotContain(
+        Sources.HandWrittenFiles("src"), path => Repository.Read(path).Contains("GC.Collect(", StringComparison.Ordinal));
+
     [Fact]
     public void No_catch_is_empty() => Assert.Empty(Containing(EmptyCatch(), "src", "tools"));
 

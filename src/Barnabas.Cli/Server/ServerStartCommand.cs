@@ -50,7 +50,6 @@ internal static class ServerStartCommand
             };
             await using var http = HttpService.Begin(configuration, logging);
             await using var broker = await KafkaBroker.StartAsync(options, stop.Token);
-            StartGarbage.CollectIfLarge();
             await using var otlp = configuration.Monitoring.OtlpEndpoint is "" ? null : PushMetrics(broker, logging);
             if (http is not null)
             {

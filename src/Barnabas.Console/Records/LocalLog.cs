@@ -14,7 +14,7 @@ namespace Barnabas.WebConsole.Records;
 /// </summary>
 internal sealed class LocalLog(Partition partition, ReadBudget budget)
 {
-    private const int Consumer = -1, CopyBytes = 32 << 10;
+    private const int Consumer = -1;
 
     /// <summary>Returns null if another broker leads the partition, or if the cluster has quotas, which count only requests.</summary>
     public static LocalLog? Of(KafkaBroker node, PartitionFacts facts, ReadBudget budget) =>
@@ -45,22 +45,11 @@ internal sealed class LocalLog(Partition partition, ReadBudget budget)
         }
     }
 
-    private bool TryCopy(FileRegionSource region, Span<byte> destination)
+    private static bool TryCopy(FileRegionSource region, Span<byte> destination)
     {
-        var work = new PoliteWork(budget);
         try
         {
-            for (int at = 0; at < destination.Length; at += CopyBytes)
-            {
-                work.GiveWay();
-                var piece = destination[at..Math.Min(at + CopyBytes, destination.Length)];
-                if (region.Read(at, piece) < piece.Length)
-                {
-                    return false;
-                }
-            }
-
-            return true;
+            return region.Read(0, destination) == destination.Length;
         }
         catch (IOException)
         {

@@ -25,9 +25,6 @@ internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partit
     /// <summary>Returns false to stop after this record.</summary>
     public delegate bool Visitor(in Record record, string? transaction);
 
-    /// <summary>Whether it reads at half the speed, for the sake of producers.</summary>
-    public bool IsSlow { get; init; }
-
     public long BytesRead { get; private set; }
 
     /// <summary>A short page wastes little of the budget, and a long search wakes up seldom.</summary>
@@ -59,14 +56,14 @@ internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partit
 
     private long Take(FetchResponse.PartitionData data, long from, long until, Visitor visit, bool isStable)
     {
-        var work = new PoliteWork(budget);
-        long next = Visit(data, from, until, visit, isStable, work);
+        var began = budget.Now;
+        long next = Visit(data, from, until, visit, isStable);
         BytesRead += data.Records.Length;
-        budget.Pay(data.Records.Length * (IsSlow ? 2L : 1), work.Spent, cancellation);
+        budget.Pay(data.Records.Length, budget.Now - began, cancellation);
         return next > from ? next : throw new InvalidRecordsException($"The batch at offset {from} is damaged, or in a format from before Kafka 0.11.");
     }
 
-    private static long Visit(FetchResponse.PartitionData data, long next, long until, Visitor visit, bool isStable, PoliteWork work)
+    private static long Visit(FetchResponse.PartitionData data, long next, long until, Visitor visit, bool isStable)
     {
         var aborted = new AbortedTransactions(data.AbortedTransactions ?? []);
         var batches = new RecordBatchEnumerator(data.Records.Memory.Span);
@@ -83,7 +80,6 @@ internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partit
                 using var records = BatchRecords.Open(data.Records.Memory.Slice(batches.Position, batch.SizeInBytes), LargestBatchBytes);
                 foreach (ref readonly var record in records)
                 {
-                    work.GiveWay();
                     if (record.Offset >= next && record.Offset < until && !visit(record, transaction))
                     {
                         return record.Offset + 1;

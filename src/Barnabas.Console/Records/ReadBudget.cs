@@ -19,8 +19,6 @@ internal sealed class ReadBudget(TimeProvider time)
     /// <summary>For records that are read from a <see cref="LocalLog"/>.</summary>
     public FramePool Buffers { get; } = new(maxIdleBytes: 2 << 20);
 
-    public WriteWatch Writes { get; } = new();
-
     /// <summary>A monotonic clock.</summary>
     public TimeSpan Now => time.GetElapsedTime(_began);
 

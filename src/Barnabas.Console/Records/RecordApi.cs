@@ -34,14 +34,12 @@ internal static class RecordApi
         List<string> gaps = [.. chosen.Except(reached).Select(static partition => $"The records of partition {partition.Index} are unknown: its leader cannot be reached.")];
         var ranges = query.Rest?.DistinctBy(static range => range.Partition) ?? reached.Select(partition => new OffsetRange(
             partition.Index, query.After?.GetValueOrDefault(partition.Index) ?? (query.From == RecordQuery.Origin.Offset ? query.At : 0), partition.End!.Value));
-        // The first page comes at full speed, because somebody is waiting for it.
-        bool isSlow = !isTail && budget.Writes.SeesWrites(call.Node) && query.Rest is not null;
         PartitionScan[] scans =
         [
             .. from range in ranges
                let partition = Pick(all, range.Partition)
                let retained = range with { Low = Math.Max(range.Low, partition.Start ?? 0) }
-               let reader = new PartitionReader(brokers, partition, LocalLog.Of(call.Node, partition, budget), budget, call.Aborted) { IsSlow = isSlow }
+               let reader = new PartitionReader(brokers, partition, LocalLog.Of(call.Node, partition, budget), budget, call.Aborted)
                select new PartitionScan(reader, retained, filter, query.From == RecordQuery.Origin.Newest),
         ];
         return new(

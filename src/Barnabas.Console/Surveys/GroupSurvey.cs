@@ -6,7 +6,7 @@ using Barnabas.WebConsole.Sessions;
 namespace Barnabas.WebConsole.Surveys;
 
 /// <summary>The groups of a <see cref="Survey"/>, with their lag. All coordinators may be asked at once.</summary>
-internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> findTopic, RoundGarbage garbage)
+internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> findTopic)
 {
     /// <summary>The last version of OffsetFetch that calls topics by name.</summary>
     private const short OffsetFetchVersion = 9;
@@ -28,7 +28,6 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         {
             while (unanswered.TryPeek(out var chunk))
             {
-                await garbage.CollectIfLargeAsync();
                 var request = new OffsetFetchRequest { Groups = [.. chunk.Select(static group => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = group.Name, Topics = null })] };
                 (await calls.SendAsync(coordinator, request, OffsetFetchVersion)).Groups.ForEach(AddOffsets);
                 unanswered.Dequeue();
@@ -65,7 +64,7 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         lock (_merging)
         {
             _wasRefused |= answer.ErrorCode != ErrorCode.None;
-            return new(RoundGarbage.Consume(answer.Groups).Select(Claim).OfType<GroupFacts>().Chunk(BrokerCalls.ItemsPerRequest));
+            return new(answer.Groups.Select(Claim).OfType<GroupFacts>().Chunk(BrokerCalls.ItemsPerRequest));
         }
     }
 

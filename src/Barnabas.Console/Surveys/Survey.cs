@@ -13,10 +13,9 @@ internal sealed class Survey
 {
     private readonly ConcurrentDictionary<string, TopicFacts> _topics = new();
     private readonly BrokerCalls _calls;
-    private readonly RoundGarbage _garbage = new();
     private int _round;
 
-    public Survey(BrokerCalls calls) => (_calls, Groups) = (calls, new(calls, Find, _garbage));
+    public Survey(BrokerCalls calls) => (_calls, Groups) = (calls, new(calls, Find));
 
     public string? ClusterId { get; private set; }
 
@@ -41,9 +40,7 @@ internal sealed class Survey
     /// <summary>Runs a round. Rates are taken over <paramref name="interval"/>, the time since the previous round began.</summary>
     public async Task UpdateAsync(TimeSpan interval)
     {
-        _garbage.BeginRound();
         var brokers = Apply(await _calls.MetadataAsync(null));
-        await _garbage.CollectIfLargeAsync();
         await AskEachAsync(brokers, AskSizesAsync);
         await AskEachAsync(brokers, AskBoundsAsync);
         Brokers = brokers.ToDictionary(static broker => broker.Id);
@@ -68,7 +65,7 @@ internal sealed class Survey
     private List<BrokerFacts> Apply(MetadataResponse metadata)
     {
         (ClusterId, Controller, _round) = (metadata.ClusterId, metadata.ControllerId < 0 ? null : metadata.ControllerId, _round + 1);
-        foreach (var described in RoundGarbage.Consume(metadata.Topics))
+        foreach (var described in metadata.Topics)
         {
             var topic = Find(described.Name!) is { } known && known.Id == described.TopicId ? known : _topics[described.Name!] = new(described);
             topic.Update(described);
@@ -92,7 +89,7 @@ internal sealed class Survey
             directory.IsCordoned,
             directory.Topics.Sum(static topic => topic.Partitions.Sum(static replica => replica.PartitionSize)),
             directory.UsableBytes < 0 ? null : directory.UsableBytes))];
-        foreach (var topic in answer.Results.SelectMany(static directory => RoundGarbage.Consume(directory.Topics)))
+        foreach (var topic in answer.Results.SelectMany(static directory => directory.Topics))
         {
             foreach (var replica in topic.Partitions)
             {
@@ -108,7 +105,6 @@ internal sealed class Survey
     {
         foreach (var led in Partitions.Where(partition => partition.Leader == broker.Id).Chunk(BrokerCalls.ItemsPerRequest))
         {
-            await _garbage.CollectIfLargeAsync();
             broker.Fault ??= await _calls.FindBoundsAsync(led);
         }
     }

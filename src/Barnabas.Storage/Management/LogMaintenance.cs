@@ -43,7 +43,6 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
             Try("The deletion of files", log, uptime, static (log, uptime) => log.DeleteFilesDueAt(uptime));
         }
 
-        context.Batches.CleanUp();
         foreach (LogDirectory directory in manager.Directories.Where(static directory => directory.IsOnline))
         {
             context.Try("Renaming partition directories", () => manager.Guarded(directory, () => manager.Removals.Retry(directory)));

@@ -15,7 +15,6 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
     public const int MaxBytes = 512 * 1024 * 1024;
 
     private readonly Lock _large = new();
-    private volatile bool _hasGarbage;
 
     /// <summary>Opens a batch. The caller must dispose it soon, on the same thread.</summary>
     /// <exception cref="InvalidRecordsException">The batch is incomplete, cannot be decompressed, or takes more than <see cref="MaxBytes"/>.</exception>
@@ -34,26 +33,10 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
             }
             catch
             {
-                CloseLarge();
+                _large.Exit();
                 throw;
             }
         }
-    }
-
-    /// <summary>Frees the memory of large batches. On a quiet broker, the next garbage collection may be hours away.</summary>
-    public void CleanUp()
-    {
-        if (_hasGarbage)
-        {
-            _hasGarbage = false;
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        }
-    }
-
-    private void CloseLarge()
-    {
-        _hasGarbage = true;
-        _large.Exit();
     }
 
     public readonly struct OpenBatch(BatchRecords records, BatchOpener? ofLarge) : IDisposable
@@ -77,7 +60,7 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
         public void Dispose()
         {
             records.Dispose();
-            ofLarge?.CloseLarge();
+            ofLarge?._large.Exit();
         }
     }
 }

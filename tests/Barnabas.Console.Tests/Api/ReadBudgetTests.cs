@@ -1,5 +1,4 @@
 using Barnabas.WebConsole.Records;
-using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Api;
 
@@ -19,18 +18,5 @@ public sealed class ReadBudgetTests
             budget.Pay(bytes, TimeSpan.FromMilliseconds(workMs), default);
             return budget.Now;
         }
-    }
-
-    [Fact]
-    public async Task Writes_to_any_topic_are_noticed_once()
-    {
-        await using var site = await Site.StartAsync();
-        var watch = new WriteWatch();
-        Assert.False(watch.SeesWrites(site.Cluster.Broker));
-
-        await site.FillAsync("orders", 1, 1, Shop.Order);
-
-        Assert.True(watch.SeesWrites(site.Cluster.Broker));
-        Assert.False(watch.SeesWrites(site.Cluster.Broker));
     }
 }
