@@ -11,6 +11,8 @@ public sealed partial class FolderOrderTests
     /// <summary>How the page names the files that are in no folder.</summary>
     private const string Root = ".";
 
+    private const string Compatibility = "Compatibility";
+
     public static TheoryData<string> Assemblies() => ["Broker", "Client", "Storage"];
 
     [Theory]
@@ -54,13 +56,14 @@ public sealed partial class FolderOrderTests
     /// <summary>The top-level types of the compiler and of source generators have other namespaces, or names that C# does not allow.</summary>
     private static bool IsHandWritten(TypeDefinition type) => type.Namespace.StartsWith("Barnabas.", StringComparison.Ordinal) && !type.Name.Contains('<');
 
-    /// <summary>Reads the sources, because a released type keeps its namespace when its file moves.</summary>
+    /// <summary>Reads the sources, because a released type keeps its namespace when its file moves. A part in Compatibility counts as its class.</summary>
     private static Dictionary<string, string> FoldersOfTypes(string name) => FilesOf(name).SelectMany(static path =>
     {
         string source = Repository.Read(path);
         string space = Namespace().Match(source).Groups[1].Value;
         return Declaration().Matches(source).Select(type => ($"{space}.{type.Groups["name"].Value}", FolderOf(path)));
-    }).Distinct().ToDictionary();
+    }).GroupBy(static type => type.Item1, static type => type.Item2)
+        .ToDictionary(static type => type.Key, static folders => folders.Distinct().SingleOrDefault(static folder => folder != Compatibility, Compatibility));
 
     private static IEnumerable<string> FilesOf(string name) => Sources.HandWrittenFiles($"src/Barnabas.{name}");
 

@@ -20,14 +20,22 @@ internal sealed class GroupCoordinator : HostedCoordinator<GroupShard>
     private MetadataTopicCatalog _topics = MetadataTopicCatalog.Empty;
     private volatile bool _hasConsumerFeature;
 
-    public GroupCoordinator(int brokerId, PartitionTable partitions, CurrentConfiguration configuration, Threads threads, TimeProvider time, Random random, ILoggerFactory logging)
+    public GroupCoordinator(
+        int brokerId,
+        PartitionTable partitions,
+        CurrentConfiguration configuration,
+        Threads threads,
+        TimeProvider time,
+        Random random,
+        ILoggerFactory logging,
+        Action<GroupEvent> onEvent)
         : base(brokerId, TopicName.ConsumerOffsets, partitions, () => configuration.Value.OffsetsTopicNumPartitions)
     {
         _groupConfiguration = new(configuration);
         var logger = logging.CreateLogger<GroupCoordinator>();
         var settings = configuration.Value;
         Runtime = new(
-            _ => new(_groupConfiguration, new Random(random.Next()), logger),
+            _ => new(_groupConfiguration, new Random(random.Next()), new GroupEvents(logger, onEvent)),
             GroupRecordTypes.Codec,
             new()
             {

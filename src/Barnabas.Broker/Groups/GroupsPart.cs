@@ -1,4 +1,3 @@
-using Barnabas.Broker.History;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
@@ -22,7 +21,7 @@ internal sealed class GroupsPart : NodePart
     public GroupsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, PeerQuestions peers)
     {
         (_node, _metadata) = (node, metadata);
-        Coordinator = new(node.Id, partitions, node.Current, node.Threads, node.Time, node.NewRandom(), new HistoryLogging(node.Logging, node.History));
+        Coordinator = new(node.Id, partitions, node.Current, node.Threads, node.Time, node.NewRandom(), node.Logging, node.History.Add);
         _lag = new(partitions, peers, metadata.Image);
     }
 

@@ -1,10 +1,12 @@
 using System.Globalization;
 using System.Text;
+using Barnabas.Coordination.Groups;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 
 namespace Barnabas.Broker.History;
 
@@ -18,6 +20,10 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     private readonly EventRings[] _rings = [new(8 * MiB), new(4 * MiB), new(MiB), new(MiB)];
 
     public List<HistoryEvent> Find(HistoryQuery query) => Of(query.Kind).Find(query.Name, query.Partition);
+
+    public void Add(GroupEvent happened) => Add(HistoryKind.Group, happened.Group, happened.Text);
+
+    public void Add(PartitionEvent happened) => Add(happened.Partition, happened.Text, happened.GetType().Name);
 
     /// <summary>Records an event for a group or a transactional id.</summary>
     public void Add(HistoryKind kind, string name, string text)

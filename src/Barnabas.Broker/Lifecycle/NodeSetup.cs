@@ -46,7 +46,8 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         var storage = new StorageContext(options.Time, new Random(random.Next()))
         {
             Disk = disk,
-            Logger = new HistoryLogging(options.Logging, history).CreateLogger<LogManager>(),
+            Logger = options.Logging.CreateLogger<LogManager>(),
+            OnEvent = history.Add,
             ProducerIdExpirationMs = () => current.Value.ProducerIdExpirationMs,
             CachedBytes = configuration.LogCacheBytes >= 0 ? configuration.LogCacheBytes : WriteBehindQueue.Unlimited,
             FollowerCachedBytes = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass) ? -1 : configuration.LogFollowerCacheBytes,

@@ -4,6 +4,7 @@ using Barnabas.Broker.Fetching;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Producers;
 
@@ -14,7 +15,7 @@ namespace Barnabas.Broker.Partitions;
 /// that assigns it to this broker to the one that removes it. Thread-safe: each part has a short lock of its own.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Partition
+public sealed partial class Partition
 {
     private const int NoEpochSaid = -1;
 
@@ -25,9 +26,6 @@ public sealed class Partition
     private volatile PartitionLog _log;
     private volatile bool _hasRefusedRecords;
     private int _replicas;
-
-    public Partition(TopicPartition id, Guid topicId, int replicas, PartitionLog log)
-        : this(id, topicId, log, log.LogEndOffset, ReplicationContext.Alone) => _replicas = replicas;
 
     internal Partition(TopicPartition id, Guid topicId, PartitionLog log, long highWatermark, ReplicationContext context)
     {
@@ -68,19 +66,6 @@ public sealed class Partition
     /// <summary>Whether a record is committed only when other brokers have fetched it.</summary>
     internal bool IsReplicated => Volatile.Read(ref _replicas) > 1;
 
-    /// <summary>Leads the partition without followers. Called by the metadata publisher only.</summary>
-    public void Lead(int leaderEpoch, int inSyncReplicas) => LeadAmong(
-        new()
-        {
-            Replicas = [_context.BrokerId],
-            Directories = [Guid.Empty],
-            Isr = [.. Enumerable.Range(_context.BrokerId, inSyncReplicas)],
-            Leader = _context.BrokerId,
-            LeaderEpoch = leaderEpoch,
-            PartitionEpoch = leaderEpoch,
-        },
-        _replicas);
-
     /// <summary>Leads the partition, or applies a change of its replicas. Called by the metadata publisher only.</summary>
     internal void Lead(PartitionRegistration partition) => LeadAmong(partition, partition.Replicas.Length);
 
@@ -110,10 +95,7 @@ public sealed class Partition
         _leadership.RequireInSync(minInSyncReplicas);
     }
 
-    /// <summary>Called when the partition is removed. Wakes all waiters, so that they notice.</summary>
-    public void OnRemoved() => OnRemoved(isDeleted: true);
-
-    /// <summary>Unless it is deleted, the partition has moved to other brokers, or its disk has failed.</summary>
+    /// <summary>Wakes all waiting requests. A partition that is removed but not deleted has moved to other brokers, or its disk has failed.</summary>
     internal void OnRemoved(bool isDeleted)
     {
         _leadership.Leave(PartitionRole.None with { LeaderEpoch = LeaderEpoch }, isDeleted ? ErrorCode.UnknownTopicOrPartition : ErrorCode.NotLeaderOrFollower);
@@ -204,6 +186,8 @@ public sealed class Partition
 
         return result;
     }
+
+    internal void Report(PartitionEvent happened) => _context.Report(happened);
 
     /// <summary>Changes the log, and its replacement too if it was replaced in the meantime.</summary>
     internal void ChangeLog(Action<PartitionLog> change)

@@ -1,14 +1,12 @@
 using Barnabas.Broker.History;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>What the partitions of a broker need to know about the cluster. Immutable; its members are thread-safe.</summary>
 internal sealed record ReplicationContext
 {
-    /// <summary>For partitions without other replicas.</summary>
-    public static ReplicationContext Alone { get; } = new() { BrokerId = 0, Time = TimeProvider.System };
-
     public required int BrokerId { get; init; }
 
     /// <summary>For timeouts, and to measure follower lag.</summary>
@@ -34,6 +32,9 @@ internal sealed record ReplicationContext
 
     /// <summary>Records rejected batches and slow followers; null for none.</summary>
     public NodeHistory? History { get; init; }
+
+    /// <summary>Logs an event of a replica, and adds it to the history.</summary>
+    public Action<PartitionEvent> Report { get; init; } = static _ => { };
 
     /// <summary>Makes a follower send its next request now.</summary>
     public Action<int> Hurry { get; init; } = static _ => { };

@@ -277,15 +277,15 @@ internal sealed partial class PartitionPublisher(
 
         if (replica.New.Replicas.Length == 1)
         {
-            LogOnlyReplicaMissing(id, KafkaUuid.ToText(assigned));
+            context.Report(new ReplicationEvent.OnlyReplicaMissing(id, KafkaUuid.ToText(assigned)));
         }
         else if (logs.Directories.All(static other => other.IsOnline))
         {
-            LogAwaitsLeader(id, KafkaUuid.ToText(assigned));
+            context.Report(new ReplicationEvent.AwaitsLeader(id, KafkaUuid.ToText(assigned)));
         }
         else
         {
-            LogDirectoryMissing(id, KafkaUuid.ToText(assigned));
+            context.Report(new ReplicationEvent.DirectoryMissing(id, KafkaUuid.ToText(assigned)));
         }
 
         return true;
@@ -343,7 +343,7 @@ internal sealed partial class PartitionPublisher(
         bool isDone = logs.SetAside(log.TopicPartition, out string? directory) == ErrorCode.None;
         if (isDone)
         {
-            LogStray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory!);
+            context.Report(new ReplicationEvent.Stray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory!));
         }
 
         return isDone;
@@ -381,11 +381,6 @@ internal sealed partial class PartitionPublisher(
     }
 
     [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "{Partition} is on disk with topic id {TopicId}, but is not assigned to this broker: its files are kept in {Directory}, which you can delete")]
-    private partial void LogStray(TopicPartition partition, string topicId, string directory);
-
-    [LoggerMessage(
         Level = LogLevel.Error,
         Message = "Topic {Topic} uses tiered storage (remote.storage.enable=true), which Barnabas does not support, so its replicas on this broker are offline and their "
             + "files are left as they are. Keep the topic on brokers of Apache Kafka, or give up its remote records with remote.storage.enable=false and "
@@ -394,22 +389,4 @@ internal sealed partial class PartitionPublisher(
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The log of {Partition} cannot be opened: the partition is offline, and the broker retries every second")]
     private partial void LogPartitionOffline(Exception failure, TopicPartition partition);
-
-    [LoggerMessage(
-        Level = LogLevel.Error,
-        Message = "{Partition} is offline: its log is in the log directory with id {DirectoryId}, which is not available. Restart with that directory, or "
-            + "remove it from log.dirs to copy the partition from another replica")]
-    private partial void LogDirectoryMissing(TopicPartition partition, string directoryId);
-
-    [LoggerMessage(
-        Level = LogLevel.Error,
-        Message = "{Partition} is offline: its log is in the log directory with id {DirectoryId}, which is not available, and it has "
-            + "no other replica. Restart with "
-            + "that directory, or give up the records and start it empty with kafka-leader-election.sh --election-type unclean")]
-    private partial void LogOnlyReplicaMissing(TopicPartition partition, string directoryId);
-
-    [LoggerMessage(
-        Level = LogLevel.Information,
-        Message = "{Partition} was in the log directory with id {DirectoryId}, which is gone. This broker copies it again as soon as another replica leads")]
-    private partial void LogAwaitsLeader(TopicPartition partition, string directoryId);
 }

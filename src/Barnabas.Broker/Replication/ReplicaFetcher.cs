@@ -360,7 +360,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         var error = FollowerLog.AlignStart(partition, followed, earliest.Offset);
         if (partition.Log.LogEndOffset > end)
         {
-            LogStartsLater(partition.Id, end, Leader, earliest.Offset);
+            partition.Report(new ReplicationEvent.LeaderStartsLater(partition.Id, end, Leader, earliest.Offset));
         }
 
         return error;
@@ -370,7 +370,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     {
         if (partition.Log.LogEndOffset is var end && end < before)
         {
-            LogDiverged(partition.Id, before, Leader, end);
+            partition.Report(new ReplicationEvent.Diverged(partition.Id, before, Leader, end));
         }
     }
 
@@ -420,7 +420,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
         if (followed.Failures > UsualFailures)
         {
-            LogRefused(partition.Id, Leader, error);
+            partition.Report(new ReplicationEvent.FetchRefused(partition.Id, Leader, error));
         }
     }
 
@@ -432,13 +432,4 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     [LoggerMessage(Message = "The response of {Leader} for {Partition} could not be applied; retrying. If the replica stays behind, please report it")]
     private partial void LogNotTaken(LogLevel level, Exception failure, TopicPartition partition, BrokerNode leader);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} has not been copied from {Leader} for a while: {Error}")]
-    private partial void LogRefused(TopicPartition partition, BrokerNode leader, ErrorCode error);
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} ends at {End}, but its leader {Leader} has other records from {Shared} on: the log is truncated there")]
-    private partial void LogDiverged(TopicPartition partition, long end, BrokerNode leader, long shared);
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} ends at {End}, but the log of its leader {Leader} begins at {Start}: the replica starts over there")]
-    private partial void LogStartsLater(TopicPartition partition, long end, BrokerNode leader, long start);
 }

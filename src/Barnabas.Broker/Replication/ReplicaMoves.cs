@@ -5,6 +5,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Management.Moving;
@@ -18,8 +19,15 @@ namespace Barnabas.Broker.Replication;
 /// subscriber, after the <see cref="PartitionPublisher"/>, it also resumes moves that the last shutdown interrupted. Thread-safe.
 /// </summary>
 internal sealed partial class ReplicaMoves(
-    PartitionTable partitions, LogManager logs, CurrentConfiguration configuration, ReplicationThrottle throttle, Action<Partition> onMoved, Threads threads, TimeProvider time, ILogger logger)
-    : IMetadataPublisher, IAsyncDisposable
+    PartitionTable partitions,
+    LogManager logs,
+    CurrentConfiguration configuration,
+    ReplicationThrottle throttle,
+    Action<Partition> onMoved,
+    Threads threads,
+    TimeProvider time,
+    Action<PartitionEvent> report,
+    ILogger logger) : IMetadataPublisher, IAsyncDisposable
 {
     private const int ChunkBytes = 1 << 20;
 
@@ -86,7 +94,7 @@ internal sealed partial class ReplicaMoves(
             catch (Exception failure)
             {
                 // This runs on the metadata loop, which must keep running.
-                LogNotResumed(failure, copy.TopicPartition);
+                report(new ReplicationEvent.MoveNotResumed(copy.TopicPartition, failure));
             }
         }
     }
@@ -124,7 +132,7 @@ internal sealed partial class ReplicaMoves(
         if (logs.Moving.Find(partition.Id) is { } other && logs.DirectoryOf(other) != target)
         {
             logs.Moving.Cancel(partition.Id);
-            LogCancelled(partition.Id, other.DirectoryPath);
+            report(new ReplicationEvent.MoveCancelled(partition.Id, other.DirectoryPath));
         }
 
         var original = partition.Log;
@@ -146,7 +154,7 @@ internal sealed partial class ReplicaMoves(
         }
         catch (IOException failure)
         {
-            LogNotStarted(failure, partition.Id, target.DirectoryPath);
+            report(new ReplicationEvent.MoveNotStarted(partition.Id, target.DirectoryPath, failure));
             return ErrorCode.KafkaStorageError;
         }
     }
@@ -157,7 +165,7 @@ internal sealed partial class ReplicaMoves(
         {
             if (!_stopping.IsCancellationRequested && !_running.ContainsKey(copy))
             {
-                LogStarted(partition.Id, partition.Log.DirectoryPath, copy.DirectoryPath);
+                report(new ReplicationEvent.MoveStarted(partition.Id, partition.Log.DirectoryPath, copy.DirectoryPath));
                 _running[copy] = Task.CompletedTask;
                 _running[copy] = threads.Run(() => MoveAsync(partition, copy));
             }
@@ -191,7 +199,7 @@ internal sealed partial class ReplicaMoves(
         }
         catch (Exception failure)
         {
-            LogNotResumed(failure, partition.Id);
+            report(new ReplicationEvent.MoveNotResumed(partition.Id, failure));
         }
         finally
         {
@@ -254,27 +262,12 @@ internal sealed partial class ReplicaMoves(
         (error, bool isDone) = partition.TryReplaceLog(copy, logs.Moving);
         if (isDone)
         {
-            LogMoved(partition.Id, copy.DirectoryPath);
+            report(new ReplicationEvent.Moved(partition.Id, copy.DirectoryPath));
             onMoved(partition);
         }
 
         return error;
     }
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} moves from {From} to {To}")]
-    private partial void LogStarted(TopicPartition partition, string from, string to);
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} has moved to {Directory}")]
-    private partial void LogMoved(TopicPartition partition, string directory);
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} does not move to {Directory} any more")]
-    private partial void LogCancelled(TopicPartition partition, string directory);
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} cannot be moved to {Directory}")]
-    private partial void LogNotStarted(Exception failure, TopicPartition partition, string directory);
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} stays where it is until the next change of the metadata, because its move has failed")]
-    private partial void LogNotResumed(Exception failure, TopicPartition partition);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The move of {Partition} to {Directory} failed with {Error} and is retried every second")]
     private partial void LogHeldUp(Exception? failure, TopicPartition partition, string directory, ErrorCode error);

@@ -9,6 +9,7 @@ using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
@@ -35,7 +36,7 @@ internal sealed partial class ReplicationPart : NodePart
     public ReplicationPart(NodeContext node, NodeLinks links, StoragePart storage, MetadataPart metadata)
     {
         (_node, _metadata, _storage) = (node, metadata, storage);
-        _logger = new HistoryLogging(node.Logging, node.History).CreateLogger<ReplicationPart>();
+        _logger = node.Logging.CreateLogger<ReplicationPart>();
         if (node.Configuration.ReplicaSelectorClass is { Length: > 0 } selector && !RackAwareSelection.IsNamed(selector))
         {
             LogUnknownSelector(_logger, selector);
@@ -63,7 +64,7 @@ internal sealed partial class ReplicationPart : NodePart
             },
             _logger);
         Publisher = new(ContextOfReplicas(disks), Partitions, withdrawn, logs, _fetchers, node.Current, source.RetainedLogs, _logger);
-        Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, node.Threads, node.Time, _logger);
+        Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, node.Threads, node.Time, Report, _logger);
         _check = node.Time.CreateTimer(_ => CheckFollowers(), null, CheckInterval, CheckInterval);
     }
 
@@ -116,6 +117,8 @@ internal sealed partial class ReplicationPart : NodePart
 
     private long Epoch() => _metadata.Own.Epoch;
 
+    private void Report(PartitionEvent happened) => happened.Report(_logger, _node.History.Add);
+
     private ReplicaFetchersOptions FetcherOptions(NodeLinks links)
     {
         var configuration = _node.Configuration;
@@ -161,6 +164,7 @@ internal sealed partial class ReplicationPart : NodePart
         Propose = _proposals.Add,
         Traffic = Traffic,
         History = _node.History,
+        Report = Report,
         Hurry = Followers.Hurry,
         Reminders = _reminders,
         OnRefused = disks.OnRefused,

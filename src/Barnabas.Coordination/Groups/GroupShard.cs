@@ -7,7 +7,6 @@ using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.GroupRecords;
 using Barnabas.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups;
 
@@ -15,17 +14,17 @@ namespace Barnabas.Coordination.Groups;
 /// The group coordinator of one partition of <c>__consumer_offsets</c>. It routes requests, records, timers and catalog changes to the module
 /// responsible and decides nothing itself. Owned by its partition's loop.
 /// </summary>
-public sealed class GroupShard : ICoordinatorShard
+public sealed partial class GroupShard : ICoordinatorShard
 {
     private readonly ForeignGroups _foreign;
 
-    public GroupShard(IGroupConfiguration configuration, Random random, ILogger logger)
+    internal GroupShard(IGroupConfiguration configuration, Random random, GroupEvents events)
     {
-        Classic = new(Groups, configuration, random, logger);
-        Consumers = new(Groups, configuration, random, logger, Classic);
-        Offsets = new(Groups, configuration, static id => new ClassicGroup(id), logger);
+        Classic = new(Groups, configuration, random, events);
+        Consumers = new(Groups, configuration, random, events, Classic);
+        Offsets = new(Groups, configuration, static id => new ClassicGroup(id), events.Logger);
         TransactionalOffsets = new(Groups, Offsets.Deleted, configuration);
-        Administration = new(Groups, Offsets, Classic, logger);
+        Administration = new(Groups, Offsets, Classic, events.Logger);
         _foreign = new(Groups, configuration);
     }
 

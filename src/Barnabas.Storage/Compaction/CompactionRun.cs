@@ -34,7 +34,7 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
                     }
                     catch (InvalidRecordsException faulty)
                     {
-                        StorageLog.FaultyBatchKept(_context.Logger, state.TopicPartition.ToString(), frame.LastOffset, faulty.Message);
+                        _context.Report(new LogEvent.FaultyBatchKept(state.TopicPartition, frame.LastOffset, faulty.Message));
                     }
 
                     keys.End = frame.LastOffset + 1;

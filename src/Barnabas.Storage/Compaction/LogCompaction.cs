@@ -162,8 +162,8 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
             }
         }
 
-        StorageLog.Compacted(
-            state.Context.Logger, state.TopicPartition.ToString(), keys.End, before, after, state.Context.Time.GetElapsedTime(started).TotalMilliseconds);
+        state.Context.Report(
+            new LogEvent.Compacted(state.TopicPartition, keys.End, before, after, state.Context.Time.GetElapsedTime(started).TotalMilliseconds));
     }
 
     private static long SizeOf(LogSegment[] group) => group.Sum(static segment => (long)segment.Size);
@@ -188,7 +188,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
         }
 
         _isDamaged = true;
-        StorageLog.NotCompacted(state.Context.Logger, state.TopicPartition.ToString(), exception.Message);
+        state.Context.Report(new LogEvent.NotCompacted(state.TopicPartition, exception.Message));
     }
 
     /// <summary>Keeps compaction from filling the disk. Otherwise appends would fail for lack of space that compaction frees a moment later.</summary>
@@ -204,7 +204,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
         if (!_toldOfSpace)
         {
             _toldOfSpace = true;
-            StorageLog.NoSpaceToCompact(state.Context.Logger, state.TopicPartition.ToString(), needed, usable);
+            state.Context.Report(new LogEvent.NoSpaceToCompact(state.TopicPartition, needed, usable));
         }
 
         throw new OperationCanceledException("There is no space for the new segment.");

@@ -45,6 +45,9 @@ public sealed record StorageContext
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
+    /// <summary>Receives the events of all logs, possibly while a log's lock is held.</summary>
+    internal Action<PartitionEvent>? OnEvent { get; init; }
+
     /// <summary>Runs work that no append waits for, such as the flush of a closed segment. By default on dedicated threads.</summary>
     public Action<Action> Background { get; init; } = Threading.Threads.System.Pool("disk background", static () => DefaultBackgroundThreads);
 
@@ -95,6 +98,8 @@ public sealed record StorageContext
         long ahead = now - Now;
         return Later(Uptime, ahead);
     }
+
+    internal void Report(PartitionEvent happened) => happened.Report(Logger, OnEvent);
 
     /// <summary>Runs work whose failure no caller would see, and logs that failure. On a background thread it would crash the process.</summary>
     internal void Try(string task, Action work)

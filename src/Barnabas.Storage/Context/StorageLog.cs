@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Storage.Context;
 
-/// <summary>All messages that the storage logs.</summary>
+/// <summary>All messages that the storage logs. The texts of events are in <see cref="LogEvent"/>.</summary>
 internal static partial class StorageLog
 {
     [LoggerMessage(1, LogLevel.Warning, "Deleting the damaged producer snapshot {Path} ({Fault}); an older one is used if there is one")]
@@ -20,17 +20,14 @@ internal static partial class StorageLog
     [LoggerMessage(5, LogLevel.Warning, "Deleting index file {File}, which has no log file")]
     public static partial void OrphanedIndex(ILogger logger, string file);
 
-    [LoggerMessage(6, LogLevel.Warning, "{Partition} ends at offset {LogEndOffset}, before its log start offset {LogStartOffset}: all its segments are deleted")]
-    public static partial void EndBeforeStart(ILogger logger, string partition, long logEndOffset, long logStartOffset);
-
-    [LoggerMessage(7, LogLevel.Error, "{Partition}: the disk is full: {Message}. Appends fail until there is space; reads go on")]
-    public static partial void DiskFull(ILogger logger, string partition, string message);
+    [LoggerMessage(7, LogLevel.Error, "{Directory}: the disk is full: {Message}. Appends fail until there is space; reads go on")]
+    public static partial void DiskFull(ILogger logger, string directory, string message);
 
     [LoggerMessage(16, LogLevel.Warning, "The disk refused to write appended records early; the next flush or the operating system writes them")]
     public static partial void WriteBehindFailed(ILogger logger, Exception exception);
 
-    [LoggerMessage(24, LogLevel.Error, "{Partition}: {Message}")]
-    public static partial void OutOfFiles(ILogger logger, string partition, string message);
+    [LoggerMessage(24, LogLevel.Error, "{Directory}: {Message}")]
+    public static partial void OutOfFiles(ILogger logger, string directory, string message);
 
     [LoggerMessage(23, LogLevel.Warning, "The topic id of {Partition} could not be written; the next start tries again: {Message}")]
     public static partial void NoTopicId(ILogger logger, string partition, string message);
@@ -44,12 +41,6 @@ internal static partial class StorageLog
     [LoggerMessage(9, LogLevel.Information, "{Partition}: rolled a new segment at offset {BaseOffset}")]
     public static partial void Rolled(ILogger logger, string partition, long baseOffset);
 
-    [LoggerMessage(10, LogLevel.Information, "{Partition}: deleted {Segments} segments ({Reason}); the log starts at {LogStartOffset}")]
-    public static partial void DeletedSegments(ILogger logger, string partition, int segments, string reason, long logStartOffset);
-
-    [LoggerMessage(11, LogLevel.Information, "{Partition}: truncated to offset {Offset}")]
-    public static partial void TruncatedTo(ILogger logger, string partition, long offset);
-
     [LoggerMessage(12, LogLevel.Information, "Loaded {Logs} logs of {Directory} in {Milliseconds:F0} ms ({Shutdown})")]
     public static partial void Loaded(ILogger logger, int logs, string directory, double milliseconds, string shutdown);
 
@@ -61,12 +52,6 @@ internal static partial class StorageLog
 
     [LoggerMessage(25, LogLevel.Warning, "The leader epochs of {Partition} did not match its records and were repaired (removed: {Removed}; added: {Added}). Check with kafka-replica-verification that its replicas agree")]
     public static partial void RepairedEpochs(ILogger logger, string partition, string removed, string added);
-
-    [LoggerMessage(26, LogLevel.Warning, "{Partition}: compaction keeps the faulty batch that ends at offset {Offset} as it is, and goes on. Check its producer: {Fault}")]
-    public static partial void FaultyBatchKept(ILogger logger, string partition, long offset, string fault);
-
-    [LoggerMessage(27, LogLevel.Error, "{Partition} lost the records from offset {From} to {To} when the power failed. Those after them are cut off, so that the log has no hole; other replicas restore all of them if they have them")]
-    public static partial void CutAtGap(ILogger logger, string partition, long from, long to);
 
     [LoggerMessage(28, LogLevel.Error, "{Task} failed for {Partition} and will be retried")]
     public static partial void PartitionTaskFailed(ILogger logger, Exception exception, string task, string partition);
@@ -89,22 +74,6 @@ internal static partial class StorageLog
     [LoggerMessage(17, LogLevel.Warning, "{Directory} was set aside because this broker has no such partition. It is not read and can be deleted by hand")]
     public static partial void StrayDirectory(ILogger logger, string directory);
 
-    [LoggerMessage(18, LogLevel.Information, "{Partition}: compacted up to offset {Offset}, {Before} bytes to {After}, in {Milliseconds:F0} ms")]
-    public static partial void Compacted(ILogger logger, string partition, long offset, long before, long after, double milliseconds);
-
-    [LoggerMessage(21, LogLevel.Error, "{Partition} has records that cannot be read: {Fault} Consumers stop there until they seek past them")]
-    public static partial void Unreadable(ILogger logger, string partition, string fault);
-
-    [LoggerMessage(20, LogLevel.Warning, "{Partition} is not compacted until there is space: it needs {Needed} bytes temporarily, and {Usable} are available")]
-    public static partial void NoSpaceToCompact(ILogger logger, string partition, long needed, long usable);
-
-    [LoggerMessage(19, LogLevel.Error, "{Partition} is not compacted until the next start: {Reason}")]
-    public static partial void NotCompacted(ILogger logger, string partition, string reason);
-
-    [LoggerMessage(
-        30,
-        LogLevel.Warning,
-        "{Partition} has no records from offset {From} to {To}. Unless the topic was once compacted, they were lost when the power failed. Those after them stay, because "
-            + "there is no other replica. A transaction whose marker was in the gap ends like its producer's next one")]
-    public static partial void GapKept(ILogger logger, string partition, long from, long to);
+    [LoggerMessage(Message = "{Partition}{Text}")]
+    public static partial void Event(ILogger logger, LogLevel level, Exception? failure, TopicPartition partition, string text);
 }

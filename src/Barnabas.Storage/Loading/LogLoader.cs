@@ -212,7 +212,7 @@ internal sealed class LogLoader
         }
         catch (IOException exception) when (exception.IsTransient())
         {
-            StorageLog.DiskFull(_context.Logger, _options.TopicPartition.ToString(), exception.Message);
+            _context.Report(new LogEvent.DiskFull(_options.TopicPartition, exception.Message));
         }
     }
 
@@ -381,7 +381,7 @@ internal sealed class LogLoader
                 return end;
             }
 
-            StorageLog.EndBeforeStart(_context.Logger, _options.TopicPartition.ToString(), end, _options.LogStartOffset);
+            _context.Report(new LogEvent.EndBeforeStart(_options.TopicPartition, end, _options.LogStartOffset));
             foreach (LogSegment segment in _segments)
             {
                 segment.Delete();

@@ -193,7 +193,7 @@ internal sealed class LogState
     {
         if (Interlocked.Exchange(ref _toldUnreadable, unreadable.Message) != unreadable.Message)
         {
-            StorageLog.Unreadable(Context.Logger, TopicPartition.ToString(), unreadable.Message);
+            Context.Report(new LogEvent.Unreadable(TopicPartition, unreadable.Message));
         }
 
         return unreadable.ErrorCode;
@@ -225,11 +225,11 @@ internal sealed class LogState
 
             if (exception.IsDiskFull())
             {
-                StorageLog.DiskFull(Context.Logger, TopicPartition.ToString(), exception.Message);
+                Context.Report(new LogEvent.DiskFull(TopicPartition, exception.Message));
             }
             else
             {
-                StorageLog.OutOfFiles(Context.Logger, TopicPartition.ToString(), exception.Message);
+                Context.Report(new LogEvent.OutOfFiles(TopicPartition, exception.Message));
             }
         }
         else if (!_failed && !IsClosed)

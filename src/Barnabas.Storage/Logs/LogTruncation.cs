@@ -59,7 +59,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
                 return 0;
             }
 
-            StorageLog.DeletedSegments(state.Context.Logger, state.TopicPartition.ToString(), count, reason, state.LogStartOffset);
+            state.Context.Report(new LogEvent.DeletedSegments(state.TopicPartition, count, reason, state.LogStartOffset));
             return count;
         }
     }
@@ -121,11 +121,11 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         {
             if (isOnlyReplica)
             {
-                StorageLog.GapKept(state.Context.Logger, state.TopicPartition.ToString(), start, end - 1);
+                state.Context.Report(new LogEvent.GapKept(state.TopicPartition, start, end - 1));
             }
             else
             {
-                StorageLog.CutAtGap(state.Context.Logger, state.TopicPartition.ToString(), start, end - 1);
+                state.Context.Report(new LogEvent.CutAtGap(state.TopicPartition, start, end - 1));
                 CutAt(start);
             }
         }
@@ -182,7 +182,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
 
         // Done last, because it fails on a full disk, and a second attempt finds nothing left to truncate.
         SaveEpochs(hasDeletedSegments: keep < segments.Count);
-        StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
+        state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
     }
 
     private void RemoveAll(long offset)
@@ -217,7 +217,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         }
 
         SaveEpochs(hasDeletedSegments: true);
-        StorageLog.TruncatedTo(state.Context.Logger, state.TopicPartition.ToString(), offset);
+        state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
     }
 
     private static void Delete(ReadOnlySpan<LogSegment> segments)

@@ -33,8 +33,6 @@ internal sealed class ProducerStateEntry(long producerId)
     /// <summary>-1 if no transaction is open.</summary>
     public long CurrentTransactionFirstOffset { get; set; } = NoOffset;
 
-    public bool HasBatches => _count > 0;
-
     public int LastSequence => _count == 0 ? NoSequence : Last.LastSequence;
 
     public long LastDataOffset => _count == 0 ? NoOffset : Last.LastOffset;

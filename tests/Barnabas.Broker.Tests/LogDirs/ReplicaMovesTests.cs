@@ -23,7 +23,8 @@ public sealed class ReplicaMovesTests
         partitions.Put(id.Topic, topicId, [new(id, topicId, 1, logs.GetOrCreate(id, topicId, LogConfig.Default, logs.Directories[0]))], []);
         var moved = new TaskCompletionSource<Partition>(TaskCreationOptions.RunContinuationsAsynchronously);
         var lines = new LogLines();
-        await using var moves = new ReplicaMoves(partitions, logs, new(configuration), new(new(11, 1000), new FailsOnce()), moved.SetResult, Threads.System, time, lines);
+        await using var moves = new ReplicaMoves(
+            partitions, logs, new(configuration), new(new(11, 1000), new FailsOnce()), moved.SetResult, Threads.System, time, happened => happened.Report(lines, null), lines);
 
         Assert.Equal(ErrorCode.None, moves.Begin(id, logs.Directories[1].DirectoryPath));
 

@@ -1,13 +1,12 @@
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Classic;
 
 /// <summary>Handles JoinGroup requests: decides who is admitted and whether that needs a new generation. Owned by the shard's loop.</summary>
 internal sealed class ClassicJoining(
-    GroupTable groups, NewClassicGroups newGroups, ClassicRebalancing rebalancing, IGroupConfiguration configuration, Random random, ILogger logger)
+    GroupTable groups, NewClassicGroups newGroups, ClassicRebalancing rebalancing, IGroupConfiguration configuration, Random random, GroupEvents events)
 {
     public void Join(JoinAttempt join, Decision decision)
     {
@@ -51,7 +50,7 @@ internal sealed class ClassicJoining(
         newGroups.Record(group, ClassicGroupRecords.New(group), decision);
         decision.OnFailed((next, error) =>
         {
-            logger.EmptyNotRecorded(group.Id, error);
+            events.Report(new ClassicGroupEvent.EmptyNotRecorded(group.Id, error));
             if (!join.IsAnswered)
             {
                 join.Refuse(next, error, "");
@@ -121,12 +120,12 @@ internal sealed class ClassicJoining(
         string memberId = NewMemberId(join.InstanceId ?? join.ClientId);
         if (join.InstanceId is not null && group.MemberIdOfInstance(join.InstanceId) is string former)
         {
-            logger.StaticMemberReplaced(group.Id, join.InstanceId, memberId, former, group.State);
+            events.Report(new ClassicGroupEvent.StaticMemberReplaced(group.Id, join.InstanceId, memberId, former, group.State));
             ReplaceStatic(group, group.FindMember(former)!, memberId, join, decision);
         }
         else if (join.InstanceId is null && join.RequiresKnownMemberId)
         {
-            logger.MemberIdGiven(group.Id, memberId, group.State);
+            events.Logger.MemberIdGiven(group.Id, memberId, group.State);
             group.AddPendingMember(memberId);
             ClassicSessions.BeginPending(group, memberId, join.SessionTimeoutMs, decision);
             join.Refuse(decision, ErrorCode.MemberIdRequired, memberId);
@@ -191,7 +190,7 @@ internal sealed class ClassicJoining(
 
     private void Add(ClassicGroup group, string memberId, JoinAttempt join, Decision decision)
     {
-        logger.MemberJoins(group.Id, memberId, group.State, join.Reason);
+        events.Report(new ClassicGroupEvent.MemberJoins(group.Id, memberId, group.State, join.Reason));
         ClassicMember member = new()
         {
             Id = memberId,
@@ -272,7 +271,7 @@ internal sealed class ClassicJoining(
 
     private void TakeBack(ClassicGroup group, ClassicMember former, ClassicMember member, JoinAttempt join, ErrorCode error, Decision decision)
     {
-        logger.StaticMemberKept(group.Id, former.InstanceId, member.Id, former.Id, error);
+        events.Report(new ClassicGroupEvent.StaticMemberKept(group.Id, former.InstanceId, member.Id, former.Id, error));
         if (group.FindMember(member.Id) != member)
         {
             return;

@@ -1,12 +1,11 @@
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Classic;
 
 /// <summary>Handles LeaveGroup requests, from members and from administrators who remove static members. Owned by the shard's loop.</summary>
-internal sealed class ClassicLeaving(GroupTable groups, ClassicRebalancing rebalancing, ILogger logger)
+internal sealed class ClassicLeaving(GroupTable groups, ClassicRebalancing rebalancing, GroupEvents events)
 {
     private const short FirstVersionWithManyMembers = 3;
 
@@ -60,7 +59,7 @@ internal sealed class ClassicLeaving(GroupTable groups, ClassicRebalancing rebal
         string reason = $"it left; client reason: {identity.Reason ?? "not provided"}";
         if (group.IsPendingMember(identity.MemberId))
         {
-            logger.MemberRemoved(group.Id, identity.MemberId, reason);
+            events.Report(new ClassicGroupEvent.MemberRemoved(group.Id, identity.MemberId, reason));
             group.Remove(identity.MemberId);
             ClassicSessions.EndPending(group, identity.MemberId, decision);
             return ErrorCode.None;

@@ -3,7 +3,6 @@ using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.GroupRecords;
 using Barnabas.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Classic;
 
@@ -11,13 +10,13 @@ namespace Barnabas.Coordination.Groups.Classic;
 /// The classic protocol for the groups of a shard: JoinGroup, SyncGroup, Heartbeat, LeaveGroup and their timers. It ignores groups of other
 /// protocols, except that an empty one is replaced when a member joins. Owned by the shard's loop.
 /// </summary>
-public sealed class ClassicMembership
+public sealed partial class ClassicMembership
 {
     private const short FirstDescribeVersionWithNotFound = 6;
 
     private readonly GroupTable _groups;
     private readonly IGroupConfiguration _configuration;
-    private readonly ILogger _logger;
+    private readonly GroupEvents _events;
     private readonly NewClassicGroups _newGroups = new();
     private readonly ClassicRebalancing _rebalancing;
     private readonly ClassicJoining _joining;
@@ -29,15 +28,15 @@ public sealed class ClassicMembership
     private (string Group, long Offset)? _ended;
     private bool _isLoaded;
 
-    public ClassicMembership(GroupTable groups, IGroupConfiguration configuration, Random random, ILogger logger)
+    internal ClassicMembership(GroupTable groups, IGroupConfiguration configuration, Random random, GroupEvents events)
     {
         _groups = groups;
         _configuration = configuration;
-        _logger = logger;
-        _rebalancing = new(configuration, logger);
-        _joining = new(groups, _newGroups, _rebalancing, configuration, random, logger);
-        _syncing = new(groups, _rebalancing, logger);
-        _leaving = new(groups, _rebalancing, logger);
+        _events = events;
+        _rebalancing = new(configuration, events);
+        _joining = new(groups, _newGroups, _rebalancing, configuration, random, events);
+        _syncing = new(groups, _rebalancing, events);
+        _leaving = new(groups, _rebalancing, events);
     }
 
     public void Join(Decision decision, ClientOrigin origin, JoinGroupRequest request, PendingReply<JoinGroupResponse> reply) =>
@@ -132,7 +131,7 @@ public sealed class ClassicMembership
         int largest = _configuration.Broker.MaxSize;
         foreach (ClassicGroup group in _groups.All.OfType<ClassicGroup>())
         {
-            _logger.Loaded(group.Id, group.Generation, group.Members.Count);
+            _events.Logger.Loaded(group.Id, group.Generation, group.Members.Count);
             foreach (ClassicMember member in group.Members)
             {
                 ClassicSessions.Renew(group, member, decision);

@@ -1,13 +1,12 @@
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Classic;
 
 /// <summary>
 /// Takes a group from one generation to the next: asks members to rejoin, waits for them, and completes the rebalance. Owned by the shard's loop.
 /// </summary>
-internal sealed class ClassicRebalancing(IGroupConfiguration configuration, ILogger logger)
+internal sealed class ClassicRebalancing(IGroupConfiguration configuration, GroupEvents events)
 {
     /// <summary>Checks whether a client may act as this member.</summary>
     public ErrorCode Check(ClassicGroup group, string memberId, string? instanceId)
@@ -15,7 +14,7 @@ internal sealed class ClassicRebalancing(IGroupConfiguration configuration, ILog
         ErrorCode error = group.CheckMember(memberId, instanceId);
         if (error == ErrorCode.FencedInstanceId)
         {
-            logger.MemberFenced(group.Id, memberId, instanceId!, group.MemberIdOfInstance(instanceId!));
+            events.Report(new ClassicGroupEvent.MemberFenced(group.Id, memberId, instanceId!, group.MemberIdOfInstance(instanceId!)));
         }
 
         return error;
@@ -43,7 +42,7 @@ internal sealed class ClassicRebalancing(IGroupConfiguration configuration, ILog
         group.ClearPendingSyncs();
         decision.CancelTimer(SyncTimerOf(group));
 
-        logger.Rebalances(group.Id, group.Generation, reason);
+        events.Report(new ClassicGroupEvent.Rebalances(group.Id, group.Generation, reason));
         bool isInitial = group.State == ClassicGroupState.Empty;
         group.MoveTo(ClassicGroupState.PreparingRebalance, decision.NowMs);
         if (isInitial)
@@ -101,7 +100,7 @@ internal sealed class ClassicRebalancing(IGroupConfiguration configuration, ILog
         List<string> missed = [.. group.PendingSyncs];
         foreach (string memberId in missed)
         {
-            logger.MemberRemoved(group.Id, memberId, "it did not fetch its assignment in time");
+            events.Report(new ClassicGroupEvent.MemberRemoved(group.Id, memberId, "it did not fetch its assignment in time"));
             group.Remove(memberId);
             ClassicSessions.End(group, memberId, decision);
         }
@@ -134,7 +133,7 @@ internal sealed class ClassicRebalancing(IGroupConfiguration configuration, ILog
             return;
         }
 
-        logger.MemberRemoved(group.Id, memberId, "it did not join with the id that it was given");
+        events.Report(new ClassicGroupEvent.MemberRemoved(group.Id, memberId, "it did not join with the id that it was given"));
         group.Remove(memberId);
         if (group.State == ClassicGroupState.PreparingRebalance && group.AllHaveJoined)
         {
@@ -145,7 +144,7 @@ internal sealed class ClassicRebalancing(IGroupConfiguration configuration, ILog
     /// <summary>Removes a member. If it is still waiting, it was merely slow, and is told to start over.</summary>
     public void Remove(ClassicGroup group, ClassicMember member, string reason, Decision decision)
     {
-        logger.MemberRemoved(group.Id, member.Id, reason);
+        events.Report(new ClassicGroupEvent.MemberRemoved(group.Id, member.Id, reason));
         ClassicReplies.RefuseJoin(group, member, ErrorCode.UnknownMemberId, "", decision);
         ClassicReplies.AnswerSync(member, new() { ErrorCode = ErrorCode.UnknownMemberId }, decision);
         group.Remove(member.Id);
@@ -208,7 +207,7 @@ internal sealed class ClassicRebalancing(IGroupConfiguration configuration, ILog
         if (!group.ElectJoinedLeader() && group.Members.Count > 0)
         {
             // Static members keep their place until their sessions expire, and none of them is present to lead.
-            logger.NobodyJoined(group.Id, group.Members.Count);
+            events.Report(new ClassicGroupEvent.NobodyJoined(group.Id, group.Members.Count));
             decision.SetTimer(JoinTimerOf(group), group.RebalanceTimeoutMs);
             return;
         }
@@ -236,16 +235,16 @@ internal sealed class ClassicRebalancing(IGroupConfiguration configuration, ILog
 
     private void RecordEmpty(ClassicGroup group, Decision decision)
     {
-        logger.Emptied(group.Id, group.Generation);
+        events.Report(new ClassicGroupEvent.Emptied(group.Id, group.Generation));
         decision.Append(ClassicGroupRecords.Of(group));
 
         // After a restart the previous generation would return and end when its members' sessions expire, so nothing is lost.
-        decision.OnFailed((_, error) => logger.EmptyNotRecorded(group.Id, error));
+        decision.OnFailed((_, error) => events.Report(new ClassicGroupEvent.EmptyNotRecorded(group.Id, error)));
     }
 
     private void AnswerJoins(ClassicGroup group, Decision decision)
     {
-        logger.GenerationBegins(group.Id, group.Generation, group.Members.Count, group.LeaderId);
+        events.Report(new ClassicGroupEvent.GenerationBegins(group.Id, group.Generation, group.Members.Count, group.LeaderId));
         foreach (ClassicMember member in group.Members)
         {
             ClassicReplies.AnswerJoin(group, member, ClassicReplies.Generation(group, member.Id), decision);

@@ -1,12 +1,11 @@
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Classic;
 
 /// <summary>Handles SyncGroup requests, with which the leader delivers the assignments and members fetch theirs. Owned by the shard's loop.</summary>
-internal sealed class ClassicSyncing(GroupTable groups, ClassicRebalancing rebalancing, ILogger logger)
+internal sealed class ClassicSyncing(GroupTable groups, ClassicRebalancing rebalancing, GroupEvents events)
 {
     public void Sync(SyncGroupRequest request, PendingReply<SyncGroupResponse> reply, Decision decision)
     {
@@ -86,12 +85,12 @@ internal sealed class ClassicSyncing(GroupTable groups, ClassicRebalancing rebal
             assignments[assignment.MemberId] = assignment.Assignment.ToArray();
         }
 
-        logger.Assigned(group.Id, group.Generation, request.MemberId, group.Members.Count);
+        events.Report(new ClassicGroupEvent.Assigned(group.Id, group.Generation, request.MemberId, group.Members.Count));
 
         List<ClassicMember> left = [.. group.Members.Where(member => !assignments.ContainsKey(member.Id))];
         if (left.Count > 0)
         {
-            logger.WithoutAssignment(group.Id, group.Generation, left.Count, left[0].Id);
+            events.Report(new ClassicGroupEvent.WithoutAssignment(group.Id, group.Generation, left.Count, left[0].Id));
         }
 
         foreach (ClassicMember member in left)
@@ -116,7 +115,7 @@ internal sealed class ClassicSyncing(GroupTable groups, ClassicRebalancing rebal
         });
         decision.OnFailed((next, error) =>
         {
-            logger.AssignmentNotRecorded(group.Id, generation, error);
+            events.Report(new ClassicGroupEvent.AssignmentNotRecorded(group.Id, generation, error));
             if (!IsStillCompleting(group, generation))
             {
                 return;

@@ -1,14 +1,13 @@
 using Barnabas.Coordination.Groups.Consumers.Hashing;
 using Barnabas.Coordination.Groups.Migration;
 using Barnabas.Coordination.Runtime;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Consumers;
 
 /// <summary>
 /// Handles members that leave consumer groups, fall silent, or do not give up revoked partitions in time. Owned by the shard's loop.
 /// </summary>
-internal sealed class ConsumerDepartures(GroupConversion conversion, MetadataHash hash, ILogger logger)
+internal sealed class ConsumerDepartures(GroupConversion conversion, MetadataHash hash, GroupEvents events)
 {
     private const long RetryMs = 500;
 
@@ -36,7 +35,7 @@ internal sealed class ConsumerDepartures(GroupConversion conversion, MetadataHas
             decision.Append(ConsumerRecords.RegexTombstone(group.Id, regex));
         }
 
-        GroupEpochs.Bump(decision, group, hash.Of(subscriptions.Topics, decision.Topics), logger);
+        GroupEpochs.Bump(decision, group, hash.Of(subscriptions.Topics, decision.Topics), events.Logger);
     }
 
     /// <summary>
@@ -45,7 +44,7 @@ internal sealed class ConsumerDepartures(GroupConversion conversion, MetadataHas
     /// </summary>
     public void LeaveForNow(Decision decision, ConsumerGroup group, ConsumerMember member)
     {
-        logger.InstanceLeavesForNow(group.Id, member.InstanceId, member.Id);
+        events.Report(new ConsumerGroupEvent.InstanceLeavesForNow(group.Id, member.InstanceId, member.Id));
         decision.CancelTimer(new(GroupTimer.ConsumerRevocation, group.Id, member.Id));
         decision.Append(ConsumerRecords.CurrentAssignment(group.Id, member with
         {
@@ -76,11 +75,11 @@ internal sealed class ConsumerDepartures(GroupConversion conversion, MetadataHas
 
     public void Expire(Decision decision, ConsumerGroup group, ConsumerMember member, TimerKey timer, string reason)
     {
-        logger.ConsumerRemoved(group.Id, member.Id, reason);
+        events.Report(new ConsumerGroupEvent.ConsumerRemoved(group.Id, member.Id, reason));
         Remove(decision, group, [member]);
         decision.OnFailed((next, error) =>
         {
-            logger.RemovalNotRecorded(timer.Group, timer.Member, error);
+            events.Report(new ConsumerGroupEvent.RemovalNotRecorded(timer.Group, timer.Member, error));
             next.SetTimer(timer, RetryMs);
         });
     }

@@ -7,7 +7,6 @@ using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Consumers;
 
@@ -15,12 +14,12 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// The consumer protocol (KIP-848) for the groups of a shard: heartbeats, with which members join, subscribe, report, learn their partitions and
 /// leave, and their timers. Owned by the shard's loop.
 /// </summary>
-public sealed class ConsumerMembership
+public sealed partial class ConsumerMembership
 {
     private readonly GroupTable _groups;
     private readonly IGroupConfiguration _configuration;
     private readonly Random _random;
-    private readonly ILogger _logger;
+    private readonly GroupEvents _events;
     private readonly MetadataHash _hash = new();
     private readonly RegexResolution _regexes;
     private readonly ConsumerReplay _replay;
@@ -29,19 +28,19 @@ public sealed class ConsumerMembership
     private readonly ConsumerDepartures _departures;
     private readonly ClassicConsumers _classicMembers;
 
-    public ConsumerMembership(GroupTable groups, IGroupConfiguration configuration, Random random, ILogger logger, ClassicMembership classic)
+    internal ConsumerMembership(GroupTable groups, IGroupConfiguration configuration, Random random, GroupEvents events, ClassicMembership classic)
     {
         _groups = groups;
         _configuration = configuration;
         _random = random;
-        _logger = logger;
+        _events = events;
         IGroupAssignor[] assignors = [new UniformAssignor(), new RangeAssignor()];
         _replay = new(groups);
-        _regexes = new(groups, configuration, _hash, logger);
-        _conversion = new(configuration, classic, _hash, logger);
-        _rebalance = new(configuration, _regexes, _hash, assignors.ToDictionary(static assignor => assignor.Name), logger);
-        _departures = new(_conversion, _hash, logger);
-        _classicMembers = new(configuration, _departures, _conversion, _rebalance, random, logger);
+        _regexes = new(groups, configuration, _hash, events.Logger);
+        _conversion = new(configuration, classic, _hash, events);
+        _rebalance = new(configuration, _regexes, _hash, assignors.ToDictionary(static assignor => assignor.Name), events);
+        _departures = new(_conversion, _hash, events);
+        _classicMembers = new(configuration, _departures, _conversion, _rebalance, random, events);
     }
 
     public void Heartbeat(Decision decision, ClientOrigin origin, ConsumerGroupHeartbeatRequest request, PendingReply<ConsumerGroupHeartbeatResponse> reply)
@@ -52,7 +51,7 @@ public sealed class ConsumerMembership
                 : Report(decision, origin, request, reply));
         if (refusal is { } told)
         {
-            _logger.Refused(request.GroupId, request.MemberId, told.Error, told.Message);
+            _events.Report(new ConsumerGroupEvent.Refused(request.GroupId, request.MemberId, told.Error, told.Message));
             decision.Reply(reply, new() { ErrorCode = told.Error, ErrorMessage = WireText.Shorten(told.Message) });
         }
     }
@@ -148,7 +147,7 @@ public sealed class ConsumerMembership
         }
 
         _conversion.AppendUpgrade(decision, _groups.Find(request.GroupId), group!);
-        ConsumerMember old = report.Take(_logger);
+        ConsumerMember old = report.Take(_events);
         ConsumerMember updated = report.Update(old);
         ConsumerMember member = _rebalance.Advance(decision, origin, group!, old, updated, report.Owned);
         SetSessionTimer(decision, group!.Id, member.Id);
@@ -181,7 +180,7 @@ public sealed class ConsumerMembership
         }
         else
         {
-            _logger.MemberLeaves(group.Id, member!.Id);
+            _events.Report(new ConsumerGroupEvent.MemberLeaves(group.Id, member!.Id));
             _departures.Remove(decision, group, [member]);
         }
 

@@ -2,7 +2,6 @@ using Barnabas.Coordination.Assignors;
 using Barnabas.Coordination.Groups.Consumers.Hashing;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Consumers;
 
@@ -15,7 +14,7 @@ internal sealed class ConsumerRebalance(
     RegexResolution regexes,
     MetadataHash hash,
     IReadOnlyDictionary<string, IGroupAssignor> assignors,
-    ILogger logger)
+    GroupEvents events)
 {
     /// <param name="decision">Collects records and timers.</param>
     /// <param name="origin">The sender of the request.</param>
@@ -101,7 +100,7 @@ internal sealed class ConsumerRebalance(
         GroupSubscriptions subscriptions = group.Subscriptions.With([old], updated);
         bool isCounted = group.FindMember(updated.Id) is not null || (updated.InstanceId is not null && group.StaticMembers.ContainsKey(updated.InstanceId));
         long metadataHash = hash.Of(subscriptions.Topics, decision.Topics);
-        int epoch = needsEpoch || metadataHash != group.MetadataHash ? GroupEpochs.Bump(decision, group, metadataHash, logger) : group.Epoch;
+        int epoch = needsEpoch || metadataHash != group.MetadataHash ? GroupEpochs.Bump(decision, group, metadataHash, events.Logger) : group.Epoch;
         group.MetadataRefreshed(decision.NowMs + GroupEpochs.RefreshIntervalMs, epoch);
         if (group.HasPartitionMetadataRecord)
         {
@@ -140,7 +139,7 @@ internal sealed class ConsumerRebalance(
 
         TargetAssignment target = builder.Build(assignor);
         target.AppendTo(decision, group.Id, step.Epoch);
-        logger.Assigned(group.Id, step.Epoch, assignor.Name, group.Members.Count);
+        events.Report(new ConsumerGroupEvent.Assigned(group.Id, step.Epoch, assignor.Name, group.Members.Count));
         return (step.Epoch, target.Of(updated.Id));
     }
 
@@ -177,7 +176,7 @@ internal sealed class ConsumerRebalance(
         }
 
         decision.Append(ConsumerRecords.CurrentAssignment(group.Id, next));
-        logger.Reconciled(group.Id, next.Id, next.State, next.Epoch, next.Assigned, next.PendingRevocation);
+        events.Logger.Reconciled(group.Id, next.Id, next.State, next.Epoch, next.Assigned, next.PendingRevocation);
         if (!next.IsClassic)
         {
             SetRevocationTimer(decision, group.Id, next);

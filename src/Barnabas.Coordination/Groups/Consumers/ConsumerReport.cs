@@ -2,7 +2,6 @@ using Barnabas.Coordination.Assignors;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Consumers;
 
@@ -51,19 +50,19 @@ internal sealed class ConsumerReport(Decision decision, ClientOrigin origin, Con
     }
 
     /// <summary>Returns the recorded member. If a static member has returned, its predecessor's records are moved to it.</summary>
-    public ConsumerMember Take(ILogger logger)
+    public ConsumerMember Take(GroupEvents events)
     {
         if (Replaces)
         {
             ConsumerMember successor = _known! with { Id = memberId, Epoch = HeartbeatRules.JoinEpoch, PreviousEpoch = 0 };
             StaticMembers.Replace(decision, group, _known, successor);
-            logger.InstanceJoins(group.Id, request.InstanceId!, memberId, "consumer", _known.Id);
+            events.Report(new ConsumerGroupEvent.InstanceJoins(group.Id, request.InstanceId!, memberId, "consumer", _known.Id));
             return successor;
         }
 
         if (Joins)
         {
-            logger.ConsumerJoins(group.Id, memberId, "consumer");
+            events.Report(new ConsumerGroupEvent.ConsumerJoins(group.Id, memberId, "consumer"));
         }
 
         return _known ?? new(memberId);

@@ -3,7 +3,6 @@ using Barnabas.Coordination.Groups.Consumers;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Migration;
 
@@ -12,7 +11,7 @@ namespace Barnabas.Coordination.Groups.Migration;
 /// assignment made by the coordinator; its member epoch serves as the generation. Owned by the shard's loop.
 /// </summary>
 internal sealed class ClassicConsumers(
-    IGroupConfiguration configuration, ConsumerDepartures departures, GroupConversion conversion, ConsumerRebalance rebalance, Random random, ILogger logger)
+    IGroupConfiguration configuration, ConsumerDepartures departures, GroupConversion conversion, ConsumerRebalance rebalance, Random random, GroupEvents events)
 {
     private const short FirstLeaveVersionWithManyMembers = 3;
 
@@ -23,19 +22,19 @@ internal sealed class ClassicConsumers(
         ErrorCode error = join.Check(configuration.Broker);
         if (error == ErrorCode.MemberIdRequired)
         {
-            logger.Refused(group.Id, join.MemberId, error, "it is to join with the id that it was given");
+            events.Report(new ConsumerGroupEvent.Refused(group.Id, join.MemberId, error, "it is to join with the id that it was given"));
             attempt.Refuse(decision, error, join.MemberId);
             return;
         }
 
         if (error != ErrorCode.None)
         {
-            logger.Refused(group.Id, attempt.MemberId, error, "it cannot join with the classic protocol");
+            events.Report(new ConsumerGroupEvent.Refused(group.Id, attempt.MemberId, error, "it cannot join with the classic protocol"));
             attempt.Refuse(decision, error, attempt.MemberId);
             return;
         }
 
-        ConsumerMember old = join.Take(logger);
+        ConsumerMember old = join.Take(events);
         ConsumerMember updated = join.Update(old);
         bool downgrades = join.Former is { } former && conversion.DowngradesReplacing(group, former);
         ConsumerMember member = downgrades
@@ -112,7 +111,7 @@ internal sealed class ClassicConsumers(
             Refusal? refusal = FindLeaving(group, identity, out ConsumerMember? member);
             if (refusal is null && leaving.Add(member!))
             {
-                logger.ConsumerRemoved(group.Id, member!.Id, $"it left; client reason: {identity.Reason ?? "not provided"}");
+                events.Report(new ConsumerGroupEvent.ConsumerRemoved(group.Id, member!.Id, $"it left; client reason: {identity.Reason ?? "not provided"}"));
             }
 
             response.Members.Add(new()

@@ -5,7 +5,6 @@ using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Migration;
 
@@ -79,17 +78,17 @@ internal sealed class ClassicJoin
     }
 
     /// <summary>Returns the recorded member. If a static member has returned, its predecessor's records are moved to it.</summary>
-    public ConsumerMember Take(ILogger logger)
+    public ConsumerMember Take(GroupEvents events)
     {
         if (Replaces)
         {
             ConsumerMember successor = _known! with { Id = MemberId, Epoch = HeartbeatRules.JoinEpoch, PreviousEpoch = 0 };
             StaticMembers.Replace(_decision, _group, _known, successor);
-            logger.InstanceJoins(_group.Id, _join.InstanceId!, MemberId, "classic", _known.Id);
+            events.Report(new ConsumerGroupEvent.InstanceJoins(_group.Id, _join.InstanceId!, MemberId, "classic", _known.Id));
             return successor;
         }
 
-        logger.ConsumerJoins(_group.Id, MemberId, "classic");
+        events.Report(new ConsumerGroupEvent.ConsumerJoins(_group.Id, MemberId, "classic"));
         return _known ?? new(MemberId);
     }
 

@@ -5,7 +5,6 @@ using Barnabas.Coordination.Groups.Consumers.Hashing;
 using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Migration;
 
@@ -14,7 +13,7 @@ namespace Barnabas.Coordination.Groups.Migration;
 /// the first member of the consumer protocol joins, and back when the last one leaves. An empty group can always be converted. Owned by the shard's
 /// loop.
 /// </summary>
-internal sealed class GroupConversion(IGroupConfiguration configuration, ClassicMembership classic, MetadataHash hash, ILogger logger)
+internal sealed class GroupConversion(IGroupConfiguration configuration, ClassicMembership classic, MetadataHash hash, GroupEvents events)
 {
     /// <summary>
     /// Finds the consumer group that a heartbeat is for. If the member <paramref name="joins"/> a group of another kind, this is the consumer group
@@ -55,7 +54,7 @@ internal sealed class GroupConversion(IGroupConfiguration configuration, Classic
             return;
         }
 
-        logger.Converts(group.Id, group.TypeName, group.IsEmpty ? "it is empty" : "a member of the consumer protocol joins");
+        events.Report(new ConsumerGroupEvent.Converts(group.Id, group.TypeName, group.IsEmpty ? "it is empty" : "a member of the consumer protocol joins"));
         classic.Release(former, decision);
         if (group.IsEmpty)
         {
@@ -190,7 +189,7 @@ internal sealed class GroupConversion(IGroupConfiguration configuration, Classic
 
     private void Adopt(Decision decision, ConsumerGroup group, ClassicGroup downgraded, bool rebalances, string reason)
     {
-        logger.Converts(group.Id, downgraded.TypeName, reason);
+        events.Report(new ConsumerGroupEvent.Converts(group.Id, downgraded.TypeName, reason));
         foreach (ConsumerMember member in group.Members.Values)
         {
             MemberTimers.Cancel(decision, group.Id, member.Id);

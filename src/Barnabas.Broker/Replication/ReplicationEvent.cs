@@ -1,0 +1,81 @@
+using Barnabas.Client.Clusters;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+using Barnabas.Storage.Context;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Replication;
+
+/// <summary>The events of replicas that are assigned, copied or moved.</summary>
+internal static class ReplicationEvent
+{
+    public sealed record Stray(TopicPartition Partition, string TopicId, string Directory) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"is on disk with topic id {TopicId}, but is not assigned to this broker: its files are kept in {Directory}, which you can delete";
+    }
+
+    public sealed record DirectoryMissing(TopicPartition Partition, string DirectoryId) : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate =>
+            $"is offline: its log is in the log directory with id {DirectoryId}, which is not available. Restart with that directory, or remove it from "
+            + "log.dirs to copy the partition from another replica";
+    }
+
+    public sealed record OnlyReplicaMissing(TopicPartition Partition, string DirectoryId) : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate =>
+            $"is offline: its log is in the log directory with id {DirectoryId}, which is not available, and it has no other replica. Restart with that "
+            + "directory, or give up the records and start it empty with kafka-leader-election.sh --election-type unclean";
+    }
+
+    public sealed record AwaitsLeader(TopicPartition Partition, string DirectoryId) : ReplicaEvent(Partition, LogLevel.Information)
+    {
+        protected override string Predicate =>
+            $"was in the log directory with id {DirectoryId}, which is gone. This broker copies it again as soon as another replica leads";
+    }
+
+    public sealed record FetchRefused(TopicPartition Partition, BrokerNode Leader, ErrorCode Error) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate => $"has not been copied from {Leader} for a while: {Error}";
+    }
+
+    public sealed record Diverged(TopicPartition Partition, long End, BrokerNode Leader, long Shared) : ReplicaEvent(Partition, LogLevel.Information)
+    {
+        protected override string Predicate => $"ends at {End}, but its leader {Leader} has other records from {Shared} on: the log is truncated there";
+    }
+
+    public sealed record LeaderStartsLater(TopicPartition Partition, long End, BrokerNode Leader, long Start) : ReplicaEvent(Partition, LogLevel.Information)
+    {
+        protected override string Predicate => $"ends at {End}, but the log of its leader {Leader} begins at {Start}: the replica starts over there";
+    }
+
+    public sealed record MoveStarted(TopicPartition Partition, string From, string To) : ReplicaEvent(Partition, LogLevel.Information)
+    {
+        protected override string Predicate => $"moves from {From} to {To}";
+    }
+
+    public sealed record Moved(TopicPartition Partition, string Directory) : ReplicaEvent(Partition, LogLevel.Information)
+    {
+        protected override string Predicate => $"has moved to {Directory}";
+    }
+
+    public sealed record MoveCancelled(TopicPartition Partition, string Directory) : ReplicaEvent(Partition, LogLevel.Information)
+    {
+        protected override string Predicate => $"does not move to {Directory} any more";
+    }
+
+    public sealed record MoveNotStarted(TopicPartition Partition, string Directory, Exception Cause) : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate => $"cannot be moved to {Directory}";
+
+        protected override Exception? Failure => Cause;
+    }
+
+    public sealed record MoveNotResumed(TopicPartition Partition, Exception Cause) : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate => "stays where it is until the next change of the metadata, because its move has failed";
+
+        protected override Exception? Failure => Cause;
+    }
+}

@@ -1,0 +1,73 @@
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Storage.Context;
+
+/// <summary>The events of a partition's log.</summary>
+internal static class LogEvent
+{
+    public sealed record EndBeforeStart(TopicPartition Partition, long LogEndOffset, long LogStartOffset) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate => $"ends at offset {LogEndOffset}, before its log start offset {LogStartOffset}: all its segments are deleted";
+    }
+
+    public sealed record DiskFull(TopicPartition Partition, string Message) : PartitionEvent(Partition, LogLevel.Error)
+    {
+        public override string Text => $"the disk is full: {Message}. Appends fail until there is space; reads go on";
+    }
+
+    public sealed record OutOfFiles(TopicPartition Partition, string Message) : PartitionEvent(Partition, LogLevel.Error)
+    {
+        public override string Text => Message;
+    }
+
+    public sealed record DeletedSegments(TopicPartition Partition, int Segments, string Reason, long LogStartOffset)
+        : PartitionEvent(Partition, LogLevel.Information)
+    {
+        public override string Text => $"deleted {Segments} segments ({Reason}); the log starts at {LogStartOffset}";
+    }
+
+    public sealed record TruncatedTo(TopicPartition Partition, long Offset) : PartitionEvent(Partition, LogLevel.Information)
+    {
+        public override string Text => $"truncated to offset {Offset}";
+    }
+
+    public sealed record FaultyBatchKept(TopicPartition Partition, long Offset, string Fault) : PartitionEvent(Partition, LogLevel.Warning)
+    {
+        public override string Text => $"compaction keeps the faulty batch that ends at offset {Offset} as it is, and goes on. Check its producer: {Fault}";
+    }
+
+    public sealed record CutAtGap(TopicPartition Partition, long From, long To) : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate =>
+            $"lost the records from offset {From} to {To} when the power failed. Those after them are cut off, so that the log has no hole; other "
+            + "replicas restore all of them if they have them";
+    }
+
+    public sealed record Compacted(TopicPartition Partition, long Offset, long Before, long After, double Milliseconds)
+        : PartitionEvent(Partition, LogLevel.Information)
+    {
+        public override string Text => $"compacted up to offset {Offset}, {Before} bytes to {After}, in {Milliseconds:F0} ms";
+    }
+
+    public sealed record Unreadable(TopicPartition Partition, string Fault) : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate => $"has records that cannot be read: {Fault} Consumers stop there until they seek past them";
+    }
+
+    public sealed record NoSpaceToCompact(TopicPartition Partition, long Needed, long Usable) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate => $"is not compacted until there is space: it needs {Needed} bytes temporarily, and {Usable} are available";
+    }
+
+    public sealed record NotCompacted(TopicPartition Partition, string Reason) : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate => $"is not compacted until the next start: {Reason}";
+    }
+
+    public sealed record GapKept(TopicPartition Partition, long From, long To) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"has no records from offset {From} to {To}. Unless the topic was once compacted, they were lost when the power failed. Those after them "
+            + "stay, because there is no other replica. A transaction whose marker was in the gap ends like its producer's next one";
+    }
+}
