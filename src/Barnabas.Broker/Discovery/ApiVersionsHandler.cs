@@ -13,13 +13,19 @@ namespace Barnabas.Broker.Cluster;
 /// version is answered in v0 with only the supported versions of ApiVersions. Thread-safe.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ApiVersionsHandler(Func<HandlerTable> handlers, Func<MetadataImage> image) : ApiHandler<ApiVersionsRequest, ApiVersionsResponse>
+public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, ApiVersionsResponse>
 {
     private const short FirstVersionWithSoftware = 3;
     private const short FirstVersionWithZeroLevels = 4;
 
+    private readonly Func<HandlerTable> _handlers;
+    private readonly Func<MetadataImage> _image;
+
     /// <summary>The level of <c>kraft.version</c>, which is not in the metadata.</summary>
-    internal Func<short> KRaftVersion { get; init; } = static () => 0;
+    private readonly Func<short> _kraftVersion;
+
+    internal ApiVersionsHandler(Func<HandlerTable> handlers, Func<MetadataImage> image, Func<short> kraftVersion) =>
+        (_handlers, _image, _kraftVersion) = (handlers, image, kraftVersion);
 
     /// <summary>Needs no permission.</summary>
     private protected override ApiVersionsResponse? Authorize(RequestContext context, ApiVersionsRequest request) => null;
@@ -42,9 +48,9 @@ public sealed class ApiVersionsHandler(Func<HandlerTable> handlers, Func<Metadat
             context.Connection.SoftwareVersion = request.ClientSoftwareVersion;
         }
 
-        var current = image();
+        var current = _image();
         var response = new ApiVersionsResponse { FinalizedFeaturesEpoch = current.Provenance.LastOffset };
-        foreach (var handler in handlers().Handlers)
+        foreach (var handler in _handlers().Handlers)
         {
             response.ApiKeys.Add(RangeOf(handler));
         }
@@ -54,7 +60,7 @@ public sealed class ApiVersionsHandler(Func<HandlerTable> handlers, Func<Metadat
             AddFeatures(response, current, context.ApiVersion >= FirstVersionWithZeroLevels);
         }
 
-        if (KRaftVersion() is > 0 and var level)
+        if (_kraftVersion() is > 0 and var level)
         {
             response.FinalizedFeatures.Add(new() { Name = FeatureName.KRaftVersion, MinVersionLevel = level, MaxVersionLevel = level });
         }

@@ -36,7 +36,7 @@ internal sealed class DiscoveryPart : NodePart
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site)
     {
-        yield return new ApiVersionsHandler(site.Table, _metadata.Image) { KRaftVersion = () => _metadata.Source.Quorum.KRaftVersion };
+        yield return new ApiVersionsHandler(site.Table, _metadata.Image, () => _metadata.Source.Quorum.KRaftVersion);
         if (site.IsOfController)
         {
             yield return new DescribeClusterHandler(_node.Identity, _metadata.Image, ClusterEndpointType.Controller)

@@ -13,20 +13,40 @@ namespace Barnabas.Broker.Fetching;
 /// divergence; v13 identifies topics by id; v15 moves the replica id into a tagged field; v16 names the current leader. Thread-safe.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions, FetchDownConverter downConverter, int fetchMaxBytes, TimeProvider time)
-    : ApiHandler<FetchRequest, FetchResponse>
+public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
 {
     private const short FirstVersionWithRacks = 11;
     private const short FirstVersionWithTopicIds = 13;
     private const short FirstVersionWithReplicaState = 15;
 
-    /// <summary>Tracks the long polls of followers.</summary>
-    internal FollowerPolls? Followers { get; init; }
+    private readonly FetchReader _reader;
+    private readonly FetchSessionCache _sessions;
+    private readonly FetchDownConverter _downConverter;
+    private readonly FollowerPolls _followers;
+    private readonly ReplicationThrottle _throttle;
+    private readonly LeaderHints _hints;
+    private readonly int _fetchMaxBytes;
+    private readonly TimeProvider _time;
 
-    /// <summary>Records the bytes sent to followers, for throttling.</summary>
-    internal ReplicationThrottle? Throttle { get; init; }
-
-    internal LeaderHints? Hints { get; init; }
+    internal FetchHandler(
+        FetchReader reader,
+        FetchSessionCache sessions,
+        FetchDownConverter downConverter,
+        FollowerPolls followers,
+        ReplicationThrottle throttle,
+        LeaderHints hints,
+        int fetchMaxBytes,
+        TimeProvider time)
+    {
+        _reader = reader;
+        _sessions = sessions;
+        _downConverter = downConverter;
+        _followers = followers;
+        _throttle = throttle;
+        _hints = hints;
+        _fetchMaxBytes = fetchMaxBytes;
+        _time = time;
+    }
 
     /// <summary>Followers need CLUSTER_ACTION, consumers READ on each topic: see <see cref="FetchRights"/>.</summary>
     private protected override FetchResponse? Authorize(RequestContext context, FetchRequest request) => null;
@@ -37,7 +57,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
         bool claimsToFollow = ReplicaIdOf(request, version) >= 0;
         bool isFollower = claimsToFollow && context.May(Right.ClusterAction);
         context.IsFromFollower = isFollower;
-        var error = FetchContext.Resolve(sessions, SessionOf(request, version, isFollower, context.Connection.PrincipalText), out var fetch);
+        var error = FetchContext.Resolve(_sessions, SessionOf(request, version, isFollower, context.Connection.PrincipalText), out var fetch);
         if (fetch is null)
         {
             return new(new FetchResponse { ErrorCode = error });
@@ -46,7 +66,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
         if (isFollower)
         {
             context.Quotas?.Exempt();
-            Followers?.CountFetch();
+            _followers.CountFetch();
         }
 
         if (context.Quotas?.FetchDelayMs is > 0 and int delayMs)
@@ -54,7 +74,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
             return new(new FetchResponse { SessionId = fetch.Conclude([]), ThrottleTimeMs = delayMs });
         }
 
-        int maxBytes = Math.Min(Math.Min(request.MaxBytes, fetchMaxBytes), context.Quotas?.MaxFetchBytes ?? int.MaxValue);
+        int maxBytes = Math.Min(Math.Min(request.MaxBytes, _fetchMaxBytes), context.Quotas?.MaxFetchBytes ?? int.MaxValue);
         var limits = new FetchLimits(
             maxBytes,
             Math.Min(request.MinBytes, maxBytes),
@@ -67,7 +87,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
             Rack = request.RackId,
             Rights = context.Authorizer is null || isFollower ? null : new(context, claimsToFollow),
         };
-        return reader.TryRead(fetch.Partitions, limits, out var outcome) is { } results
+        return _reader.TryRead(fetch.Partitions, limits, out var outcome) is { } results
             ? AnswerAsync(context, fetch, limits, results, outcome, request.MaxWaitMs)
             : ReadAsideAndAnswerAsync(context, fetch, limits, request.MaxWaitMs);
     }
@@ -93,29 +113,29 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
 
     /// <summary>Reads records on this thread if they are in memory, and otherwise on a thread that may wait for the disk.</summary>
     private ValueTask<(List<(FetchedPartition, FetchPartitionResult)> Results, FetchOutcome Outcome)> ReadAsync(RequestContext context, FetchContext fetch, FetchLimits limits) =>
-        reader.TryRead(fetch.Partitions, limits, out var outcome) is { } results
+        _reader.TryRead(fetch.Partitions, limits, out var outcome) is { } results
             ? new((results, outcome))
             : new(ReadAsideAsync(context, fetch, limits));
 
     private Task<(List<(FetchedPartition, FetchPartitionResult)> Results, FetchOutcome Outcome)> ReadAsideAsync(RequestContext context, FetchContext fetch, FetchLimits limits) =>
-        context.RunUnordered(() => (reader.Read(fetch.Partitions, limits, out var outcome), outcome));
+        context.RunUnordered(() => (_reader.Read(fetch.Partitions, limits, out var outcome), outcome));
 
     /// <summary>Runs a long poll: reads again whenever enough bytes have arrived, until the time limit.</summary>
     private async ValueTask<FetchResponse?> WaitAsync(
         RequestContext context, FetchContext fetch, FetchLimits limits, List<(FetchedPartition, FetchPartitionResult)> results, FetchOutcome outcome, TimeSpan limit)
     {
-        long began = time.GetTimestamp();
+        long began = _time.GetTimestamp();
         while (true)
         {
             FetchReader.Release(results);
-            var left = limit - time.GetElapsedTime(began);
-            using var wait = new FetchWait(limits.MinBytes - outcome.Bytes, left > TimeSpan.Zero ? left : TimeSpan.Zero, time);
+            var left = limit - _time.GetElapsedTime(began);
+            using var wait = new FetchWait(limits.MinBytes - outcome.Bytes, left > TimeSpan.Zero ? left : TimeSpan.Zero, _time);
             if (limits.ReplicaId >= 0)
             {
-                Followers?.Add(limits.ReplicaId, wait);
+                _followers.Add(limits.ReplicaId, wait);
             }
 
-            var watched = reader.Watch(fetch.Partitions, wait, isFollower: limits.ReplicaId >= 0);
+            var watched = _reader.Watch(fetch.Partitions, wait, isFollower: limits.ReplicaId >= 0);
             try
             {
                 // Reads once more, because records that were appended before the watch began do not wake the poll.
@@ -131,7 +151,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
             finally
             {
                 FetchReader.Unwatch(watched, wait);
-                Followers?.Remove(limits.ReplicaId, wait);
+                _followers.Remove(limits.ReplicaId, wait);
             }
 
             (results, outcome) = await ReadAsync(context, fetch, limits).ConfigureAwait(false);
@@ -158,7 +178,7 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
         {
             if (result.IsThrottled)
             {
-                Throttle?.Record(result.Records.Length);
+                _throttle.Record(result.Records.Length);
             }
 
             if (topic is null || topic.TopicId != partition.Key.TopicId || topic.Topic != (partition.Key.Topic ?? ""))
@@ -167,10 +187,10 @@ public sealed class FetchHandler(FetchReader reader, FetchSessionCache sessions,
                 response.Responses.Add(topic);
             }
 
-            topic.Partitions.Add(ToMessage(partition, downConverter.Convert(result, partition, context.ApiVersion)));
+            topic.Partitions.Add(ToMessage(partition, _downConverter.Convert(result, partition, context.ApiVersion)));
         }
 
-        Hints?.AddTo(response, context);
+        _hints.AddTo(response, context);
         return response;
     }
 

@@ -16,12 +16,15 @@ internal sealed class FetchingPart(NodeContext node, MetadataPart metadata, Repl
     /// <summary>On a controller's listeners, Fetch belongs to the quorum.</summary>
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [] :
     [
-        new FetchHandler(new(replication.Partitions), _sessions, new(node.Logging.CreateLogger<FetchDownConverter>()), node.Configuration.FetchMaxBytes, node.Time)
-        {
-            Followers = replication.Followers,
-            Throttle = replication.Throttles.Leader,
-            Hints = new(metadata.Image),
-        },
+        new FetchHandler(
+            new(replication.Partitions),
+            _sessions,
+            new(node.Logging.CreateLogger<FetchDownConverter>()),
+            replication.Followers,
+            replication.Throttles.Leader,
+            new(metadata.Image),
+            node.Configuration.FetchMaxBytes,
+            node.Time),
         new ListOffsetsHandler(replication.Partitions),
         new DeleteRecordsHandler(replication.Partitions),
         new OffsetForLeaderEpochHandler(replication.Partitions),

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Barnabas.Broker.Requests;
-using Barnabas.Broker.Transactions;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -12,20 +11,23 @@ namespace Barnabas.Broker.Producing;
 /// Kafka. The id of a transactional producer comes from its coordinator. Thread-safe.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class InitProducerIdHandler(ProducerIdAllocator ids) : ApiHandler<InitProducerIdRequest, InitProducerIdResponse>
+public sealed partial class InitProducerIdHandler : ApiHandler<InitProducerIdRequest, InitProducerIdResponse>
 {
     private const short HighestStableVersion = 5;
     private const short FirstVersionWithFenced = 4;
     private const long NoProducerId = -1;
     private const short NoProducerEpoch = -1;
 
+    private readonly ProducerIdAllocator _ids;
+    private readonly Func<ProducerStart, Task<ProducerAnswer>> _startTransactional;
+
+    internal InitProducerIdHandler(ProducerIdAllocator ids, Func<ProducerStart, Task<ProducerAnswer>> startTransactional)
+    {
+        _ids = ids;
+        _startTransactional = startTransactional;
+    }
+
     public override short HighestVersion => HighestStableVersion;
-
-    /// <summary>The coordinators of this broker. Without them, transactional producers are refused.</summary>
-    internal TransactionCoordinator? Transactions { get; init; }
-
-    /// <summary>The longest timeout that a transaction may have (<c>transaction.max.timeout.ms</c>).</summary>
-    internal Func<int> LongestTimeoutMs { get; init; } = static () => int.MaxValue;
 
     private protected override InitProducerIdResponse? Authorize(RequestContext context, InitProducerIdRequest request)
     {
@@ -49,30 +51,23 @@ public sealed class InitProducerIdHandler(ProducerIdAllocator ids) : ApiHandler<
             return await StartAsync(context.ApiVersion, transactionalId, request).ConfigureAwait(false);
         }
 
-        var (error, producerId) = await ids.NextAsync().ConfigureAwait(false);
+        var (error, producerId) = await _ids.NextAsync().ConfigureAwait(false);
         return error == ErrorCode.None ? new() { ProducerId = producerId, ProducerEpoch = 0 } : Failed(error);
     }
 
     private async Task<InitProducerIdResponse> StartAsync(short version, string transactionalId, InitProducerIdRequest request)
     {
         var start = new ProducerStart(transactionalId, request.TransactionTimeoutMs, request.ProducerId, request.ProducerEpoch);
-        var error = await ids.PrepareAsync().ConfigureAwait(false);
-        if (error != ErrorCode.None)
+        var started = await _startTransactional(start).ConfigureAwait(false);
+        return started.Error switch
         {
-            return Failed(error);
-        }
-
-        var answer = await Transactions!.AskAsync<ProducerAnswer>(transactionalId, (shard, decision, reply) => shard.Start(decision, start, reply)).ConfigureAwait(false);
-        if (answer.Response is not { Error: ErrorCode.None } started)
-        {
-            error = answer.Response?.Error ?? answer.Error;
-            return Failed(error == ErrorCode.ProducerFenced && version < FirstVersionWithFenced ? ErrorCode.InvalidProducerEpoch : error);
-        }
-
-        return new() { ProducerId = started.ProducerId, ProducerEpoch = started.ProducerEpoch };
+            ErrorCode.None => new() { ProducerId = started.ProducerId, ProducerEpoch = started.ProducerEpoch },
+            ErrorCode.ProducerFenced when version < FirstVersionWithFenced => Failed(ErrorCode.InvalidProducerEpoch),
+            _ => Failed(started.Error),
+        };
     }
 
-    private ErrorCode ErrorOf(InitProducerIdRequest request)
+    private static ErrorCode ErrorOf(InitProducerIdRequest request)
     {
         // An epoch without an id is invalid, and so is an id without an epoch. Otherwise they are ignored for a non-transactional producer, which gets a new
         // id.
@@ -81,14 +76,7 @@ public sealed class InitProducerIdHandler(ProducerIdAllocator ids) : ApiHandler<
             return ErrorCode.InvalidRequest;
         }
 
-        return request.TransactionalId switch
-        {
-            null => ErrorCode.None,
-            "" => ErrorCode.InvalidRequest,
-            _ when Transactions is null => ErrorCode.UnsupportedVersion,
-            _ when request.TransactionTimeoutMs <= 0 || request.TransactionTimeoutMs > LongestTimeoutMs() => ErrorCode.InvalidTransactionTimeout,
-            _ => ErrorCode.None,
-        };
+        return request.TransactionalId is "" ? ErrorCode.InvalidRequest : ErrorCode.None;
     }
 
     private static InitProducerIdResponse Failed(ErrorCode error) => new() { ErrorCode = error, ProducerId = NoProducerId, ProducerEpoch = NoProducerEpoch };

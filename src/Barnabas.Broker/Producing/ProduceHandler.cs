@@ -17,7 +17,7 @@ namespace Barnabas.Broker.Producing;
 /// receive buffer, where its offsets and epochs are filled in.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<ProduceRequest, ProduceResponse>
+public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
 {
     private const short FirstVersionWithTopicIds = 13;
     private const long UnknownOffset = -1;
@@ -28,10 +28,16 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     private const short AcksLeader = 1;
     private const short AcksAll = -1;
 
-    /// <summary>Verifies partitions with the transaction coordinators. Without it, transactional records are refused.</summary>
-    internal TransactionGate? Transactions { get; init; }
+    private readonly PartitionTable _partitions;
+    private readonly ProducedTransaction.AskCoordinator _askCoordinator;
+    private readonly LeaderHints _hints;
 
-    internal LeaderHints? Hints { get; init; }
+    internal ProduceHandler(PartitionTable partitions, ProducedTransaction.AskCoordinator askCoordinator, LeaderHints hints)
+    {
+        _partitions = partitions;
+        _askCoordinator = askCoordinator;
+        _hints = hints;
+    }
 
     /// <summary>Also needs WRITE on each topic: see <see cref="TakeRefused"/>.</summary>
     private protected override ProduceResponse? Authorize(RequestContext context, ProduceRequest request) =>
@@ -68,7 +74,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
 
     private ValueTask<ProduceResponse?> ProduceAsync(RequestContext context, ProduceRequest request)
     {
-        var beginning = request.TransactionalId is null || Transactions is null ? null : BeginsTransaction(context.ApiVersion, request);
+        var beginning = request.TransactionalId is null ? null : BeginsTransaction(context.ApiVersion, request);
         if (beginning is { NeedsConsent: true })
         {
             var appending = AppendFirstAsync(context, request, beginning);
@@ -104,7 +110,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     /// <summary>Appends records that open a transaction in at least one partition, once the coordinator has verified those partitions.</summary>
     private async Task<ProducedBatches> AppendFirstAsync(RequestContext context, ProduceRequest request, ProducedTransaction beginning)
     {
-        await beginning.AskAsync(Transactions!).ConfigureAwait(false);
+        await beginning.AskAsync(_askCoordinator).ConfigureAwait(false);
         var appended = await context.RunUnordered(() => Append(context, request, mayWait: true, beginning)).ConfigureAwait(false);
         await appended.FinishAsync().ConfigureAwait(false);
         return appended;
@@ -146,7 +152,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     }
 
     private ErrorCode Find(short version, ProduceRequest.TopicProduceData topic, ProduceRequest.PartitionProduceData data, out Partition? partition) =>
-        version >= FirstVersionWithTopicIds ? partitions.Find(topic.TopicId, data.Index, out partition) : partitions.Find(topic.Name, data.Index, out partition);
+        version >= FirstVersionWithTopicIds ? _partitions.Find(topic.TopicId, data.Index, out partition) : _partitions.Find(topic.Name, data.Index, out partition);
 
     /// <summary>
     /// Appends to each partition in turn. If an append has to wait for the disk and this thread must not, the partition's result is filled in when its task
@@ -175,7 +181,7 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     {
         if (request.Acks != AcksNone)
         {
-            Hints?.AddTo(response, context);
+            _hints.AddTo(response, context);
             return response;
         }
 
@@ -185,17 +191,8 @@ public sealed class ProduceHandler(PartitionTable partitions) : ApiHandler<Produ
     }
 
     /// <summary>Transactional records need a transactional id.</summary>
-    private ErrorCode CheckTransaction(ProduceRequest request)
-    {
-        if (request.TransactionalId is not null && Transactions is not null)
-        {
-            return ErrorCode.None;
-        }
-
-        return !IsTransactional(request) ? ErrorCode.None
-            : request.TransactionalId is null ? ErrorCode.TransactionalIdAuthorizationFailed
-            : ErrorCode.InvalidTxnState;
-    }
+    private static ErrorCode CheckTransaction(ProduceRequest request) =>
+        request.TransactionalId is null && IsTransactional(request) ? ErrorCode.TransactionalIdAuthorizationFailed : ErrorCode.None;
 
     private static bool IsTransactional(ProduceRequest request) =>
         request.TopicData.Exists(static topic => topic.PartitionData.Exists(static data => TransactionalBatch(data) is not null));

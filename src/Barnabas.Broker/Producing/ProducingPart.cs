@@ -11,8 +11,8 @@ internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, Par
 {
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [new AllocateProducerIdsHandler(site.Controller)] :
     [
-        new ProduceHandler(partitions) { Transactions = transactions.Gate, Hints = new(metadata.Image) },
+        new ProduceHandler(partitions, transactions.Gate.AskAsync, new(metadata.Image)),
         new DescribeProducersHandler(partitions),
-        new InitProducerIdHandler(transactions.ProducerIds) { Transactions = transactions.Coordinator, LongestTimeoutMs = () => node.Current.Value.TransactionMaxTimeoutMs },
+        new InitProducerIdHandler(transactions.ProducerIds, new TransactionalProducers(transactions.ProducerIds, transactions.Coordinator, node.Current).StartAsync),
     ];
 }

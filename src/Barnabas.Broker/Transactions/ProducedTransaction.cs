@@ -19,6 +19,9 @@ internal sealed class ProducedTransaction(string transactionalId, bool adds)
     private readonly Dictionary<Partition, ErrorCode> _errors = [];
     private (long Id, short Epoch) _producer;
 
+    /// <summary>See <see cref="TransactionGate.AskAsync"/>.</summary>
+    public delegate Task<PartitionsAnswer> AskCoordinator(EnlistRequest request, bool adds);
+
     /// <summary>Whether <see cref="AskAsync"/> must be called before the append.</summary>
     public bool NeedsConsent => _asked.Count > 0;
 
@@ -40,7 +43,7 @@ internal sealed class ProducedTransaction(string transactionalId, bool adds)
     }
 
     /// <summary>Verifies the partitions with the coordinator. Afterwards, the logs of the verified partitions accept the records.</summary>
-    public async Task AskAsync(TransactionGate gate)
+    public async Task AskAsync(AskCoordinator ask)
     {
         for (int attempt = 0; attempt < MostAttempts && NeedsConsent; attempt++)
         {
@@ -48,7 +51,7 @@ internal sealed class ProducedTransaction(string transactionalId, bool adds)
             _asked.Clear();
             var request = new EnlistRequest(
                 transactionalId, _producer.Id, _producer.Epoch, [.. asked.Select(static one => NameOf(one.Partition))], adds ? Transaction.VersionWithEpochs : (short)0);
-            var answer = await gate.AskAsync(request, adds).ConfigureAwait(false);
+            var answer = await ask(request, adds).ConfigureAwait(false);
             foreach (var (partition, firstSequence, ticket) in asked)
             {
                 if (answer.ErrorOf(NameOf(partition)) is not ErrorCode.None and var error)

@@ -1,10 +1,8 @@
 using System.ComponentModel;
 using Barnabas.Broker.Cluster;
-using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Producing;
 
@@ -13,19 +11,28 @@ namespace Barnabas.Broker.Producing;
 /// lost when the broker stops. Thread-safe.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ProducerIdAllocator(IActiveController controller, BrokerIdentity identity, Func<MetadataImage> image)
+public sealed partial class ProducerIdAllocator
 {
+    private readonly IActiveController _controller;
+    private readonly int _brokerId;
+
+    /// <summary>Returns the epoch of this process's registration, or -1.</summary>
+    private readonly Func<long> _brokerEpoch;
+    private readonly Threads _threads;
+    private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private long _next;
     private long _end;
     private Task<ErrorCode>? _refill;
 
-    internal Threads Threads { get; init; } = Threads.System;
-
-    /// <summary>Returns the epoch of this process's registration, or -1.</summary>
-    internal Func<long> BrokerEpoch { get; init; } = () => image().Cluster.Broker(identity.NodeId)?.Epoch ?? -1;
-
-    internal ILogger Logger { get; init; } = NullLogger.Instance;
+    internal ProducerIdAllocator(IActiveController controller, int brokerId, Func<long> brokerEpoch, Threads threads, ILogger logger)
+    {
+        _controller = controller;
+        _brokerId = brokerId;
+        _brokerEpoch = brokerEpoch;
+        _threads = threads;
+        _logger = logger;
+    }
 
     /// <summary>Returns the next id, or a retriable error.</summary>
     public async ValueTask<(ErrorCode Error, long ProducerId)> NextAsync()
@@ -43,7 +50,7 @@ public sealed partial class ProducerIdAllocator(IActiveController controller, Br
                 refill = _refill ??= RefillAsync();
             }
 
-            if (await Threads.Share(refill).ConfigureAwait(false) is not ErrorCode.None and var error)
+            if (await _threads.Share(refill).ConfigureAwait(false) is not ErrorCode.None and var error)
             {
                 return (error, -1);
             }
@@ -79,21 +86,21 @@ public sealed partial class ProducerIdAllocator(IActiveController controller, Br
             refill = _refill ??= RefillAsync();
         }
 
-        return await Threads.Share(refill).ConfigureAwait(false);
+        return await _threads.Share(refill).ConfigureAwait(false);
     }
 
     private async Task<ErrorCode> RefillAsync()
     {
         // Runs off the caller's thread, because the caller holds the lock.
-        await Threads.Yield().ConfigureAwait(false);
+        await _threads.Yield().ConfigureAwait(false);
         var error = ErrorCode.CoordinatorLoadInProgress;
         long first = 0;
         int count = 0;
         try
         {
-            if (BrokerEpoch() is >= 0 and var epoch)
+            if (_brokerEpoch() is >= 0 and var epoch)
             {
-                var block = await controller.AllocateProducerIdsAsync(new() { BrokerId = identity.NodeId, BrokerEpoch = epoch }).ConfigureAwait(false);
+                var block = await _controller.AllocateProducerIdsAsync(new() { BrokerId = _brokerId, BrokerEpoch = epoch }).ConfigureAwait(false);
                 if (block.ErrorCode == ErrorCode.None)
                 {
                     (error, first, count) = (ErrorCode.None, block.ProducerIdStart, block.ProducerIdLen);
@@ -102,7 +109,7 @@ public sealed partial class ProducerIdAllocator(IActiveController controller, Br
         }
         catch (Exception failure)
         {
-            LogFailed(Logger, failure is ControllerUnavailableException ? LogLevel.Debug : LogLevel.Error, failure);
+            LogFailed(_logger, failure is ControllerUnavailableException ? LogLevel.Debug : LogLevel.Error, failure);
         }
 
         lock (_gate)

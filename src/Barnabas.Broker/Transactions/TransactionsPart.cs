@@ -35,7 +35,7 @@ internal sealed class TransactionsPart : NodePart
         (_node, _metadata, _partitions, _groups) = (node, metadata, partitions, groups);
         var (configuration, image) = (node.Configuration, metadata.Image);
         var logger = node.Logging.CreateLogger<TransactionsPart>();
-        ProducerIds = new(metadata.Source.ActiveController, node.Identity, image) { Threads = node.Threads, BrokerEpoch = () => metadata.Own.Epoch, Logger = logger };
+        ProducerIds = new(metadata.Source.ActiveController, node.Id, () => metadata.Own.Epoch, node.Threads, logger);
         var link = links.To(configuration.InterBrokerListenerName, $"broker-{node.Id}-transactions", logger) with
         {
             Connection = links.Connection with { RequestTimeout = TimeSpan.FromMilliseconds(configuration.RequestTimeoutMs) },

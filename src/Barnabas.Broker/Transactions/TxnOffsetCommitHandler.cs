@@ -85,7 +85,7 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
 
         var transaction = new ProducedTransaction(request.TransactionalId, adds: version >= FirstVersionThatAdds);
         transaction.Add(partition!, request.ProducerId, request.ProducerEpoch, firstSequence: 0);
-        await transaction.AskAsync(gate).ConfigureAwait(false);
+        await transaction.AskAsync(gate.AskAsync).ConfigureAwait(false);
         return transaction.ErrorOf(partition!);
     }
 

@@ -4,15 +4,13 @@ using Barnabas.Protocol.MetadataRecords;
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to broker and controller registrations. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-public sealed class ClusterDelta(ClusterImage image)
+public sealed partial class ClusterDelta(ClusterImage image)
 {
     private readonly SortedDictionary<int, BrokerRegistration?> _brokers = [];
     private readonly SortedDictionary<int, ControllerRegistration> _controllers = [];
 
     /// <summary>New registrations by broker id; null if the broker was unregistered.</summary>
     public IReadOnlyDictionary<int, BrokerRegistration?> ChangedBrokers => _brokers;
-
-    public IReadOnlyDictionary<int, ControllerRegistration> ChangedControllers => _controllers;
 
     internal void Replay(RegisterBrokerRecord record) => _brokers[record.BrokerId] = BrokerRegistration.FromRecord(record);
 

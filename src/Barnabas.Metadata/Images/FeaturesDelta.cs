@@ -5,17 +5,13 @@ using Barnabas.Protocol.MetadataRecords;
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to feature levels. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-public sealed class FeaturesDelta(FeaturesImage image)
+public sealed partial class FeaturesDelta(FeaturesImage image)
 {
     private readonly SortedDictionary<string, short> _changes = new(StringComparer.Ordinal);
     private sbyte _zkMigrationState = image.ZkMigrationState;
 
     /// <summary>New levels by feature name; 0 if the feature was switched off.</summary>
     public IReadOnlyDictionary<string, short> Changes => _changes;
-
-    /// <summary>The new metadata.version, or null if it did not change.</summary>
-    public MetadataVersion? MetadataVersionChange =>
-        _changes.TryGetValue(FeatureName.MetadataVersion, out short level) ? MetadataVersion.FromLevel(level) : null;
 
     internal void Replay(FeatureLevelRecord record)
     {

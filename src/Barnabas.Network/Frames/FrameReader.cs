@@ -13,7 +13,7 @@ namespace Barnabas.Network.Frames;
 /// <param name="pool">Provides the frame buffers.</param>
 /// <param name="stageSize">Size of the staging buffer, in bytes.</param>
 /// <param name="beforeWait">Called before a receive that has to wait for the peer.</param>
-public sealed class FrameReader(Transport transport, FramePool pool, int stageSize, Action? beforeWait = null)
+public sealed partial class FrameReader(Transport transport, FramePool pool, int stageSize, Action? beforeWait = null)
 {
     public const int LengthSize = sizeof(int);
 
@@ -30,9 +30,6 @@ public sealed class FrameReader(Transport transport, FramePool pool, int stageSi
 
     /// <summary>The largest frame so far. It counts as data that has arrived, so a peer that keeps sending large frames has none of them copied.</summary>
     private int _largest;
-
-    /// <summary>Whether some bytes of the next frame have been received.</summary>
-    public bool HasPartialFrame => _start != _end;
 
     /// <summary>Returns the length that the next frame claims, or -1 if the peer closed its side between two frames.</summary>
     /// <exception cref="EndOfStreamException">The peer closed its side within the length field.</exception>

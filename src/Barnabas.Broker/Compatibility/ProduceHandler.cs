@@ -1,0 +1,15 @@
+using Barnabas.Broker.Partitions;
+using Barnabas.Coordination.Transactions;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Broker.Producing;
+
+public sealed partial class ProduceHandler
+{
+    /// <summary>Creates a handler that refuses transactional records and does not name other leaders.</summary>
+    public ProduceHandler(PartitionTable partitions)
+        : this(partitions, static (_, _) => Task.FromResult(PartitionsAnswer.Refused(ErrorCode.InvalidTxnState)), new(static () => MetadataImage.Empty))
+    {
+    }
+}

@@ -1,0 +1,27 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Transactions;
+using Barnabas.Coordination.Transactions;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Broker.Producing;
+
+/// <summary>Gets the id and the epoch of a transactional producer from its coordinator. Thread-safe.</summary>
+internal sealed class TransactionalProducers(ProducerIdAllocator ids, TransactionCoordinator coordinator, CurrentConfiguration configuration)
+{
+    public async Task<ProducerAnswer> StartAsync(ProducerStart start)
+    {
+        if (start.TimeoutMs <= 0 || start.TimeoutMs > configuration.Value.TransactionMaxTimeoutMs)
+        {
+            return new(ErrorCode.InvalidTransactionTimeout);
+        }
+
+        if (await ids.PrepareAsync().ConfigureAwait(false) is not ErrorCode.None and var error)
+        {
+            return new(error);
+        }
+
+        var answer = await coordinator.AskAsync<ProducerAnswer>(start.TransactionalId, (shard, decision, reply) => shard.Start(decision, start, reply))
+            .ConfigureAwait(false);
+        return answer.Response ?? new(answer.Error);
+    }
+}

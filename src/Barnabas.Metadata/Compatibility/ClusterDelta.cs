@@ -1,0 +1,6 @@
+namespace Barnabas.Metadata.Images;
+
+public sealed partial class ClusterDelta
+{
+    public IReadOnlyDictionary<int, ControllerRegistration> ChangedControllers => _controllers;
+}
