@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.ComponentModel;
 
 namespace Barnabas.Metadata;
 
 /// <summary>Kafka's rules for topic names. Stateless.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class TopicName
 {
     public const string ConsumerOffsets = "__consumer_offsets";

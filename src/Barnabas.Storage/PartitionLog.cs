@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Compaction;
@@ -17,6 +18,7 @@ namespace Barnabas.Storage;
 /// offline (<see cref="IsFailed"/>) and is reported to the storage context. <para>Invariant: log start offset ≤ recovery point ≤ log end offset, except that
 /// the start may pass the recovery point when records are deleted.</para>
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PartitionLog
 {
     private readonly LogState _state;

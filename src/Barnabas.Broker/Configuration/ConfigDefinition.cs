@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Barnabas.Broker.Configuration.Constraints;
 
@@ -7,6 +8,7 @@ namespace Barnabas.Broker.Configuration;
 /// Everything that is known about one configuration key. This one declaration drives parsing, DescribeConfigs, dynamic updates and the documentation.
 /// Immutable: the methods that set a property return a changed copy.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConfigDefinition(string Name, ConfigType Type, ConfigImportance Importance, ConfigUpdateMode UpdateMode)
 {
     /// <summary>The default as Kafka prints it; null if the key has no default, or null is the default.</summary>

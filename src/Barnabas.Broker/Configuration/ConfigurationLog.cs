@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Warnings about configuration keys that have no effect.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class ConfigurationLog
 {
     public static void WarnOfKeysWithoutEffect(ILogger logger, BrokerConfiguration configuration)

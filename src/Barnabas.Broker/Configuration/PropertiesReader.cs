@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Java;
@@ -7,6 +8,7 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>
 /// Reads the properties of a broker's configuration file and the overrides on the command line. <see cref="JavaProperties"/> implements the format.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class PropertiesReader
 {
     /// <exception cref="ConfigurationException">The file cannot be read, or contains a malformed escape.</exception>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Broker.Cluster;
 
 /// <summary>An operation that can be allowed or denied on a resource, with its number in the protocol.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public enum AclOperation : sbyte
 {
     Read = 3,

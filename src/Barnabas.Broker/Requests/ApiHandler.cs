@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Requests;
 
 /// <summary>The base of the handlers: decodes the body and passes the message to <see cref="AnswerAsync"/>.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
     where TRequest : class, IRequest, IMessageType<TRequest>, new()
     where TResponse : class, IResponse

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Coordination.Assignors.Uniform;
 using Barnabas.Coordination.Catalog;
 
@@ -7,6 +8,7 @@ namespace Barnabas.Coordination.Assignors;
 /// Gives members equal numbers of partitions, as far as their subscriptions allow. Among all ways to do so, it chooses one that moves the fewest
 /// partitions away from their owners.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UniformAssignor : IGroupAssignor
 {
     public string Name => "uniform";

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Barnabas.Coordination.Catalog;
 
 /// <summary>A topic as coordinators know it. Immutable.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CatalogTopic(string Name, Guid Id, int PartitionCount)
 {
     /// <summary>

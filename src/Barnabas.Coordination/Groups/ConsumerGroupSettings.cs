@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>
 /// The configuration of one consumer group. Keys that the group does not set come from the broker's <c>group.consumer.*</c>. Immutable.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumerGroupSettings
 {
     /// <summary><c>consumer.session.timeout.ms</c></summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>Maps a group to its partition of <c>__consumer_offsets</c>, and so to its shard.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class CoordinatorPartition
 {
     /// <summary>

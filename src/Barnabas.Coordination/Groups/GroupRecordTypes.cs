@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.GroupRecords;
@@ -7,6 +8,7 @@ namespace Barnabas.Coordination.Groups;
 /// <summary>
 /// The types of records in <c>__consumer_offsets</c> that a group shard handles. Of share and Streams groups it reads only the keys.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class GroupRecordTypes
 {
     public static CoordinatorRecordCodec Codec { get; } = new(

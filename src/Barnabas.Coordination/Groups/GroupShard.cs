@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Administration;
 using Barnabas.Coordination.Groups.Classic;
@@ -14,6 +15,7 @@ namespace Barnabas.Coordination.Groups;
 /// The group coordinator of one partition of <c>__consumer_offsets</c>. It routes requests, records, timers and catalog changes to the module
 /// responsible and decides nothing itself. Owned by its partition's loop.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class GroupShard : ICoordinatorShard
 {
     private readonly ForeignGroups _foreign;

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>The protocol that a group's members speak.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public enum GroupType
 {
     Classic,

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>The current configuration. Thread-safe.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGroupConfiguration
 {
     GroupSettings Broker { get; }

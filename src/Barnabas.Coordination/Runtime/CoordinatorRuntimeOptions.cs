@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Barnabas.Protocol.Records;
 using Barnabas.Threading;
 
 namespace Barnabas.Coordination.Runtime;
 
 /// <summary>Settings of a <see cref="CoordinatorRuntime{TShard}"/>. Immutable.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CoordinatorRuntimeOptions
 {
     /// <summary>The number of bytes in each read while a partition is loaded (<c>offsets.load.buffer.size</c>).</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Protocol.Errors;
 
@@ -9,6 +10,7 @@ namespace Barnabas.Coordination.Runtime;
 /// fails, nothing is replayed, no timer is set, the replies carry the error, and <see cref="OnFailed"/> runs. Owned by the shard's loop, for one
 /// event.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Decision(long nowMs, ITopicCatalog topics)
 {
     private readonly List<CoordinatorRecord> _records = [];

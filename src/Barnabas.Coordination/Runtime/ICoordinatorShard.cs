@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Coordination.Catalog;
 
 namespace Barnabas.Coordination.Runtime;
@@ -7,6 +8,7 @@ namespace Barnabas.Coordination.Runtime;
 /// Owned by its partition's loop. State that is kept in records changes only through <see cref="Replay"/>; other state, such as waiting requests and
 /// timers, may change at once.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICoordinatorShard
 {
     /// <summary>

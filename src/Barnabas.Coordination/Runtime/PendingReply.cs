@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 using Barnabas.Threading;
 
@@ -7,6 +8,7 @@ namespace Barnabas.Coordination.Runtime;
 /// A client that waits for an answer and gets exactly one. A shard passes it to <see cref="Decision.Reply{TResponse}"/>, in the same call or a later
 /// one. Owned by the shard's loop; anyone may await <see cref="Answer"/>.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PendingReply<TResponse> : IPendingReply
     where TResponse : class
 {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Metadata.Control.Cluster;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Control.Features;
@@ -15,6 +16,7 @@ namespace Barnabas.Metadata.Control;
 /// metadata. The surrounding loop appends the records, replays them, and sends the reply once they are committed. Owned by one loop; the images that it returns
 /// are immutable.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Controller
 {
     private readonly BrokerSessions _sessions;

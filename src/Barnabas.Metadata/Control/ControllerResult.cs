@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Metadata.Records;
 
 namespace Barnabas.Metadata.Control;
@@ -6,6 +7,7 @@ namespace Barnabas.Metadata.Control;
 /// The controller's decision on a request: records to append, and the reply to send once they are committed. Nothing changes until the records are replayed.
 /// Immutable.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ControllerResult<T>(IReadOnlyList<VersionedRecord> Records, T Reply)
 {
     /// <summary>

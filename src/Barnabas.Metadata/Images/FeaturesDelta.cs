@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to feature levels. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class FeaturesDelta(FeaturesImage image)
 {
     private readonly SortedDictionary<string, short> _changes = new(StringComparer.Ordinal);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.MetadataRecords;
@@ -8,6 +9,7 @@ namespace Barnabas.Metadata.Images;
 /// Writes an image as the records of a snapshot. Replaying them onto the empty image restores it. The order is fixed, so equal images produce equal
 /// records. Stateless.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class ImageWriter
 {
     public static IEnumerable<VersionedRecord> Write(MetadataImage image)

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to one topic's partitions. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TopicDelta
 {
     private readonly SortedDictionary<int, PartitionRegistration> _changes = [];

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Barnabas.Metadata.Images;
 
@@ -6,6 +7,7 @@ namespace Barnabas.Metadata.Images;
 /// All topics by name and by id. Names that contain '.' or '_' are also kept by metric name, in which both become '_', because Kafka refuses two
 /// topics with the same metric name. Immutable.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TopicsImage(
     ImmutableDictionary<string, TopicImage> ByName,
     ImmutableDictionary<Guid, TopicImage> ById,

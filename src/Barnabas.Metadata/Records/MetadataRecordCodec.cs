@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
 
@@ -7,6 +8,7 @@ namespace Barnabas.Metadata.Records;
 /// Encodes metadata records as the values of log records: frame version (1), record type and record version, each an unsigned varint, then the
 /// message (KIP-631). Stateless.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class MetadataRecordCodec
 {
     private const uint FrameVersion = 1;

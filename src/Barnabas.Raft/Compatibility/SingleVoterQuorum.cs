@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Voters;
 
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>A quorum with this node as its only voter: each start begins a new epoch with this node as leader, and a flushed record is committed. Owned by one loop.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SingleVoterQuorum : IQuorum
 {
     private readonly ReplicatedQuorum _quorum;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
@@ -16,6 +17,7 @@ namespace Barnabas.Raft.Log;
 /// <c>__cluster_metadata-0</c>: the log of metadata records, with its snapshots. Opening it recovers it as Kafka does: partial snapshots are deleted,
 /// a torn tail is cut off, and a log that ends before the latest snapshot restarts there. Owned by the quorum's loop unless a member says otherwise.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MetadataLog : IDisposable
 {
     /// <summary>The size limit of a batch, as in Kafka. One decision of the controller must fit in it.</summary>

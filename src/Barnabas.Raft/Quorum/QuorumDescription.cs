@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Raft.Voters;
 
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>The state of the quorum as DescribeQuorum reports it. Immutable.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QuorumDescription(
     LeaderAndEpoch Leader,
     long HighWatermark,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Protocol.Records;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
@@ -7,6 +8,7 @@ namespace Barnabas.Raft.Snapshots;
 
 /// <summary>A snapshot read from its file. Immutable.</summary>
 /// <remarks><c>Timestamp</c> is when the last record in it was appended, in ms.</remarks>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState Voters, IReadOnlyList<ReadOnlyMemory<byte>> Records)
 {
     /// <summary>Reads and checks a whole file.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
@@ -11,6 +12,7 @@ namespace Barnabas.Storage.Checkpoints;
 /// <summary>
 /// Kafka's checkpoint format: a line with version 0, a line with the number of entries, then one line per entry. Written atomically. Stateless.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class CheckpointFile
 {
     private const int Version = 0;

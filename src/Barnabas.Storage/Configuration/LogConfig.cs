@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Storage;
 
 /// <summary>
 /// The topic-level settings that a partition log uses, with Kafka's names and defaults. Immutable;
 /// <see cref="PartitionLog.UpdateConfig"/> replaces them at run time.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogConfig
 {
     public static LogConfig Default { get; } = new();

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Records;
@@ -9,6 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Barnabas.Storage;
 
 /// <summary>The services that all logs of a broker share: disk, clock, randomness, logger, background work. Immutable; its members are thread-safe.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StorageContext
 {
     /// <summary>How many bytes are handed to the disk at a time: large enough for few calls, small enough for short waits.</summary>

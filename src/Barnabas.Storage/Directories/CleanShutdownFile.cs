@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using Barnabas.Storage.Disk;
@@ -7,6 +8,7 @@ namespace Barnabas.Storage.Directories;
 /// <summary>
 /// <c>.kafka_cleanshutdown</c>: the marker that a clean shutdown leaves in a log directory for the next start. Contains the broker epoch. Stateless.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class CleanShutdownFile
 {
     public const string FileName = ".kafka_cleanshutdown";

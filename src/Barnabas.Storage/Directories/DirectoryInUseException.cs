@@ -1,4 +1,7 @@
+using System.ComponentModel;
+
 namespace Barnabas.Storage.Directories;
 
 /// <summary>Another broker uses the log directory. Nothing is wrong with the disk, but this broker must not touch the directory.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DirectoryInUseException(string message) : IOException(message);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
@@ -8,6 +9,7 @@ namespace Barnabas.Storage.Directories;
 /// One of <c>log.dirs</c>, with its lock, its checkpoints and its clean-shutdown marker. Owned by the
 /// <see cref="LogManager"/>; the properties may be read by any thread.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogDirectory
 {
     public const string RecoveryPointFile = "recovery-point-offset-checkpoint";

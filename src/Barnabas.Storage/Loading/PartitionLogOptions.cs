@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Storage;
 
 /// <summary>Where a partition log is, and what the checkpoints of its log directory say about it. Immutable.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PartitionLogOptions
 {
     public required TopicPartition TopicPartition { get; init; }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Segments;
@@ -10,6 +11,7 @@ namespace Barnabas.Storage;
 /// A range of a segment file with record batches. The last batch may be cut off, as in Kafka's fetch responses. Keeps the file open until it is disposed, even
 /// if the segment is deleted in the meantime. Otherwise immutable.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileRecords : FileRegionSource
 {
     /// <summary>How many bytes are brought into memory at a time before they are sent.</summary>

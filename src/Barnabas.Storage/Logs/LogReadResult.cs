@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Storage;
 
 /// <summary>The result of a read. Immutable. The caller disposes <see cref="Records"/>.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LogReadResult
 {
     /// <summary>None, OffsetOutOfRange, KafkaStorageError, or CorruptMessage if the batches at the offset are damaged.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Compaction;
@@ -15,6 +16,7 @@ namespace Barnabas.Storage;
 /// retention, flushing, checkpoints and delayed deletion, and <see cref="Shutdown"/> closes everything. A directory that fails goes offline with its logs; the
 /// others stay in use. Thread-safe; <see cref="Tick(long)"/> is called by one loop.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogManager : IDisposable
 {
     private readonly LogManagerOptions _options;

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Storage;
 
 /// <summary>The settings of a <see cref="LogManager"/>, with Kafka's names and defaults. Immutable.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogManagerOptions
 {
     /// <summary><c>log.dirs</c></summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Storage;
 
 /// <summary>Where appended batches come from, which decides how strictly they are checked.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public enum AppendOrigin : byte
 {
     /// <summary>A produce request: everything is checked.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Storage;
 
 /// <summary>The result of an append. Immutable.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AppendResult
 {
     private const long None = -1;

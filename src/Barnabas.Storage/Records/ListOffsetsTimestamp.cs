@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Storage;
 
 /// <summary>The special timestamps of ListOffsets, each of which stands for a position in the log.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class ListOffsetsTimestamp
 {
     public const long Latest = -1;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Storage;
@@ -7,6 +8,7 @@ namespace Barnabas.Storage;
 /// <param name="Offset">-1 if there is no such record.</param>
 /// <param name="Timestamp">The record's timestamp in milliseconds since the epoch, or -1 if the search was not for a record.</param>
 /// <param name="LeaderEpoch">The leader epoch in which the record was written, or -1 if unknown.</param>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TimestampOffset(ErrorCode ErrorCode, long Offset, long Timestamp, int LeaderEpoch)
 {
     public static TimestampOffset None { get; } = new(ErrorCode.None, -1, -1, -1);

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Barnabas.Storage;
 
 /// <summary>A partition of a topic. Immutable.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TopicPartition(string Topic, int Partition)
 {
     /// <summary>The name of the partition directory, <c>topic-partition</c>.</summary>

@@ -24,6 +24,15 @@ public sealed class PublicApiTests
         type => Assert.Equal(("BARNABAS001", EditorBrowsableState.Never), (type.GetCustomAttribute<ObsoleteAttribute>()?.DiagnosticId, type.GetCustomAttribute<EditorBrowsableAttribute>()?.State)));
 
     [Theory]
+    [InlineData("Barnabas.Coordination")]
+    [InlineData("Barnabas.Metadata")]
+    [InlineData("Barnabas.Raft")]
+    [InlineData("Barnabas.Storage")]
+    public void Below_the_broker_only_the_disk_is_meant_for_users(string package) => Assert.DoesNotContain(
+        Assembly.Load(package).GetExportedTypes(),
+        type => type is { IsNested: false, Namespace: not "Barnabas.Storage.Disk" } && type.GetCustomAttribute<ObsoleteAttribute>()?.DiagnosticId != "BARNABAS001");
+
+    [Theory]
     [MemberData(nameof(Packages))]
     public void What_a_package_offered_it_still_offers(string package)
     {

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Xml;
 
 namespace Barnabas.Broker.Configuration.Constraints;
 
 /// <summary><c>latest</c>, <c>earliest</c>, or <c>by_duration:</c> followed by an ISO 8601 duration that is not negative.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ShareOffsetResetConstraint : ConfigConstraint
 {
     private const string ByDuration = "by_duration:";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.Runtime;
@@ -7,6 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Coordination.Groups.Administration;
 
 /// <summary>Lists, describes and deletes the groups of a shard. Stateless; owned by the shard's loop.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GroupAdministration(GroupTable groups, GroupOffsets offsets, ClassicMembership classic, ILogger logger)
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
@@ -11,6 +12,7 @@ namespace Barnabas.Coordination.Groups.Classic;
 /// assignments; whatever happens between two generations exists only here. Owned by the shard's loop; <see cref="ClassicMembership"/> moves it from
 /// state to state.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClassicGroup : Group
 {
     private readonly ClassicMembers _members = new();

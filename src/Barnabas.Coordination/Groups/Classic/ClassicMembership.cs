@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
@@ -10,6 +11,7 @@ namespace Barnabas.Coordination.Groups.Classic;
 /// The classic protocol for the groups of a shard: JoinGroup, SyncGroup, Heartbeat, LeaveGroup and their timers. It ignores groups of other
 /// protocols, except that an empty one is replaced when a member joins. Owned by the shard's loop.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class ClassicMembership
 {
     private const short FirstDescribeVersionWithNotFound = 6;

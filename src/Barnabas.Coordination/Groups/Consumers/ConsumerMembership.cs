@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Coordination.Assignors;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Classic;
@@ -14,6 +15,7 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// The consumer protocol (KIP-848) for the groups of a shard: heartbeats, with which members join, subscribe, report, learn their partitions and
 /// leave, and their timers. Owned by the shard's loop.
 /// </summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class ConsumerMembership
 {
     private readonly GroupTable _groups;

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Metadata.Control.Configs;
 
 /// <summary>What IncrementalAlterConfigs does to a key (KIP-339), numbered as on the wire.</summary>
+[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public enum ConfigOperation : sbyte
 {
     Set = 0,
