@@ -85,7 +85,7 @@ internal static class ContainerEnvironment
         variable.StartsWith(Prefix, StringComparison.Ordinal) && !OtherVariables.Contains(variable)
         && !SecretFiles.Owns(variable) && !BitnamiVariables.Owns(variable);
 
-    /// <summary>A broker that was only told its addresses for clients listens on the same ports of all interfaces.</summary>
+    /// <summary>If only the advertised listeners are set, the broker listens on the same ports on all interfaces.</summary>
     private static void AddListeners(Dictionary<string, string> properties)
     {
         // Testcontainers ends the list with a comma.

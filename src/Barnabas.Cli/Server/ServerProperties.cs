@@ -5,17 +5,17 @@ using Barnabas.WebConsole.Serving;
 namespace Barnabas.Cli.Server;
 
 /// <summary>
-/// The properties that a broker starts with: those of its file, or defaults for a single node; over them, in a container, environment variables; over all,
-/// <c>--override</c>. Stateless.
+/// The properties that a broker starts with: those of its file, or defaults for a single node. In a container, environment variables override them,
+/// and <c>--override</c> overrides everything. Stateless.
 /// </summary>
 internal static class ServerProperties
 {
-    /// <summary>Where the user of a container mounts a configuration file, and where the data goes if nothing else is said: as in Apache Kafka's image.</summary>
+    /// <summary>Where the user of a container mounts a configuration file, and where the data goes by default, as in Apache Kafka's image.</summary>
     private const string MountedFile = "/mnt/shared/config/server.properties", ContainerDataDirectory = "/var/lib/kafka/data";
 
     /// <param name="file">The configuration file; null if none was named.</param>
     /// <param name="overrides"><c>key=value</c>.</param>
-    /// <param name="environment">The variables of a container, which count as well; null outside of one.</param>
+    /// <param name="environment">The container's environment variables; null outside a container.</param>
     /// <param name="root">Comes before the fixed paths of a container.</param>
     /// <exception cref="ConfigurationException">A file cannot be read, an override has no key, or a variable cannot be applied.</exception>
     public static Dictionary<string, string> Read(

@@ -56,11 +56,11 @@ internal static class ServerStartCommand
                 Console.WriteLine(await http.AttachAsync(broker));
             }
 
-            // In one write, so that whoever waits for the first line finds all of them.
+            // Use a single write, so that a script that waits for the first line finds all of them.
             Console.Write(string.Concat(broker.Listeners.Select(static listener => $"{ServerKind.Broker.Ready}{listener}{Environment.NewLine}")));
             if (container is not null)
             {
-                // Words of Apache Kafka's log, for which Testcontainers and many scripts wait.
+                // The wording of Apache Kafka's log, for which Testcontainers and many scripts wait.
                 Console.WriteLine("Kafka Server started: Transitioning from RECOVERY to RUNNING");
             }
 

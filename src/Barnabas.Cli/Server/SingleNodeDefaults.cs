@@ -2,7 +2,7 @@ using Barnabas.Broker.Configuration;
 
 namespace Barnabas.Cli.Server;
 
-/// <summary>What a single broker starts with if nobody gave it a configuration file. Stateless.</summary>
+/// <summary>The defaults of a single broker without a configuration file. Stateless.</summary>
 internal static class SingleNodeDefaults
 {
     private const string DataDirectory = "log.dirs";
@@ -26,17 +26,17 @@ internal static class SingleNodeDefaults
             return;
         }
 
-        // With Kafka's default of three copies a single broker could not create these topics.
+        // With Kafka's default of three replicas, a single broker could not create these topics.
         properties.TryAdd("offsets.topic.replication.factor", "1");
         properties.TryAdd("transaction.state.log.replication.factor", "1");
         properties.TryAdd("transaction.state.log.min.isr", "1");
     }
 
-    /// <summary>Only this machine's programs can connect, as nothing guards the broker.</summary>
+    /// <summary>Only this machine's programs can connect, because the broker has no authentication.</summary>
     public static void AddLocalListener(Dictionary<string, string> properties) => properties.TryAdd("listeners", "PLAINTEXT://localhost:9092");
 
-    /// <param name="properties">Those of the node.</param>
-    /// <param name="directory">Where the data goes, unless the properties say so.</param>
+    /// <param name="properties">The node's properties.</param>
+    /// <param name="directory">The data directory, unless the properties name one.</param>
     public static void AddDataDirectory(Dictionary<string, string> properties, Func<string> directory)
     {
         if (!properties.ContainsKey("log.dir") && !properties.ContainsKey(DataDirectory))

@@ -9,8 +9,8 @@ using Barnabas.WebConsole.Surveys;
 namespace Barnabas.WebConsole.Records;
 
 /// <summary>
-/// Reads a partition that this node leads on the caller's thread, so that the threads which serve producers have no part in it. It checks no rights: use it only
-/// after the broker has answered a fetch of the same user. Owned by one search.
+/// Reads a partition that this node leads, on the caller's thread, so that the threads that serve producers are not involved. It does not check permissions:
+/// use it only after the broker has authorized a fetch by the same user. Owned by one search.
 /// </summary>
 internal sealed class LocalLog(Partition partition, ReadBudget budget)
 {
@@ -21,7 +21,8 @@ internal sealed class LocalLog(Partition partition, ReadBudget budget)
         node.Image.ClientQuotas.Entities.IsEmpty && node.Partitions.Find(facts.Topic, facts.Index, out var led) == ErrorCode.None ? new(led!, budget) : null;
 
     /// <summary>
-    /// Lends committed records to <paramref name="use"/>, and returns its result. Returns null if there are none or they cannot be read; a fetch then tells why.
+    /// Passes borrowed committed records to <paramref name="use"/>, and returns its result. Returns null if there are none or they cannot be read; a fetch then
+    /// reports why.
     /// </summary>
     public long? Read(long from, int maxBytes, Func<FetchResponse.PartitionData, long> use)
     {

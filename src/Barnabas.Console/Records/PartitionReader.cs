@@ -10,12 +10,12 @@ using Barnabas.WebConsole.Surveys;
 namespace Barnabas.WebConsole.Records;
 
 /// <summary>
-/// Fetches records from a partition's leader, and charges the budget for them. If that is this node, only the first read is a request, at which the broker
-/// checks the user's rights. Owned by one call of a search, which lasts a few seconds at most.
+/// Fetches records from a partition's leader, and charges the budget for them. If the leader is this node, only the first read is a request, so that the broker
+/// checks the user's permissions. Owned by one call of a search, which lasts a few seconds at most.
 /// </summary>
 internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partition, LocalLog? local, ReadBudget budget, CancellationToken cancellation)
 {
-    /// <summary>The last version of Fetch and of Produce that calls topics by name.</summary>
+    /// <summary>The last version of Fetch and of Produce that identifies topics by name.</summary>
     public const short VersionWithNames = 12;
 
     private const int FetchBytes = 128 << 10, LargestLocalBytes = 512 << 10, LargestBatchBytes = 32 << 20;
@@ -38,7 +38,7 @@ internal sealed class PartitionReader(BrokerCalls brokers, PartitionFacts partit
     {
         var request = new FetchRequest
         {
-            // Only a read of committed records is told which transactions were aborted.
+            // Only a read_committed fetch returns the aborted transactions.
             IsolationLevel = (sbyte)(isStable ? 1 : 0),
             Topics = [new() { Topic = partition.Topic, Partitions = [new() { Partition = partition.Index, FetchOffset = from, PartitionMaxBytes = FetchBytes }] }],
         };

@@ -2,13 +2,15 @@ using Barnabas.Network.Frames;
 
 namespace Barnabas.WebConsole.Records;
 
-/// <summary>Paces all searches of a node together, so that producers and consumers keep the disks and the processors. Thread-safe.</summary>
+/// <summary>Throttles all searches of a node together, to leave the disks and processors to producers and consumers. Thread-safe.</summary>
 internal sealed class ReadBudget(TimeProvider time)
 {
     private const double BytesPerSecond = 16 << 20, ShareOfOneCore = 0.1;
     private const int MostSearchesAtOnce = 4;
 
-    /// <summary>How much unused budget is saved up, to make up for late wake-ups. More would let searches run in bursts, which producers feel.</summary>
+    /// <summary>
+    /// How much unused budget is saved up, to make up for late wake-ups. More would let searches run in bursts, which would slow producers down.
+    /// </summary>
     private static readonly TimeSpan Credit = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _gate = new();
@@ -22,7 +24,7 @@ internal sealed class ReadBudget(TimeProvider time)
     /// <summary>A monotonic clock.</summary>
     public TimeSpan Now => time.GetElapsedTime(_began);
 
-    /// <summary>Runs a search, when it is its turn, on a thread of its own, because it waits for the disk and for its budget.</summary>
+    /// <summary>Queues a search and runs it on a dedicated thread, because it blocks on the disk and on its budget.</summary>
     public async Task<T> RunAsync<T>(Func<T> search, CancellationToken cancellation)
     {
         await _turns.WaitAsync(cancellation);

@@ -42,7 +42,7 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         }
     }
 
-    /// <summary>Drops the groups that nobody has listed. While a coordinator is missing they may still exist, so they stay as unknown.</summary>
+    /// <summary>Drops the groups that no coordinator has listed. While a coordinator is missing they may still exist, so they stay as unknown.</summary>
     public void EndRound(bool lacksCoordinator)
     {
         IsIncomplete = lacksCoordinator || _wasRefused;

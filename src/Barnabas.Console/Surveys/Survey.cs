@@ -7,7 +7,7 @@ namespace Barnabas.WebConsole.Surveys;
 
 /// <summary>
 /// All topics, groups and brokers that one user may see. Each broker is asked for its own part, in batches. A round updates the facts in place, because a new
-/// copy would live just long enough to cost the broker a full garbage collection. One round runs at a time; a slow reader may see figures of two.
+/// copy would live just long enough to cost the broker a full garbage collection. One round runs at a time; a slow reader may see figures from two rounds.
 /// </summary>
 internal sealed class Survey
 {
@@ -30,7 +30,7 @@ internal sealed class Survey
 
     public IEnumerable<PartitionFacts> Partitions => Topics.SelectMany(static topic => topic.Partitions);
 
-    /// <summary>What could not be found out, in words.</summary>
+    /// <summary>Messages about the data that could not be collected.</summary>
     public string[] Gaps =>
     [
         .. Brokers.Values.Where(static broker => broker.Fault is not null).Select(static broker => $"Broker {broker.Id} cannot be reached. {broker.Fault}"),
@@ -61,7 +61,7 @@ internal sealed class Survey
     private static Task AskEachAsync(List<BrokerFacts> brokers, Func<BrokerFacts, Task> ask) =>
         Task.WhenAll(brokers.Select(async broker => broker.Fault ??= await BrokerCalls.TryAsync(() => ask(broker)) ?? broker.Fault));
 
-    /// <summary>Takes over the topics, and returns the brokers to ask.</summary>
+    /// <summary>Updates the topics, and returns the brokers to query.</summary>
     private List<BrokerFacts> Apply(MetadataResponse metadata)
     {
         (ClusterId, Controller, _round) = (metadata.ClusterId, metadata.ControllerId < 0 ? null : metadata.ControllerId, _round + 1);
@@ -109,7 +109,7 @@ internal sealed class Survey
         }
     }
 
-    /// <summary>Figures of earlier rounds must not pass for current ones.</summary>
+    /// <summary>Clears the figures that this round did not report, so that stale ones do not look current.</summary>
     private void ForgetUntold()
     {
         foreach (var partition in Partitions)

@@ -5,9 +5,7 @@ using Barnabas.Protocol.GroupRecords;
 
 namespace Barnabas.Coordination.Groups;
 
-/// <summary>
-/// The types of records in <c>__consumer_offsets</c> that a group shard handles. Of share and Streams groups it reads only the keys.
-/// </summary>
+/// <summary>The types of records in <c>__consumer_offsets</c> that a group shard handles. For share and Streams groups it reads only the keys.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class GroupRecordTypes
 {

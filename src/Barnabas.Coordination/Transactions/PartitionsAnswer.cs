@@ -4,7 +4,7 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Coordination.Transactions;
 
 /// <summary>
-/// The answer to a producer or broker that names partitions of a transaction. <paramref name="Missing"/> are those that do not belong to it, when that was the question.
+/// The response to a request to add or verify partitions. For a verification, <paramref name="Missing"/> lists the partitions that are not in the transaction.
 /// Immutable.
 /// </summary>
 internal sealed record PartitionsAnswer(ErrorCode Error, ImmutableHashSet<TransactionPartition> Missing)

@@ -4,15 +4,15 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Coordination.Transactions;
 
 /// <summary>
-/// A shard's duty to have the markers of one transaction written. It ends with the shard, even if this broker coordinates the partition again later: by then the producer
-/// may be in its next transaction, which a marker with the new coordinator epoch would end. Thread-safe.
+/// The markers that a shard must write for one transaction. They become invalid when the shard is unloaded, even if this broker coordinates the partition again
+/// later: by then the producer may be in its next transaction, which a marker with the new coordinator epoch would end. Thread-safe.
 /// </summary>
 internal sealed class PendingMarkers(CoordinatorRuntime<TransactionShard> runtime, int partition, TransactionShard shard, Transaction prepared)
 {
     /// <summary>The transaction, whose outcome is decided and committed.</summary>
     public Transaction Transaction => prepared;
 
-    /// <summary>The marker to write now, or null if the duty has passed to another shard.</summary>
+    /// <summary>The marker to write now, or null if another shard has taken over.</summary>
     public TransactionOutcome? Marker => runtime.EpochOf(partition, shard) is { } epoch
         ? new(new(prepared.ProducerId, prepared.ProducerEpoch), prepared.IsCommit, epoch, prepared.Version >= Transaction.VersionWithEpochs)
         : null;

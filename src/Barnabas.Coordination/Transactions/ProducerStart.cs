@@ -1,6 +1,6 @@
 namespace Barnabas.Coordination.Transactions;
 
-/// <summary>A transactional producer that starts, or goes on after an error with the id and epoch that it had (-1 without). Immutable.</summary>
+/// <summary>The InitProducerId request of a transactional producer. After an error it carries the previous id and epoch, otherwise -1. Immutable.</summary>
 internal sealed record ProducerStart(string TransactionalId, int TimeoutMs, long ProducerId, short ProducerEpoch)
 {
     public bool Continues => ProducerId != Transaction.NoProducerId;

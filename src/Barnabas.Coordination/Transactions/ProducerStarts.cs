@@ -4,11 +4,12 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Coordination.Transactions;
 
 /// <summary>
-/// Gives transactional producers their ids and epochs. Each start gets a new epoch, which fences whoever used the transactional id before. Owned by the shard's loop.
+/// Gives transactional producers their ids and epochs. Each start gets a new epoch, which fences the previous producer with the same transactional id. Owned by
+/// the shard's loop.
 /// </summary>
 /// <param name="transactions">The transactions of the shard.</param>
-/// <param name="endings">Aborts what the last producer left open.</param>
-/// <param name="nextProducerId">Takes a new producer id; null if there is none at hand.</param>
+/// <param name="endings">Aborts the transaction that the previous producer left open.</param>
+/// <param name="nextProducerId">Takes a new producer id; null if none is available.</param>
 internal sealed class ProducerStarts(TransactionTable transactions, TransactionEndings endings, Func<long?> nextProducerId)
 {
     public void Start(Decision decision, ProducerStart start, PendingReply<ProducerAnswer> reply)
@@ -28,7 +29,7 @@ internal sealed class ProducerStarts(TransactionTable transactions, TransactionE
 
         if (known is { Status: TransactionStatus.Ongoing })
         {
-            // The producer asks again until the transaction has its markers.
+            // The producer retries until the transaction's markers are written.
             decision.Reply(reply, new(endings.TryAbort(decision, known, fences: !start.Continues) ? ErrorCode.ConcurrentTransactions : ErrorCode.CoordinatorLoadInProgress));
             return;
         }
@@ -41,7 +42,7 @@ internal sealed class ProducerStarts(TransactionTable transactions, TransactionE
 
         if (Next(known, start, decision.NowMs) is not { } next)
         {
-            // Old clients take a time-out for fatal, but try this one again.
+            // Old clients treat a timeout as fatal, but retry on this error.
             decision.Reply(reply, new(ErrorCode.CoordinatorLoadInProgress));
             return;
         }

@@ -40,7 +40,7 @@ internal sealed record Transaction(string Id)
 
     public long UpdatedMs { get; init; }
 
-    /// <summary>The transaction.version by whose rules it runs.</summary>
+    /// <summary>The transaction.version whose rules apply to this transaction.</summary>
     public short Version { get; init; }
 
     public bool IsEnding => Status is TransactionStatus.PrepareCommit or TransactionStatus.PrepareAbort;
@@ -49,7 +49,7 @@ internal sealed record Transaction(string Id)
 
     public bool IsEpochExhausted => ProducerEpoch >= LastEpoch;
 
-    /// <summary>The id and epoch with which the producer goes on once the transaction has ended.</summary>
+    /// <summary>The id and epoch with which the producer continues once the transaction has ended.</summary>
     public (long ProducerId, short ProducerEpoch) Successor => NextProducerId == NoProducerId ? (ProducerId, ProducerEpoch) : (NextProducerId, (short)0);
 
     public static Transaction Of(TransactionLogKey key, TransactionLogValue value) => new(key.TransactionalId)

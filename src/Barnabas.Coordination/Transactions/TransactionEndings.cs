@@ -4,11 +4,12 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Coordination.Transactions;
 
 /// <summary>
-/// Ends transactions: decides and records the outcome, has the markers sent once that is committed, and records that all of them are written. Owned by the shard's loop.
+/// Ends transactions: decides and records the outcome, sends the markers once that is committed, and records that all of them are written. Owned by the shard's
+/// loop.
 /// </summary>
 /// <param name="transactions">The transactions of the shard.</param>
-/// <param name="settings">Has the cluster's transaction.version.</param>
-/// <param name="nextProducerId">Takes a new producer id; null if there is none at hand.</param>
+/// <param name="settings">Provides the cluster's transaction.version.</param>
+/// <param name="nextProducerId">Takes a new producer id; null if none is available.</param>
 /// <param name="sendMarkers">Starts to write markers and returns at once.</param>
 internal sealed class TransactionEndings(TransactionTable transactions, Func<TransactionSettings> settings, Func<long?> nextProducerId, Action<Transaction> sendMarkers)
 {
@@ -37,14 +38,14 @@ internal sealed class TransactionEndings(TransactionTable transactions, Func<Tra
         }
     }
 
-    /// <summary>Aborts a transaction that its producer has not ended, with a new epoch. Returns false if that needs a producer id and there is none at hand.</summary>
-    /// <param name="decision">Records it.</param>
-    /// <param name="ongoing">The transaction.</param>
-    /// <param name="fences">Whether InitProducerId refuses to tell the producer the new epoch.</param>
+    /// <summary>
+    /// Aborts a transaction that its producer has not ended, with a new epoch. Returns false if that needs a producer id and none is available. If
+    /// <paramref name="fences"/> is set, InitProducerId does not give the producer the new epoch.
+    /// </summary>
     public bool TryAbort(Decision decision, Transaction ongoing, bool fences) =>
         TryPrepare(decision, ongoing, isCommit: false, settings().Version, endsEpoch: true, fences) is not null;
 
-    /// <summary>Sends the markers again that the last coordinator of this partition may not have sent.</summary>
+    /// <summary>Resends the markers that the previous coordinator of this partition may not have sent.</summary>
     public void OnLoaded(Decision decision)
     {
         foreach (var ending in transactions.All.Where(static transaction => transaction.IsEnding))
@@ -56,7 +57,7 @@ internal sealed class TransactionEndings(TransactionTable transactions, Func<Tra
     /// <summary>Records that every partition has its marker, and returns the new state. Returns null if that was recorded before.</summary>
     public Transaction? TryComplete(Decision decision, Transaction prepared)
     {
-        // Id and epoch would not do: an old client's next transaction has the same ones.
+        // Comparing id and epoch is not enough: an old client's next transaction has the same ones.
         if (!ReferenceEquals(transactions.Find(prepared.Id), prepared))
         {
             return null;
@@ -104,19 +105,19 @@ internal sealed class TransactionEndings(TransactionTable transactions, Func<Tra
 
         transactions.Record(decision, ending);
 
-        // Before that another coordinator could still decide otherwise.
+        // Until the decision is committed, another coordinator could still decide otherwise.
         decision.OnCommitted(_ => sendMarkers(transactions.Find(ending.Id)!));
         return ending;
     }
 
-    /// <summary>Whether the transaction has ended as the producer wants it, so that only the answer was lost.</summary>
+    /// <summary>Whether the transaction has already ended as requested, so that only the response was lost.</summary>
     private bool IsDone(Transaction known, EndRequest request) =>
         known.Status == (request.IsCommit ? TransactionStatus.CompleteCommit : TransactionStatus.CompleteAbort) && (!request.EndsEpoch || IsRepeated(known, request));
 
-    /// <summary>Whether the request is of the epoch before the current one, which this request itself may have ended.</summary>
+    /// <summary>Whether the request carries the epoch before the current one, which this request itself may have ended.</summary>
     private bool IsRepeated(Transaction known, EndRequest request)
     {
-        // An old client's end keeps the epoch. So the one before belongs to a producer that this client has fenced.
+        // An old client's EndTxn keeps the epoch, so the previous epoch belongs to a producer that this client has fenced.
         if (known.Version < Transaction.VersionWithEpochs && settings().Version >= Transaction.VersionWithEpochs)
         {
             return false;
@@ -149,7 +150,7 @@ internal sealed class TransactionEndings(TransactionTable transactions, Func<Tra
         };
     }
 
-    /// <summary>The rules of transaction.version 2, where the epoch tells which transaction is meant.</summary>
+    /// <summary>The rules of transaction.version 2, where the epoch identifies the transaction.</summary>
     private ErrorCode CheckWithEpochs(Transaction known, EndRequest request)
     {
         if (known.IsEnding)

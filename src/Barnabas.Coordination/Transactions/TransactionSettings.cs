@@ -1,9 +1,9 @@
 namespace Barnabas.Coordination.Transactions;
 
-/// <summary>What the transaction coordinators take from the configuration and the features of the cluster. Immutable.</summary>
+/// <summary>The settings of the transaction coordinators, from the configuration and the cluster's features. Immutable.</summary>
 internal sealed record TransactionSettings
 {
-    /// <summary>The cluster's transaction.version, by which the coordinator ends transactions on its own account.</summary>
+    /// <summary>The cluster's transaction.version, which applies when the coordinator itself ends a transaction.</summary>
     public short Version { get; init; }
 
     /// <summary>Interval between checks for transactions that have timed out (<c>transaction.abort.timed.out.transaction.cleanup.interval.ms</c>).</summary>
@@ -15,6 +15,6 @@ internal sealed record TransactionSettings
     /// <summary>Interval between checks for unused ids (<c>transaction.remove.expired.transaction.cleanup.interval.ms</c>).</summary>
     public int ExpirationCheckMs { get; init; } = 3_600_000;
 
-    /// <summary>How long a transaction waits for the markers of the one before (<c>add.partitions.to.txn.retry.backoff.max.ms</c>).</summary>
+    /// <summary>How long a transaction waits for the markers of the previous one (<c>add.partitions.to.txn.retry.backoff.max.ms</c>).</summary>
     public int MarkerWaitMs { get; init; } = 100;
 }

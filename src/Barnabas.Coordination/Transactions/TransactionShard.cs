@@ -18,7 +18,7 @@ internal sealed class TransactionShard : ICoordinatorShard
     private bool _isLoaded;
 
     /// <param name="settings">The current settings.</param>
-    /// <param name="nextProducerId">Takes a new producer id; null if there is none at hand.</param>
+    /// <param name="nextProducerId">Takes a new producer id; null if none is available.</param>
     /// <param name="sendMarkers">Starts to write the markers of a transaction and returns at once. <see cref="Complete"/> follows when they are written.</param>
     public TransactionShard(Func<TransactionSettings> settings, Func<long?> nextProducerId, Action<TransactionShard, Transaction> sendMarkers)
     {
@@ -31,7 +31,7 @@ internal sealed class TransactionShard : ICoordinatorShard
 
     public TransactionEndings Endings { get; }
 
-    /// <summary>Gets the old and the new state of each change after loading. No decision depends on it.</summary>
+    /// <summary>Receives the old and the new state of each change after loading. No decision depends on it.</summary>
     public Action<Transaction?, Transaction>? Recorded { get; init; }
 
     /// <summary>All transactions of the shard, by transactional id.</summary>
@@ -39,17 +39,17 @@ internal sealed class TransactionShard : ICoordinatorShard
 
     public Transaction? Find(string transactionalId) => _transactions.Find(transactionalId);
 
-    /// <summary>Gives a producer its id and epoch, and fences whoever had the transactional id before.</summary>
+    /// <summary>Gives a producer its id and epoch, and fences the previous producer with the same transactional id.</summary>
     public void Start(Decision decision, ProducerStart start, PendingReply<ProducerAnswer> reply)
     {
         _starts.Start(decision, start, reply);
         _sweep.OnStarted(decision);
     }
 
-    /// <summary>Adds partitions to a producer's transaction, which the first of them begins.</summary>
+    /// <summary>Adds partitions to a producer's transaction. The first partition begins the transaction.</summary>
     public void Enlist(Decision decision, EnlistRequest request, PendingReply<PartitionsAnswer> reply) => _enlistments.Enlist(decision, request, reply);
 
-    /// <summary>Tells a broker whether partitions belong to a producer's transaction, before it takes the first records of it.</summary>
+    /// <summary>Verifies that partitions belong to a producer's transaction, before a broker accepts the transaction's first records.</summary>
     public void Verify(Decision decision, EnlistRequest request, PendingReply<PartitionsAnswer> reply) => _enlistments.Verify(decision, request, reply);
 
     /// <summary>Called when every partition of a transaction has its marker.</summary>
@@ -96,7 +96,7 @@ internal sealed class TransactionShard : ICoordinatorShard
 
     public void OnUnloaded(Decision decision)
     {
-        // The runtime answers those who wait.
+        // The runtime responds to the waiting requests.
     }
 
     public void OnTimer(TimerKey timer, Decision decision)
@@ -113,6 +113,6 @@ internal sealed class TransactionShard : ICoordinatorShard
 
     public void OnCatalog(CatalogChange change, Decision decision)
     {
-        // A partition that was deleted is found out when its marker is written.
+        // A deleted partition is detected when its marker is written.
     }
 }

@@ -1,6 +1,6 @@
 namespace Barnabas.Coordination.Transactions;
 
-/// <summary>How far a transaction is, numbered as in <c>__transaction_state</c>.</summary>
+/// <summary>The state of a transaction, numbered as in <c>__transaction_state</c>.</summary>
 internal enum TransactionStatus : sbyte
 {
     /// <summary>The producer has its id and has begun nothing yet.</summary>
@@ -8,10 +8,10 @@ internal enum TransactionStatus : sbyte
 
     Ongoing = 1,
 
-    /// <summary>The commit is decided; its markers are on their way.</summary>
+    /// <summary>The commit is decided; its markers are being written.</summary>
     PrepareCommit = 2,
 
-    /// <summary>The abort is decided; its markers are on their way.</summary>
+    /// <summary>The abort is decided; its markers are being written.</summary>
     PrepareAbort = 3,
 
     /// <summary>Every partition has its commit marker.</summary>

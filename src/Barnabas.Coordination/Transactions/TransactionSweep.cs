@@ -5,8 +5,8 @@ using Barnabas.Protocol.TransactionRecords;
 namespace Barnabas.Coordination.Transactions;
 
 /// <summary>
-/// Aborts transactions that take too long, and forgets transactional ids that nobody has used for long. Its timers run only while there is something to look for. Owned by
-/// the shard's loop.
+/// Aborts transactions that take too long, and forgets transactional ids that have long been unused. Its timers run only while there is something to look for.
+/// Owned by the shard's loop.
 /// </summary>
 internal sealed class TransactionSweep(TransactionTable transactions, TransactionEndings endings, Func<TransactionSettings> settings)
 {
@@ -99,7 +99,7 @@ internal sealed class TransactionSweep(TransactionTable transactions, Transactio
         }
     }
 
-    /// <summary>Takes as many transactions as have room in one batch, but at least one.</summary>
+    /// <summary>Takes as many transactions as fit in one batch, but at least one.</summary>
     private static List<Transaction> OneBatchOf(IEnumerable<Transaction> due, Decision decision, out bool hasMore)
     {
         // An upper bound: the fixed fields, the id in UTF-8, and each partition in a topic of its own.

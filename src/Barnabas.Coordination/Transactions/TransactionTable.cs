@@ -25,7 +25,7 @@ internal sealed class TransactionTable(Func<TransactionSettings> settings)
     /// <summary>Makes a new state of a transaction part of a decision.</summary>
     public void Record(Decision decision, Transaction next) => decision.Append(next.ToRecord(settings().Version));
 
-    /// <summary>Notes a new epoch, which either fences the producer of the last one or is meant for it.</summary>
+    /// <summary>Notes a new epoch, which either fences the previous epoch's producer or is meant for that producer.</summary>
     public void OnNewEpoch(Transaction last, Transaction next, bool fences)
     {
         if (fences)

@@ -98,7 +98,7 @@ internal sealed class ClassicJoining(
         };
     }
 
-    /// <summary>Turns a member away. Unlike Kafka, a rebalance does not wait for a member that has just been turned away.</summary>
+    /// <summary>Rejects a member. Unlike Kafka, a rebalance does not wait for a member that has just been rejected.</summary>
     private void TurnAway(ClassicGroup group, JoinAttempt join, Decision decision)
     {
         if (group.FindMember(join.MemberId) is ClassicMember member)
@@ -171,7 +171,7 @@ internal sealed class ClassicJoining(
         {
             case ClassicGroupState.CompletingRebalance when isUnchanged:
             case ClassicGroupState.Stable when isUnchanged && !group.IsLeader(member.Id):
-                // The response that completed the rebalance did not reach the member, or the member is just making sure.
+                // The response that completed the rebalance did not reach the member, or the member is retrying.
                 join.Answer(decision, ClassicReplies.Generation(group, member.Id));
                 break;
 
@@ -214,7 +214,7 @@ internal sealed class ClassicJoining(
         rebalancing.PrepareOrComplete(group, $"{memberId} is new; client reason: {join.Reason}", decision);
     }
 
-    /// <summary>A static member has returned without its id. It replaces its former self and takes over the assignment.</summary>
+    /// <summary>A static member has returned without its id. It replaces its old member id and takes over the assignment.</summary>
     private void ReplaceStatic(ClassicGroup group, ClassicMember former, string memberId, JoinAttempt join, Decision decision)
     {
         string? formerLeader = group.LeaderId;

@@ -59,7 +59,7 @@ internal sealed class ClassicRebalancing(IGroupConfiguration configuration, Grou
         }
     }
 
-    /// <summary>Completes the join phase if everybody has joined, except during the initial delay, when more members may still come.</summary>
+    /// <summary>Completes the join phase if all members have joined, except during the initial delay, when more members may still come.</summary>
     public void CompleteIfAllJoined(ClassicGroup group, Decision decision)
     {
         bool isJoining = group.State == ClassicGroupState.PreparingRebalance && group.PreviousState != ClassicGroupState.Empty;

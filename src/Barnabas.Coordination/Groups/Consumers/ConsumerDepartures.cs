@@ -5,7 +5,7 @@ using Barnabas.Coordination.Runtime;
 namespace Barnabas.Coordination.Groups.Consumers;
 
 /// <summary>
-/// Handles members that leave consumer groups, fall silent, or do not give up revoked partitions in time. Owned by the shard's loop.
+/// Handles members that leave consumer groups, stop sending heartbeats, or do not give up revoked partitions in time. Owned by the shard's loop.
 /// </summary>
 internal sealed class ConsumerDepartures(GroupConversion conversion, MetadataHash hash, GroupEvents events)
 {
@@ -39,8 +39,8 @@ internal sealed class ConsumerDepartures(GroupConversion conversion, MetadataHas
     }
 
     /// <summary>
-    /// Marks a static member as temporarily gone. It keeps its partitions until its session expires, and whoever takes its place may commit offsets
-    /// for them right away.
+    /// Marks a static member as temporarily gone. It keeps its partitions until its session expires, and its replacement may commit offsets for them right
+    /// away.
     /// </summary>
     public void LeaveForNow(Decision decision, ConsumerGroup group, ConsumerMember member)
     {

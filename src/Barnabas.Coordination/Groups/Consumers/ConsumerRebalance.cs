@@ -59,7 +59,7 @@ internal sealed class ConsumerRebalance(
         return UpdateTarget(decision, group, step, member, member).Epoch;
     }
 
-    /// <summary>Gives a member that must revoke partitions its rebalance time-out to do so.</summary>
+    /// <summary>Gives a member that must revoke partitions its rebalance timeout to do so.</summary>
     public static void SetRevocationTimer(Decision decision, string groupId, ConsumerMember member)
     {
         TimerKey timer = new(GroupTimer.ConsumerRevocation, groupId, member.Id);
@@ -89,7 +89,7 @@ internal sealed class ConsumerRebalance(
             : new(group.Epoch, group.SubscriptionType, hasOtherSubscription);
     }
 
-    /// <summary>The first member's choice is no change, because there is no assignment to redo.</summary>
+    /// <summary>The first member's choice does not count as a change, because there is no assignment to redo.</summary>
     private bool ChangesAssignor(ConsumerGroup group, ConsumerMember old, ConsumerMember updated) =>
         !group.IsEmpty
         && old.ServerAssignor != updated.ServerAssignor
