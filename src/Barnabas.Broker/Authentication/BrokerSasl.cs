@@ -74,7 +74,7 @@ internal sealed class BrokerSasl : IAsyncDisposable
         }
     }
 
-    /// <summary>Sets up the listeners that are new, or whose settings differ from those in use. Returns the first mistake in them, or null.</summary>
+    /// <summary>Sets up the listeners that are new, or whose settings differ from those in use. Returns the first error in them, or null.</summary>
     private string? Read(BrokerConfiguration configuration, bool isTrial)
     {
         string? fault = null;

@@ -21,7 +21,7 @@ internal static class BootstrapServers
         _ => true,
     };
 
-    /// <summary>Whether it is certain that no server is another node. May ask the name service.</summary>
+    /// <summary>Whether it is certain that no server is another node. May do a DNS lookup.</summary>
     public static bool AreThisNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count > 0 || Of(configuration) switch
     {
         [] => true,

@@ -83,7 +83,7 @@ public sealed record ConfigDefinition(string Name, ConfigType Type, ConfigImport
 
     internal ConfigDefinition NotNeeded(string reason) => this with { Status = ConfigStatus.NotNeeded, WhyNotNeeded = reason };
 
-    /// <summary>A key of ZooKeeper mode: Kafka 4 does not know it, but it has its effect here.</summary>
+    /// <summary>A key of ZooKeeper mode: Kafka 4 does not know it, but it takes effect here.</summary>
     internal ConfigDefinition WithZooKeeper() => Only39() with { IsOfZooKeeperMode = true };
 
     internal ConfigDefinition Only39() => this with { Status = ConfigStatus.Only39 };

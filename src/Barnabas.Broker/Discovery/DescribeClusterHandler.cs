@@ -18,7 +18,7 @@ public sealed class DescribeClusterHandler(BrokerIdentity identity, Func<Metadat
     /// <summary>The leader of the quorum, or -1. Admin clients send their requests to the controller that the response names.</summary>
     internal Func<int> ActiveController { get; init; } = () => identity.NodeId;
 
-    /// <summary>Everybody may know the brokers, but only administrators the controllers.</summary>
+    /// <summary>Anyone may list the brokers, but only administrators may list the controllers.</summary>
     private protected override DescribeClusterResponse? Authorize(RequestContext context, DescribeClusterRequest request) =>
         endpoints == ClusterEndpointType.Broker || context.May(Right.AlterCluster) ? null : Failed(ErrorCode.ClusterAuthorizationFailed, Refusals.OfCluster.Message!);
 

@@ -95,7 +95,7 @@ internal static class Registration
             : chosen with { Host = System.Net.Dns.GetHostName() };
     }
 
-    /// <summary>A broker in ZooKeeper mode offers only the version that it speaks with the others, so that the quorum cannot leave them behind.</summary>
+    /// <summary>A broker in ZooKeeper mode offers only the version that it uses with other brokers, so that the quorum cannot leave them behind.</summary>
     private static IEnumerable<KeyValuePair<string, VersionRange>> FeaturesOf(ZooKeeperSettings zooKeeper) => SupportedFeatures.All.Select(feature =>
         feature.Key == FeatureName.MetadataVersion && zooKeeper is { IsMigrating: true, ProtocolVersion.Level: var level } ? new(feature.Key, new(level, level)) : feature);
 }

@@ -64,7 +64,7 @@ internal sealed partial class NodeTls
         }
     }
 
-    /// <summary>Reads a listener's stores again if the change calls for it. Returns them, or why they are refused, or neither.</summary>
+    /// <summary>Reloads a listener's stores if the change requires it. Returns the new stores, why they are rejected, or neither.</summary>
     private static (ListenerTls? Next, string? Fault) Successor(string name, ListenerTls present, BrokerConfiguration changed)
     {
         if (present.Server is not null && changed.Listeners.All(listener => listener.Name != name))
