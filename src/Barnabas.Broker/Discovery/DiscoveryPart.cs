@@ -32,7 +32,7 @@ internal sealed class DiscoveryPart : NodePart
     /// <summary>Queries the other brokers for monitoring.</summary>
     public PeerQuestions Peers { get; }
 
-    public override IEnumerable<IMetadataPublisher> Subscribers => _node.Configuration.IsBroker ? [_node.OnNews(Remember)] : [];
+    public override IEnumerable<IMetadataPublisher> Subscribers => _node.Configuration.IsBroker ? [_node.OnLiveChange(Remember)] : [];
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site)
     {

@@ -12,19 +12,19 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, TimePr
 {
     public void Declare(Instruments instruments)
     {
-        Census<Figures> census = new(new([], [], 0), TakeAsync, time, logger);
-        instruments.BeforeCollecting(census.RefreshAsync);
+        SampleCache<Figures> cache = new(new([], [], 0), TakeAsync, time, logger);
+        instruments.BeforeCollecting(cache.RefreshAsync);
         instruments.Gauges(
             "barnabas.groups",
             "Groups that this broker coordinates.",
-            () => census.Latest.Groups.CountBy(static group => (group.Protocol, group.State))
+            () => cache.Latest.Groups.CountBy(static group => (group.Protocol, group.State))
                 .Select(static count => Instruments.Series(count.Value, "protocol", count.Key.Protocol, "state", count.Key.State)));
         instruments.Gauges("kafka.consumergroup.members", "Members of a group.", () => Each(static group => group.Members));
         instruments.Gauges("barnabas.consumergroup.epoch", "Generation or epoch of a group, which rises with each rebalance.", () => Each(static group => group.Epoch));
-        instruments.Gauges("kafka.consumergroup.lag", "Offsets from a group's commits to the high watermarks, summed over a topic; absent if unknown.", () => census.Latest.Lags);
-        instruments.Gauge("barnabas.consumergroup.unknown_lags", "Pairs of group and topic whose lag is unknown, because a leader did not answer.", () => census.Latest.UnknownLags);
+        instruments.Gauges("kafka.consumergroup.lag", "Offsets from a group's commits to the high watermarks, summed over a topic; absent if unknown.", () => cache.Latest.Lags);
+        instruments.Gauge("barnabas.consumergroup.unknown_lags", "Pairs of group and topic whose lag is unknown, because a leader did not answer.", () => cache.Latest.UnknownLags);
 
-        IEnumerable<Measurement<long>> Each(Func<GroupSample, long> read) => census.Latest.Groups.Select(group => Instruments.Series(read(group), "consumergroup", group.Id));
+        IEnumerable<Measurement<long>> Each(Func<GroupSample, long> read) => cache.Latest.Groups.Select(group => Instruments.Series(read(group), "consumergroup", group.Id));
     }
 
     private async Task<Figures> TakeAsync()
@@ -32,7 +32,7 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, TimePr
         ConcurrentQueue<(GroupSample[] Groups, GroupLag.Position[] Positions)> shards = [];
         await groups.SampleAsync(
             (shard, decision) => shards.Enqueue(([.. shard.Groups.All.Select(GroupSample.Of)], [.. GroupLag.PositionsOf(shard, decision.Topics)])),
-            PeerQuestions.Patience,
+            PeerQuestions.RequestTimeout,
             time).ConfigureAwait(false);
         GroupLag.Position[] positions = [.. shards.SelectMany(static shard => shard.Positions)];
         var lags = await lag.MeasureAsync(positions).ConfigureAwait(false);

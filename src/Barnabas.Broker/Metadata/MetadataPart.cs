@@ -42,7 +42,7 @@ internal sealed class MetadataPart : NodePart
     /// <summary>Whether a subscriber has failed and waits for the next change.</summary>
     public bool IsSubscriberBehind => _guards.Exists(static guard => guard.IsBehind);
 
-    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnNews(_metrics.OnChange)];
+    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_metrics.OnChange)];
 
     /// <summary>Subscribes the parts in their order.</summary>
     public void Subscribe(IEnumerable<NodePart> parts)

@@ -54,9 +54,9 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
     public Random NewRandom() => new(random.Next());
 
     /// <summary>Subscribes to changes that happen while the node runs, but not to those that it catches up on at startup or from a snapshot.</summary>
-    public IMetadataPublisher OnNews(Action<MetadataChange> receive) => new NewsSubscriber(this, receive);
+    public IMetadataPublisher OnLiveChange(Action<MetadataChange> receive) => new LiveSubscriber(this, receive);
 
-    private sealed class NewsSubscriber(NodeContext node, Action<MetadataChange> receive) : IMetadataPublisher
+    private sealed class LiveSubscriber(NodeContext node, Action<MetadataChange> receive) : IMetadataPublisher
     {
         public void OnMetadataChange(MetadataChange change)
         {

@@ -8,7 +8,7 @@ namespace Barnabas.Broker.Peers;
 internal sealed class PeerQuestions(int nodeId, PeerLinks links, Func<MetadataImage> image, TimeProvider time)
 {
     /// <summary>Two such waits fit into the ten seconds that Prometheus allows for a scrape.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>All other registered brokers, running or not.</summary>
     public IEnumerable<int> Others => image().Cluster.Brokers.Keys.Where(id => id != nodeId).Order();
@@ -26,8 +26,8 @@ internal sealed class PeerQuestions(int nodeId, PeerLinks links, Func<MetadataIm
 
         try
         {
-            using var patience = new CancellationTokenSource(Patience, time);
-            using var answer = await link.AskAsync(request.ApiKey, _ => request, patience.Token).ConfigureAwait(false);
+            using var timeout = new CancellationTokenSource(RequestTimeout, time);
+            using var answer = await link.AskAsync(request.ApiKey, _ => request, timeout.Token).ConfigureAwait(false);
             return read(answer.Response);
         }
         catch (Exception failure) when (failure is BrokerLinkException or OperationCanceledException or ObjectDisposedException or ProtocolException)

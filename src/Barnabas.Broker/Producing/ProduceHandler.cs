@@ -75,7 +75,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     private ValueTask<ProduceResponse?> ProduceAsync(RequestContext context, ProduceRequest request)
     {
         var beginning = request.TransactionalId is null ? null : BeginsTransaction(context.ApiVersion, request);
-        if (beginning is { NeedsConsent: true })
+        if (beginning is { NeedsVerification: true })
         {
             var appending = AppendFirstAsync(context, request, beginning);
             context.HoldNextUntil(appending);

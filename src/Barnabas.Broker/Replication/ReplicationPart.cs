@@ -91,7 +91,7 @@ internal sealed partial class ReplicationPart : NodePart
     public ReplicaMoves Moves { get; }
 
     public override IEnumerable<IMetadataPublisher> Subscribers =>
-        [Throttles, _metadata.Hosting.Before(Publisher), _metadata.Hosting.Before(Directories), _metadata.Hosting.Before(Moves), _node.OnNews(Count)];
+        [Throttles, _metadata.Hosting.Before(Publisher), _metadata.Hosting.Before(Directories), _metadata.Hosting.Before(Moves), _node.OnLiveChange(Count)];
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
         site.IsOfController ? [new AlterPartitionHandler(site.Controller)] : [new AlterReplicaLogDirsHandler(Moves)];

@@ -23,7 +23,7 @@ internal sealed class ProducedTransaction(string transactionalId, bool adds)
     public delegate Task<PartitionsAnswer> AskCoordinator(EnlistRequest request, bool adds);
 
     /// <summary>Whether <see cref="AskAsync"/> must be called before the append.</summary>
-    public bool NeedsConsent => _asked.Count > 0;
+    public bool NeedsVerification => _asked.Count > 0;
 
     /// <summary>Records a transactional batch.</summary>
     public void Add(Partition partition, long producerId, short producerEpoch, int firstSequence)
@@ -45,7 +45,7 @@ internal sealed class ProducedTransaction(string transactionalId, bool adds)
     /// <summary>Verifies the partitions with the coordinator. Afterwards, the logs of the verified partitions accept the records.</summary>
     public async Task AskAsync(AskCoordinator ask)
     {
-        for (int attempt = 0; attempt < MostAttempts && NeedsConsent; attempt++)
+        for (int attempt = 0; attempt < MostAttempts && NeedsVerification; attempt++)
         {
             var asked = _asked.ToArray();
             _asked.Clear();

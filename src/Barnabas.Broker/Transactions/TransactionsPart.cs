@@ -76,7 +76,7 @@ internal sealed class TransactionsPart : NodePart
     {
         if (_node.Configuration.IsBroker)
         {
-            Census<long[]> openForMs = new([], SampleOpenAsync, _node.Time, _node.Logging.CreateLogger<TransactionMetrics>());
+            SampleCache<long[]> openForMs = new([], SampleOpenAsync, _node.Time, _node.Logging.CreateLogger<TransactionMetrics>());
             instruments.BeforeCollecting(openForMs.RefreshAsync);
             instruments.Gauge("barnabas.transactions.open", "Transactions that have begun and are not complete.", () => openForMs.Latest.Length);
             instruments.Gauge("barnabas.transactions.oldest.seconds", "Age of the oldest open transaction.", () => openForMs.Latest.DefaultIfEmpty().Max() / 1000);
@@ -103,7 +103,7 @@ internal sealed class TransactionsPart : NodePart
                     openForMs.Enqueue(decision.NowMs - (open.StartedMs < 0 ? open.UpdatedMs : open.StartedMs));
                 }
             },
-            PeerQuestions.Patience,
+            PeerQuestions.RequestTimeout,
             _node.Time).ConfigureAwait(false);
         return [.. openForMs];
     }

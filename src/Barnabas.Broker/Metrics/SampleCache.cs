@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Metrics;
 /// Metric values that are owned by a coordinator's shards. Instruments cannot wait for a shard, so they report the last sample. Our exporters take a new sample
 /// before they collect; other listeners see the one that their previous collection started. Thread-safe.
 /// </summary>
-internal sealed partial class Census<T>(T empty, Func<Task<T>> take, TimeProvider time, ILogger logger)
+internal sealed partial class SampleCache<T>(T empty, Func<Task<T>> take, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan ShelfLife = TimeSpan.FromSeconds(5);
 
