@@ -5,7 +5,6 @@ using System.Globalization;
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
-using Barnabas.Client.Records;
 using Barnabas.Protocol.Records;
 
 if (args is not [var bootstrap, var from, var to, var count])

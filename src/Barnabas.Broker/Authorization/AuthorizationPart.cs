@@ -1,7 +1,6 @@
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Authorization;
 

@@ -6,7 +6,6 @@ using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Discovery;

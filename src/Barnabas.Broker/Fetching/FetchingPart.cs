@@ -1,4 +1,3 @@
-using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Offsets;
 using Barnabas.Broker.Parts;

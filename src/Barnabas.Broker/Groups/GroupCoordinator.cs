@@ -6,7 +6,6 @@ using Barnabas.Coordination.Runtime;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
-using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Peers;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,6 @@
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
-using Barnabas.Metadata.Control;
 using Barnabas.Protocol.Apis;
 
 namespace Barnabas.Broker.Lifecycle;

@@ -27,7 +27,6 @@ using Barnabas.Broker.ZooKeeperMode;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Wire;
 using Barnabas.Raft;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Lifecycle;

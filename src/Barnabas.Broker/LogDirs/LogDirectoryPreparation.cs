@@ -9,7 +9,6 @@ using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Raft;
 using Barnabas.Raft.Formatting;
-using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;

@@ -2,7 +2,6 @@ using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Membership;
 

@@ -1,6 +1,5 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
-using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;

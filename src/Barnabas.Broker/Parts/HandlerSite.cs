@@ -1,6 +1,5 @@
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
-using Barnabas.Metadata.Control;
 
 namespace Barnabas.Broker.Parts;
 

@@ -11,7 +11,6 @@ using Barnabas.Broker.Producing;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Protocol.History;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Transactions;

@@ -1,5 +1,4 @@
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Broker.Membership;
 using Barnabas.Broker.ZooKeeperMode.Store;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;
