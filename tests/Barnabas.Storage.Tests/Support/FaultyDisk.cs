@@ -128,6 +128,7 @@ internal sealed class FaultyDisk : IDisk
 
     public void MoveDirectory(string from, string to)
     {
+        Using?.Invoke(from);
         Change();
         _disk.MoveDirectory(from, to);
     }
