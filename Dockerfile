@@ -15,9 +15,9 @@ RUN apt-get update \
 COPY --from=build /opt/kafka /opt/kafka
 COPY packaging/container-run.sh /etc/kafka/docker/run
 # The group may write as well: some platforms choose the user, but run it in group 0.
-RUN mkdir -p /var/lib/kafka/data /mnt/shared/config \
-    && chown -R "$APP_UID:0" /var/lib/kafka \
-    && chmod -R g=u /var/lib/kafka
+RUN mkdir -p /var/lib/kafka/data /mnt/shared/config /bitnami/kafka \
+    && chown -R "$APP_UID:0" /var/lib/kafka /bitnami \
+    && chmod -R g=u /var/lib/kafka /bitnami
 USER $APP_UID
 WORKDIR /opt/kafka
 EXPOSE 9092

@@ -29,6 +29,10 @@ internal static class BootstrapServers
         _ => false,
     };
 
+    /// <summary>Whether only the name service could tell that a server is this node.</summary>
+    public static bool AreInDoubt(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Of(configuration).Any(server =>
+        !IsLocalhost(server.Host) && !OwnListeners(configuration).Any(listener => listener.Host.Equals(server.Host, StringComparison.OrdinalIgnoreCase)));
+
     private static ListenerEndpoint[] OwnListeners(BrokerConfiguration configuration) =>
         [.. configuration.Listeners.Concat(configuration.AdvertisedListeners).Where(listener => configuration.ControllerListenerNames.Contains(listener.Name))];
 

@@ -274,7 +274,7 @@ public sealed class BrokerConfiguration
     /// A single broker can keep only one replica. Its server.properties need not say so, because transactions would otherwise fail long after startup.
     /// </summary>
     public short TransactionStateLogReplicationFactor =>
-        !ExpectsOtherNodes && !_layers.File.ContainsKey(TransactionCopiesKey) ? (short)1 : Short(TransactionCopiesKey);
+        !_layers.File.ContainsKey(TransactionCopiesKey) && !ExpectsOtherNodes && !BootstrapServers.AreInDoubt(this) ? (short)1 : Short(TransactionCopiesKey);
 
     internal int TransactionStateLogMinInSync => Math.Min(Int("transaction.state.log.min.isr"), TransactionStateLogReplicationFactor);
 

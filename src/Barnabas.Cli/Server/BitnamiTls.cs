@@ -9,26 +9,32 @@ internal static class BitnamiTls
     private const string Type = "KAFKA_TLS_TYPE", ClientAuth = "KAFKA_TLS_CLIENT_AUTH";
     private const string TrustStore = "KAFKA_TLS_TRUSTSTORE_FILE", Password = "KAFKA_CERTIFICATE_PASSWORD";
 
+    /// <summary>The beginnings of the variables that show that listeners or TLS are set up in Bitnami's way.</summary>
+    private static readonly string[] TlsKeys = ["KAFKA_CFG_LISTENER", "KAFKA_CFG_ADVERTISED_LISTENERS", "KAFKA_CFG_SSL_"];
+
     public static bool Owns(string variable) => variable is Type or ClientAuth or TrustStore or Password || ListenerOf(variable) is not null;
 
-    /// <summary>Sets the missing keys of a node that uses TLS, if any of its variables is Bitnami's.</summary>
+    /// <summary>Sets the missing keys of a node that uses TLS, if Bitnami's variables set up its listeners or TLS.</summary>
     /// <exception cref="ConfigurationException">A file cannot be read, or client certificates would be checked against the system's authorities.</exception>
     public static void AddTo(Dictionary<string, string> properties, IReadOnlyDictionary<string, string> environment, string root)
     {
-        if (!environment.Keys.Any(static variable => Owns(variable) || variable.StartsWith(BitnamiVariables.KeyPrefix, StringComparison.Ordinal)))
+        if (!environment.Keys.Any(static variable => Owns(variable) || TlsKeys.Any(start => variable.StartsWith(start, StringComparison.Ordinal))))
         {
             return;
         }
 
-        properties.TryAdd("ssl.client.auth", ContainerEnvironment.ValueOf(environment, ClientAuth) ?? "required");
         foreach (string variable in environment.Keys)
         {
-            if (ListenerOf(variable) is { } listener && ContainerEnvironment.ValueOf(environment, variable) is { } value)
+            string? key = variable == ClientAuth ? "ssl.client.auth" : ListenerOf(variable) is { } listener ? ConfigTable.OfListener(listener, "ssl.client.auth") : null;
+            if (key is not null && ContainerEnvironment.ValueOf(environment, variable) is { } value)
             {
-                properties.TryAdd(ConfigTable.OfListener(listener, "ssl.client.auth"), value);
+                properties[key] = ContainerEnvironment.Properties(environment).Any(set => set.Key == key && !set.Value.Equals(value, StringComparison.OrdinalIgnoreCase))
+                    ? throw new ConfigurationException($"{variable} and another variable give {key} different values: remove one of them.")
+                    : value;
             }
         }
 
+        properties.TryAdd("ssl.client.auth", "required");
         AddStores(properties, environment, root);
         bool checksClients = properties.Any(static pair =>
             pair.Key.EndsWith("ssl.client.auth", StringComparison.Ordinal) && !pair.Value.Equals("none", StringComparison.OrdinalIgnoreCase));

@@ -76,8 +76,10 @@ internal static class ContainerEnvironment
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException(
-                $"{variable} leads to {path}, which cannot be read ({failure.Message.TrimEnd('.')}): mount it, readable for the container's user.");
+            // Such a variable is often given the password itself by mistake.
+            throw new ConfigurationException(variable.EndsWith("_CREDENTIALS", StringComparison.Ordinal)
+                ? $"{variable} must name a file in /etc/kafka/secrets that holds the password: mount it, readable for the container's user."
+                : $"{variable} leads to {path}, which cannot be read ({failure.Message.TrimEnd('.')}): mount it, readable for the container's user.");
         }
     }
 

@@ -40,7 +40,8 @@ internal static class RefusedVariables
                 $"{variable} asks for TLS or SASL, but Barnabas does not apply it. Remove it, and secure the connection as docs/zookeeper-server.md says.",
             "no" or "false" when variable == "ALLOW_PLAINTEXT_LISTENER" && protocols.All(static protocol => protocol == SecurityProtocol.Plaintext) =>
                 $"{variable} forbids a node whose listeners are all plaintext. Configure TLS or SASL, or set it to yes.",
-            not "false" when OfConfluentServer.Any(start => variable.StartsWith(start, StringComparison.Ordinal)) =>
+            not "false" when OfConfluentServer.Any(start => variable.StartsWith(start, StringComparison.Ordinal))
+                && !variable.EndsWith("_REPLICAS", StringComparison.Ordinal) =>
                 $"{variable} turns on a protection of Confluent Server that Barnabas does not have. Remove it; docs/security.md says what there is instead.",
             _ => null,
         };

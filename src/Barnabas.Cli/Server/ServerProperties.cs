@@ -42,8 +42,9 @@ internal static class ServerProperties
     private static Dictionary<string, string> OfContainer(
         string? file, IReadOnlyCollection<string> overrides, Dictionary<string, string> environment, string root)
     {
-        file ??= BitnamiVariables.ConfigDirectories.Select(static directory => $"{directory}/server.properties").Prepend(MountedFile)
-            .Select(path => root + path).FirstOrDefault(File.Exists);
+        file ??= File.Exists(root + MountedFile) ? root + MountedFile : null;
+        string? ofBitnami = file is null ? BitnamiVariables.ConfigDirectories.Select(directory => $"{root}{directory}/server.properties").FirstOrDefault(File.Exists) : null;
+        file ??= ofBitnami;
         Dictionary<string, string> properties = file is null ? new(StringComparer.Ordinal) : PropertiesReader.ReadFile(file);
         foreach (var (key, value) in ContainerEnvironment.Properties(environment))
         {
@@ -52,6 +53,11 @@ internal static class ServerProperties
 
         PropertiesReader.Override(properties, overrides);
         SingleNodeDefaults.AddDataDirectory(properties, () => DataDirectory(root));
+        if (ofBitnami is not null || environment.ContainsKey("KAFKA_CFG_LOG_DIRS") || environment.ContainsKey("KAFKA_CFG_LOG_DIR"))
+        {
+            RequireEarlierData(properties, root);
+        }
+
         if (file is null)
         {
             AddContainerDefaults(properties);
@@ -74,11 +80,30 @@ internal static class ServerProperties
         return properties;
     }
 
-    /// <summary>Data must not end up beside a volume that was mounted for Bitnami's image, where it would vanish with the container.</summary>
-    private static string DataDirectory(string root) =>
-        Directory.Exists(root + BitnamiVariables.Volume) && !File.Exists($"{root}{ContainerDataDirectory}/meta.properties")
-            ? $"{root}{BitnamiVariables.Volume}/data"
-            : root + ContainerDataDirectory;
+    /// <summary>
+    /// Data must not end up beside a volume that was mounted for Bitnami's image, where it would vanish with the container. That the directory exists proves
+    /// nothing, because a mounted configuration file creates it too.
+    /// </summary>
+    private static string DataDirectory(string root)
+    {
+        string mounts = $"{root}/proc/self/mounts", ofBitnami = $"{root}{BitnamiVariables.Volume}/data";
+        bool hasVolume = Directory.Exists(ofBitnami)
+            || (File.Exists(mounts) && File.ReadLines(mounts).Any(static line => line.Split(' ') is [_, "/bitnami" or BitnamiVariables.Volume, ..]));
+        return hasVolume && !IsFormatted(root + ContainerDataDirectory) ? ofBitnami : root + ContainerDataDirectory;
+    }
+
+    /// <summary>Earlier releases ignored Bitnami's variables and files. Following them now to an empty directory would start an empty cluster.</summary>
+    private static void RequireEarlierData(Dictionary<string, string> properties, string root)
+    {
+        IReadOnlyList<string> directories = BrokerConfiguration.Unchecked(properties).LogDirs;
+        if (IsFormatted(root + ContainerDataDirectory) && !directories.Any(IsFormatted))
+        {
+            throw new ConfigurationException($"Bitnami's settings name the empty directory {directories[0]}, but this node's data is in {ContainerDataDirectory}. "
+                + "Remove that setting, or move the data there.");
+        }
+    }
+
+    private static bool IsFormatted(string directory) => File.Exists($"{directory}/meta.properties");
 
     private static void AddContainerDefaults(Dictionary<string, string> properties)
     {

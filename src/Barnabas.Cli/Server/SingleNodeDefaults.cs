@@ -21,7 +21,8 @@ internal static class SingleNodeDefaults
         }
 
         properties.TryAdd("process.roles", "broker,controller");
-        if (BrokerConfiguration.Unchecked(properties).ExpectsOtherNodes)
+        var draft = BrokerConfiguration.Unchecked(properties);
+        if (draft.ExpectsOtherNodes || !BootstrapServers.AreThisNode(draft))
         {
             return;
         }

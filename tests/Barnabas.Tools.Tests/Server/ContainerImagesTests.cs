@@ -116,15 +116,37 @@ public sealed class ContainerImagesTests : IDisposable
     public void Bitnamis_volume_has_the_configuration_and_the_data_unless_data_is_elsewhere_already()
     {
         Mount("/bitnami/kafka/config/server.properties", "super.users=User:admin");
-        Assert.Equal(("User:admin", $"{_root}/bitnami/kafka/data"), (Read()["super.users"], Read()["log.dirs"]));
+        Assert.Equal(("User:admin", $"{_root}/var/lib/kafka/data"), (Read()["super.users"], Read()["log.dirs"]));
+
+        Mount("/proc/self/mounts", "/dev/sda1 /bitnami ext4 rw 0 0\n");
+        Assert.Equal($"{_root}/bitnami/kafka/data", Read()["log.dirs"]);
 
         Mount("/var/lib/kafka/data/meta.properties");
         Assert.Equal($"{_root}/var/lib/kafka/data", Read()["log.dirs"]);
+        Assert.Contains("this node's data is in", Assert.Throws<ConfigurationException>(() => Read($"KAFKA_CFG_LOG_DIRS={_root}/empty")).Message);
+    }
+
+    [Fact]
+    public void Node_that_listens_everywhere_and_names_another_keeps_three_copies()
+    {
+        var node = BrokerConfiguration.Parse(Read(
+            "KAFKA_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093", "KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER", "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=192.0.2.1:9093"));
+        Assert.Equal((3, 3), (node.OffsetsTopicReplicationFactor, node.TransactionStateLogReplicationFactor));
+    }
+
+    [Fact]
+    public void Client_authentication_follows_its_variable_and_no_other()
+    {
+        Assert.Empty(TlsKeys(Read(Tls, "KAFKA_CFG_AUTO_CREATE_TOPICS_ENABLE=true")));
+
+        Mount("/bitnami/kafka/config/server.properties", "ssl.client.auth=none\nssl.truststore.location=/trust.jks");
+        Assert.Equal("required", Read(BitnamiTls, "KAFKA_TLS_CLIENT_AUTH=required")["ssl.client.auth"]);
     }
 
     [Theory]
     [InlineData("/etc/kafka/secrets/gone.jks", Tls, "KAFKA_SSL_TRUSTSTORE_FILENAME=gone.jks")]
-    [InlineData("/etc/kafka/secrets/gone", Tls, "KAFKA_SSL_KEY_CREDENTIALS=gone")]
+    [InlineData("must name a file in /etc/kafka/secrets", Tls, "KAFKA_SSL_KEY_CREDENTIALS=hunter2")]
+    [InlineData("different values", BitnamiTls, "KAFKA_TLS_CLIENT_AUTH=required", "KAFKA_CFG_SSL_CLIENT_AUTH=none")]
     [InlineData("KAFKA_CFG_SUPER_USERS and KAFKA_SUPER_USERS", "KAFKA_SUPER_USERS=User:a", "KAFKA_CFG_SUPER_USERS=User:hunter2")]
     [InlineData("there is no trust store", BitnamiTls)]
     [InlineData("KAFKA_CLIENT_PASSWORDS", "KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:9092", "KAFKA_CLIENT_PASSWORDS=hunter2")]
