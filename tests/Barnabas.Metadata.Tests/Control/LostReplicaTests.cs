@@ -45,6 +45,19 @@ public sealed class LostReplicaTests
         Assert.Equal(ErrorCode.None, Elect(controller, unclean: true));
     }
 
+    [Fact]
+    public void Election_for_all_partitions_gives_up_no_disk()
+    {
+        TestController controller = new(brokers: 2);
+        Guid topic = controller.Assign("single", [2]);
+        ReplaceDisk(controller);
+
+        var response = controller.Apply(controller.Controller.ElectLeaders(new() { ElectionType = 1, TopicPartitions = null }));
+
+        Assert.Equal(ErrorCode.EligibleLeadersNotAvailable, response.ReplicaElectionResults[0].PartitionResult[0].ErrorCode);
+        Assert.Equal(TestController.DirectoryOf(2), controller.Image.Topics.Partition(topic, 0)!.DirectoryOf(2));
+    }
+
     private static void ReplaceDisk(TestController controller)
     {
         controller.LetExpire(2);

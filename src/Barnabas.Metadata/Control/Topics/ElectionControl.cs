@@ -29,12 +29,13 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
         }
 
         Election election = request.ElectionType == Unclean ? Election.Unclean : Election.Preferred;
+        bool isNamed = request.TopicPartitions is not null;
         var records = new List<VersionedRecord>();
         var response = new ElectLeadersResponse();
         foreach (ElectLeadersRequest.TopicPartitionsData topic in request.TopicPartitions ?? AllOf(image.Topics))
         {
-            var results = topic.Partitions.ConvertAll(partition => Result(partition, Elect(image, topic.Topic, partition, election, records)));
-            if (request.TopicPartitions is null)
+            var results = topic.Partitions.ConvertAll(partition => Result(partition, Elect(image, topic.Topic, partition, election, isNamed, records)));
+            if (!isNamed)
             {
                 results.RemoveAll(static result => result.ErrorCode == ErrorCode.ElectionNotNeeded);
             }
@@ -112,7 +113,7 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
 
     /// <summary>
     /// If every replica has lost its log directory, moves one to a directory that is online, where its broker creates an empty log. The disk may only be
-    /// unmounted, so this takes an operator's request: unclean.leader.election.enable never leads here.
+    /// unmounted, so this takes a request that names the partition. Apache Kafka never does this, so nobody expects it of an election for all partitions.
     /// </summary>
     private static void RestartIfLost(ClusterImage cluster, PartitionRegistration partition, PartitionChange change)
     {
@@ -132,7 +133,7 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
             partition.DirectoryOf(broker.Id) is var directory && directory != KafkaUuid.LostDirectory && !broker.IsOnline(directory);
     }
 
-    private ApiError Elect(MetadataImage image, string name, int index, Election election, List<VersionedRecord> records)
+    private ApiError Elect(MetadataImage image, string name, int index, Election election, bool isNamed, List<VersionedRecord> records)
     {
         if (image.Topics.Find(name) is not { } topic)
         {
@@ -151,7 +152,7 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
 
         PartitionChange change = rules.Change(image, topic, index);
         change.Election = election;
-        if (election == Election.Unclean)
+        if (election == Election.Unclean && isNamed)
         {
             RestartIfLost(image.Cluster, partition, change);
         }
