@@ -78,11 +78,13 @@ internal sealed class BrokerSasl : IAsyncDisposable
     private string? Read(BrokerConfiguration configuration, bool isTrial)
     {
         string? fault = null;
-        foreach (ListenerEndpoint endpoint in configuration.Listeners.Where(static endpoint => endpoint.SecurityProtocol.HasSasl))
+        var open = ProtectiveSettings.FixedListeners(configuration.WithListenersOfFile()).UnionBy(configuration.Listeners, static endpoint => endpoint.Name);
+        foreach (ListenerEndpoint endpoint in open.Where(static endpoint => endpoint.SecurityProtocol.HasSasl))
         {
             try
             {
-                Read(new(_options with { Configuration = configuration }, endpoint.Name), endpoint.Name, isTrial);
+                var options = _options with { Configuration = ProtectiveSettings.ConfigurationOf(endpoint.Name, configuration) };
+                Read(new(options, endpoint.Name), endpoint.Name, isTrial);
             }
             catch (Exception e) when (e is SettingException or ConfigurationException)
             {

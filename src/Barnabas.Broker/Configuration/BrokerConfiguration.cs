@@ -361,6 +361,16 @@ public sealed class BrokerConfiguration
     /// <summary>The keys as they apply to one listener.</summary>
     internal ListenerSettings OfListener(string name) => new(_layers, name, ListenerSecurityProtocolMap.GetValueOrDefault(name));
 
+    /// <summary>This configuration without the dynamic values that say which listeners there are.</summary>
+    internal BrokerConfiguration WithListenersOfFile()
+    {
+        return _layers.ClusterWide.Concat(_layers.PerBroker).All(IsKept)
+            ? this
+            : WithDynamic(_layers.ClusterWide.Where(IsKept).ToDictionary(), _layers.PerBroker.Where(IsKept).ToDictionary());
+
+        static bool IsKept(KeyValuePair<string, string> pair) => pair.Key is not ("listeners" or "advertised.listeners" or "listener.security.protocol.map");
+    }
+
     internal IReadOnlyList<ConfigSynonym> Synonyms(string name) => _layers.Synonyms(name, ConfigTable.Broker[name].IsSensitive);
 
     private static bool IsReadable(string name, string text) => ConfigValue.TryParse(ConfigTable.Broker[name], text, out _, out _);

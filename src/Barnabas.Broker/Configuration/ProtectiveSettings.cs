@@ -78,6 +78,13 @@ internal static class ProtectiveSettings
     public static IEnumerable<ListenerEndpoint> FixedListeners(BrokerConfiguration file) => file.Listeners.Where(listener =>
         file.ControllerListenerNames.Contains(listener.Name) || file.AdvertisedListeners.Any(advertised => advertised.Name == listener.Name));
 
+    /// <summary>
+    /// The configuration that applies to a listener. A fixed listener is open even if a dynamic value of <c>listeners</c> lacks it, as one does that is older
+    /// than the file, and so must still follow changes of its users and stores.
+    /// </summary>
+    public static BrokerConfiguration ConfigurationOf(string listenerName, BrokerConfiguration current) =>
+        current.WithListenersOfFile() is var file && FixedListeners(file).Any(listener => listener.Name == listenerName) ? file : current;
+
     /// <summary>Refuses a dynamic change that should close a fixed listener, because the listener would stay open. Returns null for any other change.</summary>
     public static string? FaultOfListeners(BrokerConfiguration current, BrokerConfiguration next)
     {

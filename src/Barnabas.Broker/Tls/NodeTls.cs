@@ -67,6 +67,7 @@ internal sealed partial class NodeTls
     /// <summary>Reloads a listener's stores if the change requires it. Returns the new stores, why they are rejected, or neither.</summary>
     private static (ListenerTls? Next, string? Fault) Successor(string name, ListenerTls present, BrokerConfiguration changed)
     {
+        changed = ProtectiveSettings.ConfigurationOf(name, changed);
         if (present.Server is not null && changed.Listeners.All(listener => listener.Name != name))
         {
             // The change removes the listener, and perhaps its stores with it.
@@ -88,7 +89,7 @@ internal sealed partial class NodeTls
     {
         try
         {
-            var tls = new ListenerTls(_current.Value, name, _properties);
+            var tls = new ListenerTls(ProtectiveSettings.ConfigurationOf(name, _current.Value), name, _properties);
             return tls.IsBetweenBrokers && tls.FaultBefore(tls) is { } fault ? throw new ConfigurationException(fault) : Announce(name, tls);
         }
         catch (SettingException e)

@@ -99,6 +99,20 @@ public sealed class DynamicListenersTests : IAsyncLifetime
             Assert.Contains(reason, (await Assert.ThrowsAnyAsync<KafkaException>(() => change)).Message, StringComparison.OrdinalIgnoreCase);
     }
 
+    [Fact]
+    public async Task Listener_that_only_the_file_has_still_follows_changes_of_its_users()
+    {
+        await AlterAsync(ConfigAlteration.Set("listeners", _listeners), ConfigAlteration.Set("listener.security.protocol.map", Protocols));
+        await _node.Broker.StopAsync();
+        await _node.StartAsync(("listeners", $"{_listeners},SASL_PLAINTEXT://127.0.0.1:{_port}"));
+
+        await AlterAsync(ConfigAlteration.Set(SaslNode.PlainKey, $"{SaslNode.PlainModule} required user_bob={SaslNode.Password};"));
+
+        await using var alice = new AdminClient(
+            new() { BootstrapServers = $"127.0.0.1:{_port}", SecurityProtocol = SecurityProtocol.SaslPlaintext, Sasl = SaslNode.Alice });
+        await Assert.ThrowsAsync<KafkaAuthenticationException>(() => alice.ListTopicsAsync());
+    }
+
     private async Task AddAsync(string protocol, params ConfigAlteration[] more)
     {
         await AlterAsync(

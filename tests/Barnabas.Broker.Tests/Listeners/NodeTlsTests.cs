@@ -190,6 +190,21 @@ public sealed class NodeTlsTests : IDisposable
         Assert.Contains(warning, Assert.Single(new ListenerTls(BrokerConfiguration.Parse(_properties), "SSL").Warnings()));
     }
 
+    [Fact]
+    public void Stores_of_a_listener_that_only_the_file_has_are_still_checked()
+    {
+        _properties["node.id"] = "1";
+        var current = new CurrentConfiguration(BrokerConfiguration.Parse(_properties));
+        new NodeTls(current, NullLogger.Instance).Of("SSL");
+        Dictionary<string, string> change = new()
+        {
+            ["listeners"] = $"PLAINTEXT://{Host}:0",
+            [Own + KeyStore] = _files.Write("next.pem", _files.Authority.Issue("other", Host, "old.test")),
+        };
+
+        Assert.Contains("different subject", current.FaultOf(current.Value.WithDynamic(new Dictionary<string, string>(), change)));
+    }
+
     private static AdminClient Connect(KafkaCluster kafka, TlsOptions tls) =>
         new(new AdminOptions { BootstrapServers = $"{Host}:{kafka.Broker.Listeners[1].Port}", SecurityProtocol = SecurityProtocol.Ssl, Tls = tls, Logging = NullLoggerFactory.Instance });
 
