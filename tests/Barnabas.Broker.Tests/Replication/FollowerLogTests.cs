@@ -187,6 +187,18 @@ public sealed class FollowerLogTests : IDisposable
         Assert.Equal(Old(4, 2), Bytes());
     }
 
+    [Fact]
+    public void Empty_response_keeps_the_last_epoch_and_a_diverging_one_commits_nothing()
+    {
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        Take(followed, highWatermark: 0, [.. Batch(0, 2), .. Batch(2, 2)]);
+        Take(followed, highWatermark: 0, []);
+        Assert.Equal(Epoch, followed.LastEpoch);
+
+        FollowerLog.Take(_partition, followed, new() { HighWatermark = 4, LogStartOffset = 0, DivergingEpoch = new() { Epoch = Epoch, EndOffset = 2 } });
+        Assert.Equal((2, 0), (_partition.Log.LogEndOffset, _partition.HighWatermark));
+    }
+
     /// <summary>Messages of format 1, each in a batch of its own.</summary>
     private static byte[] Old(long offset, int count) => LegacyConverter.DownConvert(Batch(offset, count), magic: 1, fetchOffset: 0, maxBytes: 1000);
 

@@ -188,6 +188,15 @@ public sealed class LeaderStateTests
         Assert.Equal([1, 2], Propose(100)!.Isr.Select(static member => member.BrokerId));
     }
 
+    [Fact]
+    public void Silent_follower_stays_in_sync_while_it_has_every_record()
+    {
+        Fetch(2, 100);
+        Fetch(3, 100);
+        _now += MaxLag + 1;
+        Assert.Null(Propose(100));
+    }
+
     private long? ActiveEpochOf(int brokerId) => _active.TryGetValue(brokerId, out long epoch) ? epoch : null;
 
     private void Fetch(int brokerId, long offset) => Assert.True(_leader.OnFetch(new(brokerId, brokerId * 10, offset, 0), _leader.End, _now));

@@ -116,6 +116,38 @@ public sealed class ReassignmentTests
     }
 
     [Fact]
+    public void Replica_that_stays_and_is_out_of_sync_does_not_hold_up_a_move()
+    {
+        _controller.Fence(2);
+        Move([3, 2]);
+        _controller.ReportIsr(_topic, 1, 3);
+        Assert.Equal([3, 2], Partition.Replicas);
+    }
+
+    [Fact]
+    public void Move_to_fewer_replicas_waits_until_all_that_stay_are_in_sync()
+    {
+        Move([1, 2, 3, 4]);
+        _controller.ReportIsr(_topic, 1, 2, 3, 4);
+        _controller.ReportIsr(_topic, 1, 2, 3);
+
+        Move([3, 4]);
+        Assert.Equal([1, 2], Partition.RemovingReplicas);
+
+        _controller.ReportIsr(_topic, 1, 2, 3, 4);
+        Assert.Equal([3, 4], Partition.Replicas);
+    }
+
+    [Fact]
+    public void Preferred_replica_is_elected_during_a_move()
+    {
+        Move([2, 3]);
+        _controller.NowMs += _controller.Controller.Options.LeaderImbalanceCheckIntervalMs;
+        _controller.Apply(_controller.Controller.ElectLeadersWhenDue(_controller.Context));
+        Assert.Equal((2, 3), (Partition.Leader, Assert.Single(Partition.AddingReplicas)));
+    }
+
+    [Fact]
     public void Impossible_moves_are_refused()
     {
         Assert.Equal(ErrorCode.InvalidReplicaAssignment, Move([]));

@@ -23,6 +23,21 @@ public sealed class LocalReplicaChangesTests
         Assert.Equal(4, deleted.Topics!.LocalChanges(1).Removed.Count);
     }
 
+    [Fact]
+    public void Topic_that_is_created_and_deleted_in_one_delta_leaves_nothing()
+    {
+        var controller = new TestController();
+        MetadataDelta delta = Change(controller, () =>
+        {
+            controller.Create("t");
+            controller.Apply(controller.Controller.DeleteTopics(new DeleteTopicsRequest { TopicNames = ["t"] }, 5));
+        });
+
+        LocalReplicaChanges changes = delta.Topics!.LocalChanges(1);
+        Assert.Equal(0, changes.Leaders.Count + changes.Removed.Count);
+        Assert.Empty(delta.Apply(controller.Image.Provenance).Topics.ById);
+    }
+
     private static MetadataDelta Change(TestController controller, Action act)
     {
         var delta = new MetadataDelta(controller.Image);

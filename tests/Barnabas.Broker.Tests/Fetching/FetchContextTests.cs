@@ -1,0 +1,34 @@
+using Barnabas.Broker.Fetching;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Broker.Tests.Fetching;
+
+public sealed class FetchContextTests
+{
+    private readonly FetchSessionCache _cache = new(slots: 1, TimeProvider.System, new Random(1));
+    private readonly FetchKey _key = FetchKey.ById(Guid.NewGuid(), 0);
+    private readonly int _id;
+
+    public FetchContextTests() => _id = _cache.TryCreate([new(_key) { CurrentLeaderEpoch = 1 }], usesTopicIds: true, isFromFollower: false)!.Id;
+
+    [Fact]
+    public void Session_remembers_the_latest_leader_epoch()
+    {
+        Continue(1, [new(_key) { CurrentLeaderEpoch = 2 }]);
+        Assert.Equal(2, Assert.Single(Continue(2, [])).CurrentLeaderEpoch);
+    }
+
+    [Fact]
+    public void Topic_that_was_created_again_replaces_its_predecessor_in_the_session()
+    {
+        var successor = FetchKey.ById(Guid.NewGuid(), 0);
+        Assert.Equal(successor, Assert.Single(Continue(1, [new(successor)], _key)).Key);
+    }
+
+    private IReadOnlyList<FetchedPartition> Continue(int epoch, FetchedPartition[] partitions, params FetchKey[] forgotten)
+    {
+        var request = new FetchSessionRequest(_id, epoch, UsesTopicIds: true, IsFromFollower: false, partitions, forgotten);
+        Assert.Equal(ErrorCode.None, FetchContext.Resolve(_cache, request, out var context));
+        return context!.Partitions;
+    }
+}
