@@ -111,7 +111,7 @@ internal static class PartitionReading
     {
         var log = partition.Log;
         var end = log.OffsetForLeaderEpoch(asked.LastFetchedEpoch);
-        if (end.Epoch < 0)
+        if (end.Epoch < 0 || asked.FetchOffset < log.LogStartOffset)
         {
             result = FetchPartitionResult.Failed(ErrorCode.OffsetOutOfRange);
             return true;

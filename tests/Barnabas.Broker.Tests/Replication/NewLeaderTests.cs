@@ -120,6 +120,16 @@ public sealed class NewLeaderTests : IDisposable
         Assert.Equal(ErrorCode.NotLeaderOrFollower, await waiting);
     }
 
+    [Fact]
+    public void Fetch_below_the_log_start_is_out_of_range_even_if_it_diverges()
+    {
+        Fetch(2, 10);
+        _partition.Lead(State(leader: 1, Epoch + 2, [1, 2]));
+        Assert.Equal(ErrorCode.None, _partition.DeleteRecordsBefore(8).Error);
+
+        Assert.Equal(ErrorCode.OffsetOutOfRange, Fetch(3, 7, lastEpoch: Epoch + 1, leaderEpoch: Epoch + 2).Error);
+    }
+
     private static PartitionRegistration State(int leader, int epoch, ImmutableArray<int> isr) => new()
     {
         Replicas = [1, 2, 3],
