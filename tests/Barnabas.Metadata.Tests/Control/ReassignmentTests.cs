@@ -160,6 +160,14 @@ public sealed class ReassignmentTests
         Assert.Equal(ErrorCode.None, Move([2, 4], allowsChange: false));
     }
 
+    [Fact]
+    public void Partition_that_is_added_during_a_move_gets_as_many_replicas_as_the_target()
+    {
+        Move([3, 4]);
+        _controller.Apply(_controller.Controller.CreatePartitions(new() { Topics = [new() { Name = "t", Count = 2, Assignments = null }] }));
+        Assert.Equal(2, _controller.Image.Topics.Partition(_topic, 1)!.Replicas.Length);
+    }
+
     private ErrorCode Move(List<int>? replicas, string topic = "t", int partition = 0, bool allowsChange = true)
     {
         var response = _controller.Apply(_controller.Controller.AlterPartitionReassignments(new()

@@ -60,7 +60,7 @@ internal sealed class PartitionControl(ReplicaAssignment assignment)
             return new ApiError(ErrorCode.UnknownServerError);
         }
 
-        short factor = (short)topic.Partitions[0].Replicas.Length;
+        short factor = (short)Reassignment.Of(topic.Partitions[0]).Target.Length;
         ApiError error = request.Assignments is { } manual
             ? AssignManually(image, manual, additional, current, factor, out List<PartitionRegistration> partitions)
             : assignment.Place(image, additional, factor, "", out partitions);
