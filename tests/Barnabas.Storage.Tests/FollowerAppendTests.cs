@@ -152,6 +152,20 @@ public sealed class FollowerAppendTests
     }
 
     [Fact]
+    public void Batches_of_an_epoch_after_that_of_the_leader_are_left_out()
+    {
+        using var fixture = new LogFixture();
+        fixture.Log.Follow(4);
+        byte[] later = Batch.Of(1, baseOffset: 2, leaderEpoch: 5);
+        byte[] fetched = [.. Batch.Of(2, leaderEpoch: 4), .. later];
+
+        Assert.Equal(ErrorCode.None, fixture.Log.AppendAsFollower(fetched, leaderEpoch: 4).ErrorCode);
+        Assert.Equal(ErrorCode.None, fixture.Log.AppendAsFollower(later, leaderEpoch: 4).ErrorCode);
+
+        Assert.Equal((2, 4), (fixture.Log.LogEndOffset, fixture.Log.Epochs.LatestEpoch));
+    }
+
+    [Fact]
     public void Fetch_that_is_larger_than_a_segment_is_spread_over_several()
     {
         using var fixture = new LogFixture(new LogConfig { SegmentBytes = 3 * Size });

@@ -54,6 +54,21 @@ internal static class FetchedBatches
     /// <summary>Whether the bytes begin with a complete batch.</summary>
     public static bool HasBatch(ReadOnlySpan<byte> bytes) => BatchFrame.TryParse(bytes, out BatchFrame frame) && frame.Size <= bytes.Length;
 
+    /// <summary>
+    /// Returns the size of the checked batches before the first one of a later leader epoch. A leader sends from its file, which may be truncated and refilled by
+    /// its successor in the meantime. Appending such a batch would hide that the records before it have diverged.
+    /// </summary>
+    public static int SizeUpToEpoch(ReadOnlySpan<byte> batches, int leaderEpoch)
+    {
+        int size = 0;
+        while (BatchFrame.TryParse(batches[size..], out BatchFrame frame) && frame.LeaderEpoch <= leaderEpoch)
+        {
+            size += (int)frame.Size;
+        }
+
+        return size;
+    }
+
     private static RecordBatchFault CheckLegacy(ReadOnlySpan<byte> bytes, out int size)
     {
         size = 0;

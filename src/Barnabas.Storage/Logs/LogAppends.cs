@@ -43,6 +43,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             return AppendResult.Failed(fault.ToErrorCode(), $"The leader sent an invalid batch at byte {validBytes}: {fault}.");
         }
 
+        validBytes = leaderEpoch is { } latest ? FetchedBatches.SizeUpToEpoch(batches.Span[..validBytes], latest) : validBytes;
         if (validBytes == 0)
         {
             return new AppendResult { LogStartOffset = state.LogStartOffset };
