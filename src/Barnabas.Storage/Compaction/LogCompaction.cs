@@ -239,6 +239,11 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
                     throw new OperationCanceledException("The segments have changed since they were read.");
                 }
 
+                if (!state.Config.IsCompacted)
+                {
+                    throw new OperationCanceledException("The topic is no longer compacted.");
+                }
+
                 renames.ChangeSuffix(cleaned, LogFileNames.Cleaned, LogFileNames.Swap);
             }
             catch

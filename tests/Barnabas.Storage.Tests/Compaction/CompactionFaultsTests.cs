@@ -149,6 +149,19 @@ public sealed class CompactionFaultsTests
         }
     }
 
+    [Fact]
+    public void Run_removes_nothing_after_the_topic_has_stopped_being_compacted()
+    {
+        using var fixture = new LogFixture(KeyedLog.Config);
+        PartitionLog log = fixture.Log;
+        log.Fill(20);
+        var options = new CompactionOptions { OnBytes = (_, _) => log.UpdateConfig(KeyedLog.Config with { CleanupPolicy = CleanupPolicy.Delete }) };
+
+        Assert.False(log.RollAndCompact(fixture.Now, options));
+
+        Assert.Equal(20, log.Committed().Count);
+    }
+
     /// <summary>Without timestamps it is the time of the last write that counts, and compaction writes again and again.</summary>
     [Fact]
     public void Retention_by_time_does_not_wait_for_compaction()
