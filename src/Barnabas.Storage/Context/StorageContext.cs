@@ -77,6 +77,9 @@ public sealed record StorageContext
     /// <summary>Returns the current value of <c>producer.id.expiration.ms</c>.</summary>
     public Func<long> ProducerIdExpirationMs { get; init; } = static () => 24 * 3600_000L;
 
+    /// <summary>Called with a partition and its log directory when a truncation has lowered an offset that the checkpoints may have.</summary>
+    internal Action<TopicPartition, string> OnOffsetsLowered { get; init; } = static (_, _) => { };
+
     internal BatchOpener Batches { get; } = new();
 
     internal WritePace Pace { get; }

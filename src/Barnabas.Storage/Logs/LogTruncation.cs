@@ -158,6 +158,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
     private void Completely(Action truncate)
     {
         using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Longest);
+        (long start, long cleanedUpTo) = (state.LogStartOffset, state.CleanedUpTo);
         try
         {
             truncate();
@@ -166,6 +167,12 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         {
             // Wrap the failure, so that the log goes offline instead of growing beside files with records that it has dropped.
             throw new IOException($"{state.TopicPartition} could not be truncated: {exception.Message}", exception);
+        }
+
+        if (state.LogStartOffset < start || state.CleanedUpTo < cleanedUpTo)
+        {
+            // The next start would take the records that come now for deleted, or for compacted.
+            state.Context.OnOffsetsLowered(state.TopicPartition, Path.GetDirectoryName(state.Directory)!);
         }
     }
 

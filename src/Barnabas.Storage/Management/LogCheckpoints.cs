@@ -30,11 +30,11 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
     }
 
     /// <summary>
-    /// Must be called before a log is created: the checkpoints may still contain a deleted log of the same name. After a crash, recovery would trust them and
-    /// discard the new log's records below the old log's start offset.
+    /// Rewrites the checkpoints that name a partition, because its log is new or was truncated. The next start would trust the old entries: it would discard
+    /// the records below the old start offset, and never compact those below the old cleaner offset.
     /// </summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public void ForgetDeleted(TopicPartition partition, LogDirectory directory)
+    public void Refresh(TopicPartition partition, LogDirectory directory)
     {
         lock (_writing)
         {

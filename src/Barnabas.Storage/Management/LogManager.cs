@@ -33,7 +33,7 @@ public sealed class LogManager : IDisposable
     private LogManager(LogManagerOptions options)
     {
         _options = options;
-        _context = options.Context with { OnDirectoryFailure = OnFailure };
+        _context = options.Context with { OnDirectoryFailure = OnFailure, OnOffsetsLowered = OnOffsetsLowered };
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
         Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
@@ -284,6 +284,19 @@ public sealed class LogManager : IDisposable
             CheckpointRecoveryPoints();
             _checkpoints.Write(LogDirectory.CleanerOffsetFile);
         }
+        else if (_logs.Values.Any(log => log.CleanedUpTo == 0 && DirectoryOf(log).IsNamed(LogDirectory.CleanerOffsetFile, log.TopicPartition)))
+        {
+            // The entry is beyond the end of its log. It would look right again once the log has grown.
+            _checkpoints.Write(LogDirectory.CleanerOffsetFile);
+        }
+    }
+
+    private void OnOffsetsLowered(TopicPartition partition, string path)
+    {
+        if (Array.Find(_directories, candidate => candidate.DirectoryPath == path) is { IsOnline: true } directory)
+        {
+            Guarded(directory, () => _checkpoints.Refresh(partition, directory));
+        }
     }
 
     private LogDirectory ChooseDirectory() =>
@@ -292,8 +305,7 @@ public sealed class LogManager : IDisposable
 
     private PartitionLog Create(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory directory)
     {
-        ClaimName(partition, topicId, directory);
-        _checkpoints.ForgetDeleted(partition, directory);
+        Prepare(partition, topicId, directory);
         PartitionLog log = PartitionLog.Open(new PartitionLogOptions
         {
             TopicPartition = partition,
@@ -362,6 +374,14 @@ public sealed class LogManager : IDisposable
         }
 
         directory.DeletedNames.Sync();
+    }
+
+    /// <summary>Like <see cref="ClaimName"/>, for a new log or copy, which must not inherit the checkpoints of an earlier one.</summary>
+    /// <exception cref="IOException">The name is taken or reserved, or the disk failed or is full.</exception>
+    internal void Prepare(TopicPartition partition, Guid topicId, LogDirectory directory)
+    {
+        ClaimName(partition, topicId, directory);
+        _checkpoints.Refresh(partition, directory);
     }
 
     internal void Guarded(LogDirectory directory, Action action)

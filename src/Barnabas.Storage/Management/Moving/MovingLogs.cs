@@ -96,7 +96,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                 return copy;
             }
 
-            manager.ClaimName(original.TopicPartition, original.TopicId, target);
+            manager.Prepare(original.TopicPartition, original.TopicId, target);
             copy = PartitionLog.Open(new PartitionLogOptions
             {
                 TopicPartition = original.TopicPartition,

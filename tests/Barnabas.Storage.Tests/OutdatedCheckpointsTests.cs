@@ -1,0 +1,117 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Management.Moving;
+using Barnabas.Storage.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Barnabas.Storage.Tests;
+
+/// <summary>An entry of a checkpoint must not apply to records that came after those that it was written for.</summary>
+public sealed class OutdatedCheckpointsTests : IDisposable
+{
+    private static readonly TopicPartition Partition = new("t", 0);
+
+    private readonly TempDirectory _root = new();
+    private readonly FakeTimeProvider _clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
+
+    public void Dispose() => _root.Dispose();
+
+    [Fact]
+    public void Key_that_is_deleted_after_a_truncation_stays_deleted()
+    {
+        using (LogManager manager = Open())
+        {
+            PartitionLog log = Fill(manager, 7);
+            log.Roll();
+            Assert.True(manager.CompactNext(CompactionOptions.Default));
+            log.TruncateTo(3);
+            log.Put(Batch.Time, ("k0", null));
+            Array.ForEach(["x", "y", "z"], key => log.Put(Batch.Time, (key, "1")));
+            manager.Shutdown(1);
+        }
+
+        using LogManager again = Open();
+        PartitionLog reopened = again.Get(Partition)!;
+        for (int round = 0; round < 2; round++)
+        {
+            reopened.Put(Batch.Time, ("x", "2"));
+            Assert.True(reopened.RollAndCompact(Batch.Time));
+            _clock.Advance(TimeSpan.FromHours(2));
+        }
+
+        Assert.Equal(["k1", "k2", "x", "y", "z"], reopened.View().Keys);
+    }
+
+    [Fact]
+    public void Cleaner_offset_beyond_the_end_does_not_count_when_the_log_has_grown()
+    {
+        using (LogManager manager = Open())
+        {
+            Fill(manager, 3);
+            manager.Shutdown(1);
+        }
+
+        File.WriteAllText(_root.Combine("a", "cleaner-offset-checkpoint"), "0\n1\nt 0 5\n");
+        using (LogManager manager = Open())
+        {
+            Fill(manager, 7);
+            manager.Shutdown(1);
+        }
+
+        using LogManager again = Open();
+        Assert.Equal(0, again.Get(Partition)!.CleanedUpTo);
+    }
+
+    [Fact]
+    public void Log_that_starts_over_below_its_old_start_keeps_its_records_after_a_kill()
+    {
+        using (LogManager manager = Open())
+        {
+            PartitionLog log = FillAndDeleteMost(manager);
+            log.TruncateFullyAndStartAt(0);
+            log.Fill(3);
+        }
+
+        using LogManager again = Open();
+        Assert.Equal(3, LogFixture.ReadAll(again.Get(Partition)!).Count);
+    }
+
+    [Fact]
+    public void Log_that_moves_to_the_directory_of_a_deleted_namesake_keeps_its_records_after_a_kill()
+    {
+        using (LogManager manager = Open())
+        {
+            FillAndDeleteMost(manager);
+            manager.Delete(Partition);
+            PartitionLog original = Fill(manager, 3, directory: 1);
+            PartitionLog copy = manager.Moving.Begin(original, manager.Directories[0]);
+            LogCopy.Next(original, copy, 1000);
+            Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(original, copy, static () => { }));
+        }
+
+        using LogManager again = Open();
+        Assert.Equal(3, LogFixture.ReadAll(again.Get(Partition)!).Count);
+    }
+
+    private static PartitionLog FillAndDeleteMost(LogManager manager)
+    {
+        PartitionLog log = Fill(manager, 10);
+        log.DeleteRecords(9);
+        manager.CheckpointLogStartOffsets();
+        return log;
+    }
+
+    private static PartitionLog Fill(LogManager manager, int records, int directory = 0)
+    {
+        PartitionLog log = manager.GetOrCreate(Partition, Guid.Empty, KeyedLog.Config, manager.Directories[directory]);
+        log.Fill(records);
+        return log;
+    }
+
+    private LogManager Open() => LogManager.Open(new LogManagerOptions
+    {
+        LogDirectories = [_root.Combine("a"), _root.Combine("b")],
+        ConfigOf = static _ => KeyedLog.Config,
+        Context = new StorageContext(_clock, new Random(7)) { Disk = new FaultyDisk { KeepsPower = true }, Background = static work => work() },
+    });
+}
