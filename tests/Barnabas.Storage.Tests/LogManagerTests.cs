@@ -94,6 +94,21 @@ public sealed class LogManagerTests : IDisposable
         Assert.Equal(3, Directory.GetDirectories(_root.Combine("b")).Length);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void New_log_goes_to_another_directory_if_the_first_is_full(long free)
+    {
+        using LogManager manager = Open("a", "b");
+        _disk.Using = path => _disk.Free = path.StartsWith(_root.Combine("a"), StringComparison.Ordinal) ? free : long.MaxValue;
+
+        PartitionLog log = manager.GetOrCreate(new TopicPartition("t", 0), TopicId, LogConfig.Default);
+
+        Assert.Equal(_root.Combine("b", "t-0"), log.DirectoryPath);
+        Assert.Empty(Directory.GetDirectories(_root.Combine("a")));
+        Assert.Empty(_failed);
+    }
+
     [Fact]
     public void Deleted_log_is_gone_at_once_and_its_files_after_the_delay()
     {

@@ -103,7 +103,8 @@ public sealed class LogManager : IDisposable
                     log = Moving.Adopt(partition, topicId, directory);
                     if (log is null)
                     {
-                        return Create(partition, topicId, config, directory ?? Moving.TakePreference(partition) ?? ChooseDirectory());
+                        directory ??= Moving.TakePreference(partition);
+                        return directory is null ? CreateAnywhere(partition, topicId, config) : Create(partition, topicId, config, directory);
                     }
                 }
             }
@@ -299,23 +300,64 @@ public sealed class LogManager : IDisposable
         }
     }
 
-    private LogDirectory ChooseDirectory() =>
-        _directories.Where(static directory => directory.IsOnline).MinBy(static directory => (directory.IsCordoned, directory.LogCount))
-        ?? throw new IOException("No log directory is online.");
+    private PartitionLog CreateAnywhere(TopicPartition partition, Guid topicId, LogConfig config)
+    {
+        // Cordoned directories are used only if there are no others.
+        LogDirectory[] candidates = _directories.Where(static directory => directory.IsOnline).OrderBy(static directory => directory.LogCount)
+            .GroupBy(static directory => directory.IsCordoned).MinBy(static group => group.Key)?.ToArray() ?? [];
+        foreach (LogDirectory directory in candidates)
+        {
+            try
+            {
+                return Create(partition, topicId, config, directory);
+            }
+            catch (IOException exception) when (exception.IsDiskFull() && directory != candidates[^1])
+            {
+                if (_context.Disk.DirectoryExists(Path.Combine(directory.DirectoryPath, partition.ToString())))
+                {
+                    // A start refuses a partition that is in two log directories.
+                    throw;
+                }
+
+                StorageLog.DiskFull(_context.Logger, directory.DirectoryPath, exception.Message);
+            }
+        }
+
+        throw new IOException("No log directory is online.");
+    }
 
     private PartitionLog Create(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory directory)
     {
         Prepare(partition, topicId, directory);
-        PartitionLog log = PartitionLog.Open(new PartitionLogOptions
+        string path = Path.Combine(directory.DirectoryPath, partition.ToString());
+        bool isNew = !_context.Disk.DirectoryExists(path);
+        PartitionLog? log = null;
+        try
         {
-            TopicPartition = partition,
-            Directory = Path.Combine(directory.DirectoryPath, partition.ToString()),
-            Context = _context,
-            Config = config,
-            HadCleanShutdown = true,
-            Names = directory.CreatedNames,
-        });
-        log.AssignTopicId(topicId);
+            log = PartitionLog.Open(new PartitionLogOptions
+            {
+                TopicPartition = partition,
+                Directory = path,
+                Context = _context,
+                Config = config,
+                HadCleanShutdown = true,
+                Names = directory.CreatedNames,
+            });
+            log.AssignTopicId(topicId);
+        }
+        catch (IOException exception) when (exception.IsTransient() && isNew)
+        {
+            // The next attempt may choose another log directory.
+            log?.CloseHandles();
+            if (_context.Disk.DirectoryExists(path))
+            {
+                _context.Disk.DeleteDirectory(path);
+                _context.Disk.SyncDirectory(directory.DirectoryPath);
+            }
+
+            throw;
+        }
+
         directory.CountLogs(1);
         _logs[partition] = log;
         return log;
