@@ -43,6 +43,14 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
+    public void High_watermark_of_a_follower_that_starts_over_is_not_below_its_start()
+    {
+        FollowerLog.AlignStart(_partition, FollowerLog.Begin(_partition, Epoch), leaderStart: 11);
+
+        Assert.Equal((11, 11), (_partition.HighWatermark, _partition.Log.LastStableOffset));
+    }
+
+    [Fact]
     public void Follower_whose_log_ends_where_the_leader_has_deleted_half_a_batch_copies_the_whole_batch()
     {
         FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
