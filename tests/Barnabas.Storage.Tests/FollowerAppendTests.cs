@@ -166,6 +166,16 @@ public sealed class FollowerAppendTests
     }
 
     [Fact]
+    public void Batch_above_max_message_bytes_is_copied()
+    {
+        using var fixture = new LogFixture(new LogConfig { MaxMessageBytes = 100 });
+
+        Assert.Equal(ErrorCode.None, fixture.Log.AppendAsFollower(Batch.Of(1, valueSize: 1000)).ErrorCode);
+
+        Assert.Equal(1, fixture.Log.LogEndOffset);
+    }
+
+    [Fact]
     public void Fetch_that_is_larger_than_a_segment_is_spread_over_several()
     {
         using var fixture = new LogFixture(new LogConfig { SegmentBytes = 3 * Size });

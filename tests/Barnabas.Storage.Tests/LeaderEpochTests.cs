@@ -40,6 +40,17 @@ public sealed class LeaderEpochTests
     }
 
     [Fact]
+    public void Leader_that_has_written_nothing_knows_where_the_epochs_before_its_own_end()
+    {
+        using var fixture = new LogFixture();
+        Copy(fixture, (1, 0, 5));
+
+        fixture.Log.BeginLeaderEpoch(3);
+
+        Assert.Equal(new EpochEndOffset(1, 5), fixture.Log.OffsetForLeaderEpoch(2));
+    }
+
+    [Fact]
     public void Truncation_at_the_end_drops_an_empty_epoch()
     {
         using var fixture = new LogFixture();

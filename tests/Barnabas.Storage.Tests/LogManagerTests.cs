@@ -56,6 +56,59 @@ public sealed class LogManagerTests : IDisposable
     }
 
     [Fact]
+    public void Clean_shutdown_marker_is_gone_before_any_log_is_loaded()
+    {
+        LogManager manager = Open("a");
+        Fill(manager, new TopicPartition("t", 0), 5);
+        manager.Shutdown(1);
+        HashSet<bool> marked = [];
+        _disk.Using = path =>
+        {
+            if (path.EndsWith(".log", StringComparison.Ordinal))
+            {
+                marked.Add(File.Exists(_root.Combine("a", ".kafka_cleanshutdown")));
+            }
+        };
+
+        using LogManager again = Open("a");
+
+        Assert.False(Assert.Single(marked));
+    }
+
+    [Fact]
+    public void Shutdown_is_not_clean_in_a_directory_where_an_index_cannot_be_closed()
+    {
+        LogManager manager = Open("a", "b");
+        Fill(manager, new TopicPartition("t", 0), 5);
+        Fill(manager, new TopicPartition("t", 1), 5);
+        _disk.Using = path =>
+        {
+            if (path == _root.Combine("a", "t-0", "00000000000000000000.timeindex"))
+            {
+                throw new IOException("Input/output error");
+            }
+        };
+
+        manager.Shutdown(1);
+
+        Assert.False(File.Exists(_root.Combine("a", ".kafka_cleanshutdown")));
+        Assert.True(File.Exists(_root.Combine("b", ".kafka_cleanshutdown")));
+    }
+
+    [Fact]
+    public void Log_of_a_topic_with_the_longest_name_can_be_deleted()
+    {
+        using LogManager manager = Open("a");
+        var partition = new TopicPartition(new string('t', 249), 0);
+        Fill(manager, partition, 1);
+
+        Assert.Equal(ErrorCode.None, manager.Delete(partition));
+
+        manager.Tick(Now + 60_000);
+        Assert.Empty(Directory.GetDirectories(_root.Combine("a")));
+    }
+
+    [Fact]
     public void Directory_in_use_is_refused()
     {
         using LogManager manager = Open("a");

@@ -135,6 +135,46 @@ public sealed class ProducerStateTests
     }
 
     [Fact]
+    public void Producer_that_is_known_only_from_a_marker_expires_by_its_timestamp()
+    {
+        using var fixture = new LogFixture();
+        fixture.Append(Batch.Marker(commit: false, Producer, 3), origin: AppendOrigin.Coordinator);
+
+        fixture.ReopenAfterCleanStop().ExpireProducers(Batch.Time + 1);
+
+        Assert.Equal(ErrorCode.InvalidProducerEpoch, Transactional(fixture, Producer, sequence: 0, records: 1, epoch: 2).ErrorCode);
+    }
+
+    [Fact]
+    public void Producer_is_known_after_its_records_are_deleted()
+    {
+        using var fixture = new LogFixture();
+        Send(fixture, sequence: 0, records: 2);
+        fixture.Log.Roll();
+
+        fixture.Log.DeleteRecords(2);
+
+        Assert.Equal(1, fixture.Log.DeleteOldSegments(fixture.Now));
+        Assert.True(Send(fixture, sequence: 0, records: 2).IsDuplicate);
+    }
+
+    [Fact]
+    public void Abort_marker_keeps_its_offset_and_its_effect_if_the_transaction_index_has_no_room()
+    {
+        var disk = new FaultyDisk();
+        using var fixture = new LogFixture(disk: disk);
+        Transactional(fixture, Producer, sequence: 0, records: 1);
+        byte[] marker = Batch.Marker(commit: false, Producer, 0);
+
+        disk.Free = marker.Length;
+        Assert.Equal(1, fixture.Append(marker, origin: AppendOrigin.Coordinator).BaseOffset);
+        disk.Free = long.MaxValue;
+
+        Assert.Equal(2, fixture.Add(1).BaseOffset);
+        Assert.Equal(2, Assert.Single(fixture.Log.Committed()).Offset);
+    }
+
+    [Fact]
     public void Last_stable_offset_is_within_the_log()
     {
         using var fixture = new LogFixture();

@@ -263,6 +263,35 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    public void Log_that_starts_over_at_its_start_offset_forgets_epochs_and_transactions()
+    {
+        using var fixture = new LogFixture();
+        fixture.Append(Batch.Of(1, producerId: 7, epoch: 0, sequence: 0, transactional: true), leaderEpoch: 3);
+        fixture.Log.Close();
+
+        PartitionLog log = fixture.Open(clean: false, recoveryPoint: 60, logStartOffset: 50);
+
+        Assert.Equal((50, -1, 0), (log.RecoveryPoint, log.Epochs.LatestEpoch, log.ActiveProducers().Count));
+        log.CloseHandles();
+    }
+
+    [Fact]
+    public void Empty_active_segment_needs_no_index_after_a_clean_stop()
+    {
+        using var fixture = new LogFixture();
+        fixture.Append(Batch.Of(3, producerId: 7, epoch: 0, sequence: 0));
+        fixture.Log.Roll();
+        fixture.Log.Close();
+        File.Delete(Path.Combine(fixture.Path, LogFileNames.Of(3, ".index")));
+
+        PartitionLog log = fixture.Open(clean: true);
+
+        Assert.Equal(2, log.ActiveProducers().Single().LastSequence);
+        Assert.Equal(3, log.AppendAsLeader(Batch.Of(1), 0).BaseOffset);
+        log.CloseHandles();
+    }
+
+    [Fact]
     public void Message_sets_of_format_1_are_recovered_and_read()
     {
         using var fixture = new LogFixture();

@@ -88,6 +88,58 @@ public sealed class RetentionTests
     }
 
     [Fact]
+    public void Empty_segment_takes_a_batch_although_its_index_has_no_room()
+    {
+        using var fixture = new LogFixture(new LogConfig { SegmentIndexBytes = 4 });
+        fixture.Add(1);
+        fixture.Add(1);
+        fixture.Log.TruncateTo(0);
+
+        fixture.Add(2);
+
+        Assert.Equal((1, 2), (fixture.Log.SegmentCount, LogFixture.ReadAll(fixture.Log).Count));
+    }
+
+    [Fact]
+    public void Deleted_segments_are_removed_although_their_directory_was_renamed()
+    {
+        using var fixture = new LogFixture(new LogConfig { RetentionBytes = 0 });
+        fixture.Add(1);
+        Assert.Equal(1, fixture.Log.DeleteOldSegments(fixture.Now));
+        fixture.Log.MoveTo(fixture.Path + "-moved");
+
+        Assert.Equal(ErrorCode.None, fixture.Log.DeleteDueFiles(fixture.Now + Hour));
+
+        Assert.Empty(Directory.GetFiles(fixture.Log.DirectoryPath, "*.deleted"));
+    }
+
+    [Fact]
+    public void Flush_survives_the_deletion_of_its_segments()
+    {
+        var disk = new FaultyDisk();
+        using var fixture = new LogFixture(disk: disk);
+        PartitionLog log = PartitionLog.Open(new PartitionLogOptions
+        {
+            TopicPartition = LogFixture.Partition,
+            Directory = fixture.Path + "-unflushed",
+            Context = fixture.Context with { Background = static _ => { } },
+            Config = new LogConfig { SegmentBytes = 100, RetentionBytes = 100, FileDeleteDelayMs = 0 },
+        });
+        log.Fill(5);
+        disk.Flushing = () =>
+        {
+            disk.Flushing = null;
+            log.DeleteOldSegments(fixture.Now);
+            log.DeleteDueFiles(fixture.Now);
+        };
+
+        Assert.Equal(ErrorCode.None, log.Flush());
+
+        Assert.Equal((3, 5), (log.LogStartOffset, log.RecoveryPoint));
+        log.CloseHandles();
+    }
+
+    [Fact]
     public void Segment_rolls_when_an_offset_is_too_far_from_its_base()
     {
         using var fixture = new LogFixture();
