@@ -128,4 +128,23 @@ public sealed class ProducerStartsTests
         bench.LacksIds = false;
         Assert.Equal(ErrorCode.None, bench.Start().Error);
     }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void Starts_that_cannot_be_recorded_use_up_no_epochs(short version)
+    {
+        var bench = new TransactionBench(version);
+        bench.Add(bench.Start(), 0);
+
+        for (int attempt = 0; attempt < 3; attempt++)
+        {
+            bench.FailNextAppend(ErrorCode.CoordinatorNotAvailable);
+            bench.Send<ProducerAnswer>((shard, decision, reply) => shard.Start(decision, new(TransactionBench.Id, 60_000, -1, -1), reply));
+        }
+
+        Assert.Empty(bench.Sent);
+        Assert.Equal(ErrorCode.ConcurrentTransactions, bench.Start().Error);
+        Assert.Equal(1, Assert.Single(bench.Sent).ProducerEpoch);
+    }
 }

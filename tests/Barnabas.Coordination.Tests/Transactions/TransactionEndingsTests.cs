@@ -277,4 +277,100 @@ public sealed class TransactionEndingsTests
         bench.EndOld(producer, commit: false);
         Assert.Equal(ErrorCode.ConcurrentTransactions, bench.Verify(producer, 0));
     }
+
+    [Fact]
+    public void The_change_of_producer_id_survives_each_change_of_coordinator()
+    {
+        var bench = new TransactionBench();
+        var producer = bench.StartWithLastEpoch();
+        bench.Add(producer, 0);
+        var next = bench.End(producer, commit: true);
+
+        bench.Restart();
+        bench.WriteMarkers();
+        bench.Restart();
+
+        Assert.Equal(next, bench.End(producer, commit: true));
+        Assert.Equal(ErrorCode.None, bench.Add(next, 0));
+    }
+
+    [Fact]
+    public void An_abort_after_a_timeout_in_the_last_epoch_gets_a_new_id()
+    {
+        var bench = new TransactionBench();
+        var producer = bench.StartWithLastEpoch();
+        bench.Add(producer, 0);
+        bench.Advance(80_000);
+        bench.WriteMarkers();
+
+        Assert.Equal(new(ErrorCode.None, 101, 0), bench.End(producer, commit: false));
+    }
+
+    [Fact]
+    public void A_transaction_that_was_loaded_in_the_highest_epoch_times_out_without_overflow()
+    {
+        var bench = new TransactionBench();
+        bench.Add(bench.Start(), 0);
+        bench.ReplayFromLog((bench.State with { ProducerEpoch = short.MaxValue }).ToRecord(2));
+
+        bench.Advance(80_000);
+
+        Assert.Equal(short.MaxValue, Assert.Single(bench.Sent).ProducerEpoch);
+        bench.WriteMarkers();
+        Assert.Equal(new(ErrorCode.None, 101, 1), bench.Start());
+    }
+
+    [Fact]
+    public void An_empty_abort_during_the_previous_commit_does_not_fence_its_producer()
+    {
+        var bench = new TransactionBench();
+        var producer = bench.Start();
+        bench.Add(producer, 0);
+        var next = bench.End(producer, commit: true);
+
+        Assert.Equal(ErrorCode.ConcurrentTransactions, bench.End(next, commit: false).Error);
+        bench.WriteMarkers();
+        Assert.Equal(new(ErrorCode.None, 100, 2), bench.End(next, commit: false));
+    }
+
+    [Fact]
+    public void A_client_cannot_end_a_transaction_with_a_later_epoch()
+    {
+        var bench = new TransactionBench();
+        var producer = bench.Start();
+        bench.Add(producer, 0);
+        var ahead = producer with { ProducerEpoch = 1 };
+
+        Assert.Equal(ErrorCode.ProducerFenced, bench.EndOld(ahead, commit: true));
+        Assert.Equal(ErrorCode.ProducerFenced, bench.End(ahead, commit: true).Error);
+        Assert.Equal(TransactionStatus.Ongoing, bench.State.Status);
+    }
+
+    [Fact]
+    public void A_transaction_completes_although_the_wall_clock_was_set_back()
+    {
+        var bench = new TransactionBench();
+        var producer = bench.Start();
+        bench.Add(producer, 0);
+        bench.WallClockStepMs = -3_600_000;
+
+        var next = bench.End(producer, commit: true);
+        bench.WriteMarkers();
+
+        Assert.Equal(ErrorCode.None, bench.Add(next, 0));
+    }
+
+    [Fact]
+    public void An_id_whose_expiry_could_not_be_recorded_stays_usable()
+    {
+        var bench = new TransactionBench();
+        var producer = bench.Start();
+        bench.Advance(7L * 24 * 3_600_000);
+        bench.FailNextAppend(ErrorCode.CoordinatorNotAvailable);
+
+        bench.Advance(3_600_000);
+
+        Assert.Contains(bench.Reactions, static reaction => reaction.Records is [{ IsTombstone: true }]);
+        Assert.Equal(ErrorCode.None, bench.Add(producer, 0));
+    }
 }

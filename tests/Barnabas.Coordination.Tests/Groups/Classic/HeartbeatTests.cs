@@ -149,4 +149,26 @@ public sealed class HeartbeatTests
         Assert.Equal(2, join.Response().GenerationId);
         Assert.Equal(ErrorCode.UnknownMemberId, _bench.Rejoin(pending).Response().ErrorCode);
     }
+
+    [Fact]
+    public void New_member_that_falls_silent_after_its_join_has_only_its_session()
+    {
+        _bench.Joined([null]);
+
+        _bench.Shard.Advance(SessionMs);
+
+        Assert.Equal(ClassicGroupState.Empty, _bench.Classic.State);
+    }
+
+    [Fact]
+    public void Group_remembers_after_a_restart_when_it_became_empty()
+    {
+        _bench.Leave(_bench.Stable(1)[0]);
+        long emptiedMs = _bench.Shard.NowMs;
+        _bench.Shard.Advance(1000);
+
+        _bench.Shard.Restart();
+
+        Assert.Equal(emptiedMs, _bench.Classic.RetentionBase("t", 5, _bench.Shard.NowMs));
+    }
 }

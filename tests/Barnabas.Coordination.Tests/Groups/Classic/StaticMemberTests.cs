@@ -190,6 +190,28 @@ public sealed class StaticMemberTests
         Assert.Equal(2, _bench.Classic.Generation);
     }
 
+    [Fact]
+    public void Member_that_comes_back_brings_its_new_timeouts()
+    {
+        _bench.Stable("a", "b");
+        JoinGroupRequest request = JoinRequest("", "b");
+        (request.SessionTimeoutMs, request.RebalanceTimeoutMs) = (20_000, 90_000);
+
+        string id = _bench.Join(request).Response().MemberId;
+        _bench.Shard.Restart();
+
+        ClassicMember member = _bench.Classic.FindMember(id)!;
+        Assert.Equal((20_000, 90_000), (member.SessionTimeoutMs, member.RebalanceTimeoutMs));
+    }
+
+    [Fact]
+    public void Instance_that_assigns_its_own_partitions_may_commit_to_an_empty_group()
+    {
+        _bench.Leave(_bench.Stable(1)[0]);
+
+        Assert.Equal(ErrorCode.None, _bench.Classic.CheckOffsetCommit("", "a", -1, isTransactional: false, 8));
+    }
+
     private void Keep(string memberId, string instance, int milliseconds, string? other = null, string? otherInstance = null)
     {
         for (int elapsed = 0; elapsed < milliseconds; elapsed += 5000)

@@ -275,4 +275,53 @@ public sealed class HeartbeatTests
         _consumers.Settle();
         Assert.Equal(ConsumerGroupState.Stable, _consumers.Group.State);
     }
+
+    [Fact]
+    public void A_member_without_topics_does_not_disturb_the_others()
+    {
+        _consumers.Join("a", "foo");
+        _consumers.Join("b", "bar");
+
+        Assert.Equal(ErrorCode.None, _consumers.Join("c").ErrorCode);
+        _consumers.Join("d", "zar");
+        _consumers.Settle();
+
+        Assert.Equal(ConsumerGroupState.Stable, _consumers.Group.State);
+        Assert.True(_consumers.Group.FindMember("c")!.Assigned.IsEmpty);
+    }
+
+    [Fact]
+    public void A_fenced_member_joins_again_in_the_middle_of_a_revocation()
+    {
+        _consumers.Join("a", "foo");
+        _consumers.Join("b", "foo");
+        _consumers.Beat("a");
+
+        Assert.Equal(3, _consumers.Join("a", "foo").MemberEpoch);
+        Assert.Equal(3, Assert.Single(_consumers.Beat("b").Assignment!.TopicPartitions).Partitions.Count);
+    }
+
+    [Fact]
+    public void Partitions_that_return_during_their_revocation_still_have_an_owner()
+    {
+        _consumers.Join("a", "foo");
+        _consumers.Join("b", "foo");
+        _consumers.Beat("a");
+        _consumers.Leave("b");
+
+        Assert.Equal("a in 4: foo[0,1,2,3,4,5]", ConsumerBench.Text(_consumers.BeatWithAll("a")));
+        Assert.Equal("c in 5: nothing", ConsumerBench.Text(_consumers.Join("c", "foo")));
+    }
+
+    [Fact]
+    public void A_member_that_must_revoke_twice_stays_in_its_epoch()
+    {
+        _consumers.Join("a", "foo");
+        _consumers.Join("b", "foo");
+        _consumers.Beat("a");
+        _consumers.Join("c", "foo");
+
+        Assert.Equal(2, _consumers.BeatWithAll("a").MemberEpoch);
+        Assert.Equal(4, _consumers.BeatWithAll("a").MemberEpoch);
+    }
 }

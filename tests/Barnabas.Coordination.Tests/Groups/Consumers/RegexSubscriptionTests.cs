@@ -183,4 +183,29 @@ public sealed class RegexSubscriptionTests
 
         Assert.Equal(3, _consumers.Group.FindMember("b")!.Assigned[ConsumerBench.Bar].Count);
     }
+
+    [Fact]
+    public void A_member_that_only_drops_its_expression_frees_its_partitions()
+    {
+        _consumers.JoinByRegex("a", "foo");
+        _consumers.Join("b", "foo");
+        _consumers.Settle();
+
+        _consumers.Send(new() { MemberId = "a", MemberEpoch = _consumers.Group.FindMember("a")!.Epoch, SubscribedTopicRegex = "" });
+        _consumers.Settle();
+
+        Assert.Equal(6, _consumers.Group.FindMember("b")!.Assigned[ConsumerBench.Foo].Count);
+    }
+
+    [Fact]
+    public void New_partitions_of_a_matched_topic_are_assigned()
+    {
+        _consumers.JoinByRegex("a", "f.*");
+        _consumers.Settle();
+
+        _consumers.Bench.ChangeTopics(topics => topics.With("foo", 7));
+        _consumers.Settle();
+
+        Assert.Equal(7, _consumers.Group.FindMember("a")!.Assigned[ConsumerBench.Foo].Count);
+    }
 }

@@ -6,6 +6,7 @@ using Barnabas.Coordination.Tests.Groups.Consumers;
 using Barnabas.Coordination.Tests.Support;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Coordination.Tests.Groups.Migration;
 
@@ -273,5 +274,80 @@ public sealed class MigrationTests
         Assert.Equal(ErrorCode.IllegalGeneration, Consumers.Group.CheckOffsetCommit(joined.MemberId, null, 9, false, 2));
         Assert.Equal(ErrorCode.None, Consumers.Group.CheckOffsetCommit(joined.MemberId, null, joined.GenerationId, false, 2));
         Consumers.CheckReplay();
+    }
+
+    [Theory]
+    [InlineData(1, GroupType.Consumer)]
+    [InlineData(2, GroupType.Classic)]
+    public void Removing_the_last_consumer_turns_the_group_back_if_it_is_small_enough(int maxSize, GroupType expected)
+    {
+        Consumers.Configuration.Broker = Consumers.Configuration.Broker with { MaxSize = maxSize };
+        Consumers.Join("b", "foo");
+        _groups.Join("", "foo");
+        _groups.Join("", "foo");
+
+        Assert.Equal(ErrorCode.None, Assert.Single(_groups.Leave(("b", null)).Members).ErrorCode);
+
+        Assert.Equal(expected, _groups.Group.Type);
+    }
+
+    [Fact]
+    public void The_group_that_turns_back_rebalances_for_a_new_subscription()
+    {
+        Consumers.JoinStatic("b", "one", "foo");
+
+        _groups.SendJoin(MigrationBench.JoinRequest("", "one", 1, [], "bar"));
+
+        Assert.Equal(ClassicGroupState.PreparingRebalance, _groups.Classic.State);
+    }
+
+    [Fact]
+    public void The_group_that_turns_back_rebalances_if_its_assignment_is_behind()
+    {
+        Consumers.Configuration.ConsumerDefault = new() { AssignmentIntervalMs = 1000 };
+        Consumers.JoinStatic("b", "one", "foo");
+        _groups.Join("", "foo");
+
+        _groups.SendJoin(MigrationBench.JoinRequest("", "one", 1, [], "foo"));
+
+        Assert.Equal(ClassicGroupState.PreparingRebalance, _groups.Classic.State);
+    }
+
+    [Fact]
+    public void A_classic_member_rejoins_only_when_there_is_a_new_assignment()
+    {
+        Consumers.Configuration.ConsumerDefault = new() { AssignmentIntervalMs = 1000 };
+        Consumers.Join("b", "foo");
+        JoinGroupResponse joined = _groups.Join("", "foo");
+
+        Assert.Equal((ErrorCode.None, ErrorCode.None), (_groups.Sync(joined).ErrorCode, _groups.Heartbeat(joined)));
+        _groups.Bench.Advance(1000);
+        Assert.Equal(ErrorCode.RebalanceInProgress, _groups.Heartbeat(joined));
+    }
+
+    [Fact]
+    public void A_classic_member_does_not_inherit_an_expression()
+    {
+        Consumers.Join("a", "zar");
+        ConsumerGroupHeartbeatRequest request = ConsumerBench.JoinRequest("b");
+        (request.InstanceId, request.SubscribedTopicRegex) = ("one", "f.*");
+        Consumers.Send(request);
+        Consumers.Settle();
+
+        JoinGroupResponse joined = _groups.SendJoin(MigrationBench.JoinRequest("", "one", 1, [], "bar")).Response();
+
+        Assert.Equal("bar[0,1,2]", MigrationBench.Text(_groups.Sync(joined).Assignment));
+    }
+
+    [Fact]
+    public void A_group_whose_assignor_has_data_of_its_own_stays_classic()
+    {
+        using MessageWriter writer = new();
+        writer.WriteInt16(1);
+        new ConsumerProtocolAssignment { UserData = new byte[] { 1 } }.Encode(writer, 1);
+        _groups.Sync(_groups.Join("", "foo"), writer.WrittenSpan.ToArray());
+
+        Assert.Equal(ErrorCode.GroupIdNotFound, Consumers.Join("b", "foo").ErrorCode);
+        Assert.Equal(ClassicGroupState.Stable, _groups.Classic.State);
     }
 }

@@ -78,6 +78,23 @@ public sealed class TransactionalCommitTests
         Assert.Empty(_bench.Bench.Log);
     }
 
+    [Fact]
+    public void An_offset_that_was_refused_for_its_metadata_is_not_pending()
+    {
+        TxnOffsetCommitRequest request = new()
+        {
+            GroupId = "g",
+            ProducerId = 7,
+            Topics = [new() { Name = "foo", Partitions = [new() { CommittedMetadata = new('x', 5000) }, new() { PartitionIndex = 1 }] }],
+        };
+
+        var response = _bench.Bench.Ask<TxnOffsetCommitResponse>(
+            (shard, decision, reply) => shard.TransactionalOffsets.Commit(decision, new(5, "client", "host"), request, reply));
+
+        Assert.Equal([ErrorCode.OffsetMetadataTooLarge, ErrorCode.None], response.Topics.Single().Partitions.Select(partition => partition.ErrorCode));
+        Assert.Equal(1, Assert.Single(_bench.Bench.Shard.Offsets.Pending.Of("g")).Partition);
+    }
+
     private int PartitionOf(string memberId)
     {
         ConsumerMember member = Consumers.Group.FindMember(memberId)!;
