@@ -159,10 +159,17 @@ internal sealed class GroupConversion(IGroupConfiguration configuration, Classic
             upgraded.SetTarget(member.Id, ClassicConversion.PartitionsOf(consumer!));
         }
 
-        upgraded.SetEpoch(former.Generation, hash.Of(upgraded.Subscriptions.Topics, topics));
+        // Nobody would finish an interrupted rebalance if a static member merely replaces another. Without the hash, its heartbeat starts a new epoch.
+        bool isSettled = former.State == ClassicGroupState.Stable && OwnsAllPartitions(upgraded, topics);
+        upgraded.SetEpoch(former.Generation, isSettled ? hash.Of(upgraded.Subscriptions.Topics, topics) : 0);
         group = upgraded;
         return null;
     }
+
+    private static bool OwnsAllPartitions(ConsumerGroup group, ITopicCatalog topics) => group.Subscriptions.Topics
+        .Select(topics.Find)
+        .OfType<CatalogTopic>()
+        .All(topic => Enumerable.Range(0, topic.PartitionCount).All(partition => group.PartitionEpoch(topic.Id, partition) != -1));
 
     private bool MayDowngrade(int members) =>
         configuration.Broker.MigrationPolicy.HasFlag(ConsumerMigrationPolicy.Downgrade) && members <= configuration.Broker.MaxSize;

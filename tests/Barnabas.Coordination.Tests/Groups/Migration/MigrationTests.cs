@@ -350,4 +350,20 @@ public sealed class MigrationTests
         Assert.Equal(ErrorCode.GroupIdNotFound, Consumers.Join("b", "foo").ErrorCode);
         Assert.Equal(ClassicGroupState.Stable, _groups.Classic.State);
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Partitions_without_an_owner_are_assigned_when_a_static_member_changes_the_protocol(bool isStable)
+    {
+        JoinGroupResponse joined = _groups.SendJoin(MigrationBench.JoinRequest("", "one", 1, [], "foo")).Response();
+        if (isStable)
+        {
+            // As between the two rounds of a cooperative rebalance.
+            _groups.Sync(joined, MigrationBench.Assignment(("foo", [0, 1, 2])));
+        }
+
+        Assert.Equal("b in 2: foo[0,1,2,3,4,5]", ConsumerBench.Text(Consumers.JoinStatic("b", "one", "foo")));
+        Consumers.CheckReplay();
+    }
 }
