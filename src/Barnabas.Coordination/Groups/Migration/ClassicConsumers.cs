@@ -151,7 +151,10 @@ internal sealed class ClassicConsumers(
     private ConsumerMember Downgrade(Decision decision, ClientOrigin origin, ConsumerGroup group, ClassicJoin join, ConsumerMember old, ConsumerMember updated)
     {
         ConsumerMember member = rebalance.AdvanceWithoutTarget(decision, origin, group, old, updated, join.Owned, out bool isStale);
-        conversion.DowngradeReplacing(decision, group, join.Former!, member, isStale);
+
+        // A member in an older epoch rejoins because its generation is wrong. One that waits in the current epoch would never get the rest of its target.
+        bool isAwaited = group.Members.Values.Any(other => other.IsClassic && other.Epoch == group.Epoch && other.State != MemberState.Stable);
+        conversion.DowngradeReplacing(decision, group, join.Former!, member, isStale || isAwaited);
         return member;
     }
 

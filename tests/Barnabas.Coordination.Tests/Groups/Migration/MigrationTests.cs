@@ -366,4 +366,17 @@ public sealed class MigrationTests
         Assert.Equal("b in 2: foo[0,1,2,3,4,5]", ConsumerBench.Text(Consumers.JoinStatic("b", "one", "foo")));
         Consumers.CheckReplay();
     }
+
+    [Fact]
+    public void The_group_that_turns_back_rebalances_if_a_member_still_waits_for_partitions()
+    {
+        Consumers.JoinStatic("b", "one", "foo");
+        JoinGroupResponse waiting = _groups.Join("", "foo");
+        Assert.Equal("", MigrationBench.Text(_groups.Sync(waiting).Assignment));
+
+        _groups.SendJoin(MigrationBench.JoinRequest("", "one", 1, [], "foo"));
+
+        Assert.Equal(waiting.GenerationId, _groups.Classic.Generation);
+        Assert.Equal(ErrorCode.RebalanceInProgress, _groups.Heartbeat(waiting));
+    }
 }
