@@ -52,6 +52,11 @@ internal sealed class ClassicJoin
             return ErrorCode.InvalidSessionTimeout;
         }
 
+        if (settings.MigrationPolicy == ConsumerMigrationPolicy.Disabled)
+        {
+            return ErrorCode.InconsistentGroupProtocol;
+        }
+
         if (_group.Members.Count >= settings.ConsumerMaxSize && _known is null && _group.FindMember(MemberId) is null)
         {
             return ErrorCode.GroupMaxSizeReached;

@@ -379,4 +379,14 @@ public sealed class MigrationTests
         Assert.Equal(waiting.GenerationId, _groups.Classic.Generation);
         Assert.Equal(ErrorCode.RebalanceInProgress, _groups.Heartbeat(waiting));
     }
+
+    [Fact]
+    public void A_classic_member_cannot_join_a_consumer_group_while_migration_is_disabled()
+    {
+        Consumers.Configuration.Broker = Consumers.Configuration.Broker with { MigrationPolicy = ConsumerMigrationPolicy.Disabled };
+        Consumers.Join("b", "foo");
+
+        Assert.Equal(ErrorCode.InconsistentGroupProtocol, _groups.Join("", "foo").ErrorCode);
+        Assert.Equal(["b"], Consumers.Group.Members.Keys);
+    }
 }
