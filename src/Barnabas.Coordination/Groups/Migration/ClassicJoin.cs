@@ -79,7 +79,7 @@ internal sealed class ClassicJoin
         }
 
         bool isOfNewerVersion = _known?.State == MemberState.Unknown && Owned is not { IsEmpty: true };
-        return _subscription is null ? ErrorCode.UnknownServerError : isOfNewerVersion ? ErrorCode.FencedMemberEpoch : ErrorCode.None;
+        return _subscription is null ? ErrorCode.InconsistentGroupProtocol : isOfNewerVersion ? ErrorCode.FencedMemberEpoch : ErrorCode.None;
     }
 
     /// <summary>Returns the recorded member. If a static member has returned, its predecessor's records are moved to it.</summary>

@@ -389,4 +389,14 @@ public sealed class MigrationTests
         Assert.Equal(ErrorCode.InconsistentGroupProtocol, _groups.Join("", "foo").ErrorCode);
         Assert.Equal(["b"], Consumers.Group.Members.Keys);
     }
+
+    [Fact]
+    public void A_classic_member_whose_subscription_cannot_be_read_is_refused()
+    {
+        Consumers.Join("b", "foo");
+        JoinGroupRequest request = MigrationBench.JoinRequest("", "one", 1, [], "foo");
+        request.Protocols[0].Metadata = new byte[] { 0, 1, 2 };
+
+        Assert.Equal(ErrorCode.InconsistentGroupProtocol, _groups.SendJoin(request).Response().ErrorCode);
+    }
 }
