@@ -338,6 +338,31 @@ public sealed class ProducerStateTests
         log.CloseHandles();
     }
 
+    /// <summary>Some versions of Apache Kafka let a transaction begin in this epoch, and its marker cannot have a higher one.</summary>
+    [Fact]
+    public void A_transaction_in_the_highest_epoch_can_be_ended()
+    {
+        using var fixture = new LogFixture();
+        Assert.Equal(ErrorCode.None, Transactional(fixture, Producer, sequence: 0, records: 1, epoch: short.MaxValue).ErrorCode);
+
+        Assert.Equal(ErrorCode.None, fixture.Append(Batch.Marker(false, Producer, short.MaxValue), origin: AppendOrigin.EpochEnd).ErrorCode);
+    }
+
+    [Fact]
+    public void An_open_transaction_does_not_admit_the_records_of_the_next_epoch()
+    {
+        using var fixture = new LogFixture();
+        Transactional(fixture, Producer, sequence: 0, records: 1);
+        long? early = fixture.Log.AskForTransaction(Producer, 1, firstSequence: 0);
+        Assert.NotNull(early);
+
+        fixture.Append(Batch.Marker(true, Producer, 1), origin: AppendOrigin.EpochEnd);
+
+        Assert.False(fixture.Log.AdmitTransaction(Producer, early.Value));
+        Assert.True(fixture.Log.AdmitTransaction(Producer, fixture.Log.AskForTransaction(Producer, 1, firstSequence: 0)!.Value));
+        Assert.Equal(ErrorCode.None, Transactional(fixture, Producer, sequence: 0, records: 1, epoch: 1).ErrorCode);
+    }
+
     private static AppendResult Send(LogFixture fixture, int sequence, int records, short epoch = 0) =>
         fixture.Append(Batch.Of(records, producerId: Producer, epoch: epoch, sequence: sequence));
 

@@ -221,8 +221,9 @@ internal sealed class ProducerStateManager
             return ProducerCheck.Accepted;
         }
 
-        // Without an open transaction the marker is only a duplicate, and does no harm.
-        bool isOfEarlierOne = origin == AppendOrigin.EpochEnd && header.ProducerEpoch == entry.Epoch && entry.CurrentTransactionFirstOffset >= 0;
+        // Without an open transaction the marker is only a duplicate, and does no harm. A transaction in the highest epoch can get no later marker.
+        bool isOfEarlierOne = origin == AppendOrigin.EpochEnd && header.ProducerEpoch == entry.Epoch && entry.Epoch < short.MaxValue
+            && entry.CurrentTransactionFirstOffset >= 0;
         if (header.ProducerEpoch < entry.Epoch || isOfEarlierOne)
         {
             return Fenced(header, entry);
