@@ -160,7 +160,7 @@ public sealed class FollowerAppendTests
         byte[] fetched = [.. Batch.Of(2, leaderEpoch: 4), .. later];
 
         Assert.Equal(ErrorCode.None, fixture.Log.AppendAsFollower(fetched, leaderEpoch: 4).ErrorCode);
-        Assert.Equal(ErrorCode.None, fixture.Log.AppendAsFollower(later, leaderEpoch: 4).ErrorCode);
+        Assert.Equal(ErrorCode.FencedLeaderEpoch, fixture.Log.AppendAsFollower(later, leaderEpoch: 4).ErrorCode);
 
         Assert.Equal((2, 4), (fixture.Log.LogEndOffset, fixture.Log.Epochs.LatestEpoch));
     }

@@ -11,6 +11,7 @@ public sealed class OutdatedCheckpointsTests : IDisposable
 {
     private static readonly TopicPartition Partition = new("t", 0);
 
+    private readonly FaultyDisk _disk = new() { KeepsPower = true };
     private readonly TempDirectory _root = new();
     private readonly FakeTimeProvider _clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
 
@@ -40,6 +41,29 @@ public sealed class OutdatedCheckpointsTests : IDisposable
         }
 
         Assert.Equal(["k1", "k2", "x", "y", "z"], reopened.View().Keys);
+    }
+
+    [Fact]
+    public void Checkpoint_that_found_the_disk_full_is_rewritten_later()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Fill(manager, 7);
+        log.Roll();
+        Assert.True(manager.CompactNext(CompactionOptions.Default));
+        _disk.Using = static path =>
+        {
+            if (path.Contains("cleaner-offset-checkpoint", StringComparison.Ordinal))
+            {
+                throw FaultyDisk.Full();
+            }
+        };
+        log.TruncateTo(3);
+        Assert.Contains("t 0 7", File.ReadAllText(_root.Combine("a", "cleaner-offset-checkpoint")));
+
+        _disk.Using = null;
+        manager.Tick(Batch.Time);
+
+        Assert.DoesNotContain("t 0 7", File.ReadAllText(_root.Combine("a", "cleaner-offset-checkpoint")));
     }
 
     [Fact]
@@ -112,6 +136,6 @@ public sealed class OutdatedCheckpointsTests : IDisposable
     {
         LogDirectories = [_root.Combine("a"), _root.Combine("b")],
         ConfigOf = static _ => KeyedLog.Config,
-        Context = new StorageContext(_clock, new Random(7)) { Disk = new FaultyDisk { KeepsPower = true }, Background = static work => work() },
+        Context = new StorageContext(_clock, new Random(7)) { Disk = _disk, Background = static work => work() },
     });
 }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Barnabas.Coordination.Groups;
-using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Records;

@@ -1,6 +1,5 @@
 using Barnabas.Broker.History;
 using Barnabas.Broker.LogDirs;
-using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
@@ -10,7 +9,6 @@ using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;

@@ -43,7 +43,11 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             return AppendResult.Failed(fault.ToErrorCode(), $"The leader sent an invalid batch at byte {validBytes}: {fault}.");
         }
 
-        validBytes = leaderEpoch is { } latest ? FetchedBatches.SizeUpToEpoch(batches.Span[..validBytes], latest) : validBytes;
+        if (validBytes > 0 && leaderEpoch is { } latest && (validBytes = FetchedBatches.SizeUpToEpoch(batches.Span[..validBytes], latest)) == 0)
+        {
+            return AppendResult.Failed(ErrorCode.FencedLeaderEpoch, $"The leader of epoch {latest} sent a batch of a later epoch.");
+        }
+
         if (validBytes == 0)
         {
             return new AppendResult { LogStartOffset = state.LogStartOffset };

@@ -168,11 +168,13 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
             // Wrap the failure, so that the log goes offline instead of growing beside files with records that it has dropped.
             throw new IOException($"{state.TopicPartition} could not be truncated: {exception.Message}", exception);
         }
-
-        if (state.LogStartOffset < start || state.CleanedUpTo < cleanedUpTo)
+        finally
         {
-            // The next start would take the records that come now for deleted, or for compacted.
-            state.Context.OnOffsetsLowered(state.TopicPartition, Path.GetDirectoryName(state.Directory)!);
+            // The next start would take the records that come now for deleted, or for compacted. A retry after a failure finds nothing left to lower.
+            if (state.LogStartOffset < start || state.CleanedUpTo < cleanedUpTo)
+            {
+                state.Context.OnOffsetsLowered(state.TopicPartition, Path.GetDirectoryName(state.Directory)!);
+            }
         }
     }
 

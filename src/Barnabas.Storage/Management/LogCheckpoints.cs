@@ -18,6 +18,9 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
     /// <summary>Reused, because a list of thousands would be garbage that only a full collection frees.</summary>
     private readonly List<KeyValuePair<TopicPartition, long>> _offsets = [];
 
+    /// <summary>The truncated logs whose checkpoints could not be rewritten yet.</summary>
+    private readonly HashSet<(TopicPartition Partition, LogDirectory Directory)> _outdated = [];
+
     public void Write(string name)
     {
         lock (_writing)
@@ -44,6 +47,32 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
                 {
                     Write(directory, name);
                 }
+            }
+        }
+    }
+
+    /// <summary>Like <see cref="Refresh"/>, for a change that has happened already. If the disk is full, <see cref="RefreshOutdated"/> tries again.</summary>
+    public void OnOutdated(TopicPartition partition, LogDirectory directory)
+    {
+        lock (_writing)
+        {
+            _outdated.Add((partition, directory));
+            RefreshOutdated();
+        }
+    }
+
+    public void RefreshOutdated()
+    {
+        lock (_writing)
+        {
+            _outdated.RemoveWhere(static entry => !entry.Directory.IsOnline);
+            foreach (var (partition, directory) in _outdated.ToArray())
+            {
+                guarded(directory, () =>
+                {
+                    Refresh(partition, directory);
+                    _outdated.Remove((partition, directory));
+                });
             }
         }
     }

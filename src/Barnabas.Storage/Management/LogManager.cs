@@ -219,6 +219,7 @@ public sealed class LogManager : IDisposable
         }
 
         _stopped = true;
+        _checkpoints.RefreshOutdated();
         CheckpointHighWatermarks();
         CheckpointLogStartOffsets();
         foreach (IGrouping<LogDirectory, PartitionLog> logs in AllLogs.GroupBy(DirectoryOf).ToArray())
@@ -271,6 +272,7 @@ public sealed class LogManager : IDisposable
 
     private void Tick(long now, long uptime)
     {
+        _checkpoints.RefreshOutdated();
         ReleaseFailed(_context.Background);
         _upkeep.Run(AllLogs, now, uptime);
     }
@@ -296,7 +298,7 @@ public sealed class LogManager : IDisposable
     {
         if (Array.Find(_directories, candidate => candidate.DirectoryPath == path) is { IsOnline: true } directory)
         {
-            Guarded(directory, () => _checkpoints.Refresh(partition, directory));
+            _checkpoints.OnOutdated(partition, directory);
         }
     }
 
