@@ -57,6 +57,43 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    public async Task A_replica_moves_to_a_broker_with_a_failed_disk()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 1);
+        await site.StartBrokerAsync(2, $"log.dirs={site.DirectoryOf("a")},{site.DirectoryOf("b")}");
+        await site.SetAsync("/config/topics/lost", """{"config":{"internal.segment.bytes":"100"}}""");
+        await site.SetAsync("/brokers/topics/lost", """{"partitions":{"0":[2,1]}}""");
+        await site.ProduceAsync(2, "lost");
+        await site.CreateTopicAsync("moved", 1);
+        await site.ProduceAsync(1, "moved");
+        Directory.Delete(site.DirectoryOf("a/lost-0"), recursive: true);
+        await ZooKeeperSite.CallAsync(site[2], EmbeddedBroker.ProduceRequestOf("lost", 0, "x"), 9);
+        await site.ProduceAsync(1, "lost");
+
+        await site.SetAsync("/admin/reassign_partitions", """{"version":1,"partitions":[{"topic":"moved","partition":0,"replicas":[2]}]}""");
+
+        Assert.Equal(1, await site.ProduceAsync(2, "moved"));
+    }
+
+    [Fact]
+    public async Task A_new_controller_notices_a_dead_leader_and_elects_uncleanly_once_that_is_allowed()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 2);
+        await site.CreateTopicAsync("orders", 2, 1);
+        await site.ProduceAsync(2, "orders");
+        await site[1].StopAsync();
+        await ZooKeeperSite.UntilAsync(() => site[2].Image.Topics.Partition("orders", 0) is { Isr: [2] });
+        await site[2].KillAsync();
+        await site.ExpireAsync(2);
+
+        await site.StartBrokerAsync(1);
+        await ZooKeeperSite.UntilAsync(() => site[1].Image.Topics.Partition("orders", 0) is { Leader: -1 });
+        await site.SetAsync("/config/topics/orders", """{"version":1,"config":{"unclean.leader.election.enable":"true"}}""");
+
+        Assert.Equal(1, await site.ProduceAsync(1, "orders"));
+    }
+
+    [Fact]
     public async Task A_former_controller_cannot_have_a_log_deleted()
     {
         await using var site = await ZooKeeperSite.StartAsync(brokers: 1);

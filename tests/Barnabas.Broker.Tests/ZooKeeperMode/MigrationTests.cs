@@ -61,16 +61,50 @@ public sealed class MigrationTests
         Assert.Null(await site.GetAsync("/migration"));
     }
 
+    [Fact]
+    public async Task Quotas_and_producer_ids_are_copied_to_the_quorum()
+    {
+        long producer = -1;
+        await using var site = await MigrateAsync(async before =>
+        {
+            producer = await NewProducerAsync(before);
+            await before.SetAsync("/config/users/<default>", """{"version":1,"config":{"producer_byte_rate":"1000000"}}""");
+            await before.SetAsync("/config/users/CN%3Dann", """{"version":1,"config":{"producer_byte_rate":"2000000"}}""");
+        });
+
+        var quotas = site[ControllerId].Image.ClientQuotas.Entities;
+        Assert.Equal(1_000_000, quotas[new([new("user", null)])]["producer_byte_rate"]);
+        Assert.Equal(2_000_000, quotas[new([new("user", "CN=ann")])]["producer_byte_rate"]);
+        await site.StartBrokerAsync(1, ["process.roles=broker", .. Quorum]);
+        Assert.True(await NewProducerAsync(site) > producer);
+    }
+
+    [Fact]
+    public async Task New_partitions_and_settings_are_written_back_to_zookeeper()
+    {
+        await using var site = await MigrateAsync();
+        await site.StartBrokerAsync(1, ["process.roles=broker", .. Quorum]);
+
+        await ZooKeeperSite.CallAsync(site[1], new CreatePartitionsRequest { Topics = [new() { Name = "orders", Count = 2, Assignments = null }], TimeoutMs = 60_000 }, 3);
+        await ZooKeeperSite.CallAsync(
+            site[1], new AlterConfigsRequest { Resources = [new() { ResourceType = 2, ResourceName = "orders", Configs = [new() { Name = "retention.ms", Value = "-1" }] }] }, 2);
+
+        await Wait.UntilAsync(async () => (await site.GetAsync("/config/topics/orders"))!.Contains("retention.ms"));
+        Assert.Contains("\"1\":[1]", await site.GetAsync("/brokers/topics/orders"));
+        Assert.Contains("\"leader\":1", await site.GetAsync("/brokers/topics/orders/partitions/1/state"));
+    }
+
     private static async Task<long> NewProducerAsync(ZooKeeperSite site) => (await ZooKeeperSite.CallAsync(site[1], new InitProducerIdRequest { TransactionalId = null }, 4)).ProducerId;
 
     private Task<KafkaBroker> StartControllerAsync(ZooKeeperSite site, string setting) =>
         site.StartBrokerAsync(ControllerId, ["process.roles=controller", $"listeners=CONTROLLER://127.0.0.1:{_port}", setting, .. Quorum]);
 
-    private async Task<ZooKeeperSite> MigrateAsync()
+    private async Task<ZooKeeperSite> MigrateAsync(Func<ZooKeeperSite, Task>? prepare = null)
     {
         var site = await ZooKeeperSite.StartAsync(brokers: 1);
         await site.CreateTopicAsync("orders", 1);
         await site.ProduceAsync(1, "orders");
+        await (prepare?.Invoke(site) ?? Task.CompletedTask);
         new MetaProperties(site[1].ClusterId, ControllerId, null).Write(FileDisk.Instance, Directory.CreateDirectory(site.DirectoryOf($"{ControllerId}")).FullName);
         Assert.Equal(MigrationState.Waiting, (await StartControllerAsync(site, Migrating)).Image.Features.Migration);
 

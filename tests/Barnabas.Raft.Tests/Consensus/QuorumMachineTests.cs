@@ -241,6 +241,92 @@ public sealed class QuorumMachineTests
         Assert.Equal(goesFirst, effects.OfType<SendRequest>().Any(sent => sent is { NodeId: 3, Request: VoteRequest }));
     }
 
+    [Fact]
+    public void The_only_voter_keeps_leading_without_any_fetch()
+    {
+        QuorumMachine machine = Create(TenRecords(), 1);
+        machine.Start(0, null);
+
+        machine.Tick(10 * Times.CheckQuorumTimeout);
+
+        Assert.Equal((QuorumRole.Leader, new LeaderAndEpoch(1, 4)), (machine.Role, machine.Leader));
+    }
+
+    [Fact]
+    public void A_follower_that_fetches_a_snapshot_counts_for_the_majority()
+    {
+        QuorumMachine machine = Leading();
+
+        machine.OnRequest(_electedAt + Times.CheckQuorumTimeout - 1, 0, new FetchSnapshotRequest(4, Key(2), new OffsetAndEpoch(5, 1), 0));
+        machine.Tick(_electedAt + Times.CheckQuorumTimeout);
+
+        Assert.Equal(QuorumRole.Leader, machine.Role);
+    }
+
+    [Fact]
+    public void A_leader_that_resigns_fails_the_waiting_fetches()
+    {
+        QuorumMachine machine = Leading();
+        machine.OnRequest(_electedAt, "fetch", new FetchRequest(4, Key(2), machine.Log.End, 11, 500));
+        Assert.Empty(Answers(machine));
+
+        machine.Resign(_electedAt);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Assert.Single(Answers(machine)).Error);
+    }
+
+    [Fact]
+    public void A_follower_that_lost_its_log_fetches_from_the_start()
+    {
+        QuorumMachine machine = Leading();
+        machine.OnRequest(_electedAt, "fetch", new FetchRequest(4, Key(2), machine.Log.End, 0, 0));
+        machine.TakeEffects();
+
+        machine.OnRequest(_electedAt, "fetch", new FetchRequest(4, Key(2), default, 0, 0));
+
+        AnswerWithBatches answer = Assert.Single(machine.TakeEffects().OfType<AnswerWithBatches>());
+        Assert.Equal((0L, 11L), (answer.Offset, answer.Response.HighWatermark));
+    }
+
+    [Fact]
+    public void An_empty_follower_gets_the_snapshot_although_the_log_is_complete()
+    {
+        QuorumMachine machine = Leading();
+        machine.Log.AddSnapshot(new OffsetAndEpoch(5, 1), default);
+
+        machine.OnRequest(_electedAt, "fetch", new FetchRequest(4, Key(2), default, 0, 0));
+
+        Assert.Equal(new OffsetAndEpoch(5, 1), Assert.IsType<FetchResponse>(Assert.Single(Answers(machine))).Snapshot);
+    }
+
+    [Fact]
+    public void An_observer_whose_fetch_timed_out_returns_to_the_same_leader()
+    {
+        QuorumMachine machine = Create(TenRecords(), 2, 3);
+        machine.Start(0, new QuorumState(2, 4, -1, Guid.Empty, [2, 3]));
+        machine.TakeEffects();
+        machine.Tick(Times.FetchTimeout);
+        Assert.Equal(QuorumRole.Unattached, machine.Role);
+        SendRequest search = Assert.Single(Requests(machine));
+
+        machine.OnResponse(Times.FetchTimeout, search.NodeId, search.RequestId, new FetchResponse(ErrorCode.NotLeaderOrFollower, new LeaderAndEpoch(2, 4), -1));
+
+        Assert.Equal((QuorumRole.Follower, 2), (machine.Role, Assert.Single(Requests(machine)).NodeId));
+    }
+
+    [Fact]
+    public void An_observer_that_has_voted_does_not_run_for_election()
+    {
+        QuorumMachine machine = Create(TenRecords(), 2, 3);
+        machine.Start(0, null);
+        machine.OnRequest(1, 0, new VoteRequest(5, Key(2), Key(1), machine.Log.End, IsPreVote: false));
+        Assert.True(Assert.IsType<VoteResponse>(Assert.Single(Answers(machine))).IsGranted);
+
+        machine.Tick(10 * Times.ElectionTimeout);
+
+        Assert.Equal((QuorumRole.Unattached, 5), (machine.Role, machine.Leader.Epoch));
+    }
+
     private static QuorumMachine Create(LogOutline log, params int[] voters) => new(
         new QuorumNode(new Voter(Key(1))), Times, new Random(1), log, new VoterHistory(VoterSet.Of(voters.Length == 0 ? [1, 2, 3] : voters)));
 

@@ -177,7 +177,50 @@ public sealed class SingleVoterQuorumTests : IDisposable
         Assert.Equal(new QuorumDescription.Replica(1, Guid.Empty, 1, 1_700_000_000_000, 1_700_000_000_000), Assert.Single(description.Voters));
     }
 
+    [Fact]
+    public void Segments_that_no_snapshot_covers_outlast_retention()
+    {
+        using (SingleVoterQuorum first = Open(retentionBytes: 1))
+        {
+            first.Start(new Listener());
+            AppendInSegments(first, "a", "b", "c");
+            first.CompleteSnapshot(first.WriteSnapshot(1, 1, 0, Values("A")));
+        }
+
+        using SingleVoterQuorum second = Open();
+        var listener = new Listener();
+        second.Start(listener);
+        Assert.Equal(["2:b", "3:c"], listener.Batches);
+    }
+
+    [Fact]
+    public void Log_whose_beginning_is_in_no_snapshot_is_refused()
+    {
+        using (SingleVoterQuorum first = Open())
+        {
+            first.Start(new Listener());
+            AppendInSegments(first, "a", "b");
+        }
+
+        File.Delete(Path.Combine(MetadataLog.PathIn(_directory.Path), "00000000000000000000.log"));
+
+        Assert.Contains("no snapshot", Assert.Throws<RaftStorageException>(() => Open()).Message);
+    }
+
     private static ReadOnlyMemory<byte>[] Values(params string[] values) => [.. values.Select(v => (ReadOnlyMemory<byte>)System.Text.Encoding.UTF8.GetBytes(v))];
+
+    /// <summary>Waits longer than metadata.log.segment.ms before each value, so that it starts a segment.</summary>
+    private void AppendInSegments(SingleVoterQuorum quorum, params string[] values)
+    {
+        foreach (string value in values)
+        {
+            _time.Advance(TimeSpan.FromDays(8));
+            quorum.Append(Values(value));
+            quorum.Flush();
+        }
+
+        Assert.Equal(values.Length + 1, Directory.GetFiles(MetadataLog.PathIn(_directory.Path), "*.log").Length);
+    }
 
     private SingleVoterQuorum Open(long retentionBytes = 0)
     {

@@ -166,6 +166,20 @@ public sealed class ReconfigurationTests
         Assert.Equal(ErrorCode.InvalidUpdateVersion, Ask(new UpgradeVotersRequest(0, false)));
     }
 
+    [Fact]
+    public void Leader_that_removed_itself_does_not_count_itself_for_the_majority()
+    {
+        Lead();
+        Answers("remove", new RemoveVoterRequest(KeyOf(1)));
+        _now += Times.CheckQuorumTimeout - 1;
+        Fetch(2);
+        Assert.Equal(QuorumRole.Leader, _machine.Role);
+
+        _machine.Tick(++_now);
+
+        Assert.Equal(QuorumRole.Resigned, _machine.Role);
+    }
+
     private static Guid Directory(int number) => new(number, 0, 0, new byte[8]);
 
     private static ReplicaKey KeyOf(int id) => new(id, Directory(id));
