@@ -101,6 +101,7 @@ internal sealed class QuorumMachine
         {
             case QuorumRole.Prospective or QuorumRole.Candidate:
                 _elections.Ask(now);
+                AskBootstrapServer(now);
                 break;
             case QuorumRole.Leader when !_state.Leadership!.HasMajority(now) || _state.Leadership.Changes.IsRemoved:
                 Resign(now);
@@ -270,6 +271,17 @@ internal sealed class QuorumMachine
         if (known.Length > 0)
         {
             _requests.TrySend(now, known[_random.Next(known.Length)], new FetchRequest(Leader.Epoch, _node.Key, Log.End, Log.HighWatermark, 0));
+        }
+    }
+
+    /// <summary>
+    /// All the voters that this node knows may have been replaced while it was down. Then nobody responds to its pre-votes, and the leader does not contact it.
+    /// </summary>
+    private void AskBootstrapServer(long now)
+    {
+        if (Role == QuorumRole.Prospective && Voters.Current.IsDynamic && _node.Contacts.Except(Voters.Current.Voters.Ids).ToArray() is [_, ..] contacts)
+        {
+            _requests.TrySend(now, contacts[_random.Next(contacts.Length)], new FetchRequest(Leader.Epoch, _node.Key, Log.End, Log.HighWatermark, 0));
         }
     }
 

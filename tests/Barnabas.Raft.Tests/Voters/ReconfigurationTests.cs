@@ -180,6 +180,22 @@ public sealed class ReconfigurationTests
         Assert.Equal(QuorumRole.Resigned, _machine.Role);
     }
 
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(2)]
+    public void Node_whose_voters_were_all_replaced_finds_the_leader_through_a_bootstrap_server(int lastLeader)
+    {
+        const int bootstrapServer = -2;
+        var machine = new QuorumMachine(new QuorumNode(NodeOf(1)) { Contacts = [bootstrapServer] }, Times, new Random(1), new LogOutline(default, 0, [], null), _voters);
+        machine.Start(0, new QuorumState(lastLeader, 1, -1, Guid.Empty, []));
+        machine.Tick(_now = 2 * Times.ElectionTimeout);
+        SendRequest search = Assert.Single(machine.TakeEffects().OfType<SendRequest>(), send => send.NodeId == bootstrapServer);
+
+        machine.OnResponse(_now, bootstrapServer, search.RequestId, new FetchResponse(ErrorCode.FencedLeaderEpoch, new LeaderAndEpoch(4, 7), -1));
+
+        Assert.Equal((QuorumRole.Follower, 4), (machine.Role, Assert.Single(machine.TakeEffects().OfType<SendRequest>()).NodeId));
+    }
+
     private static Guid Directory(int number) => new(number, 0, 0, new byte[8]);
 
     private static ReplicaKey KeyOf(int id) => new(id, Directory(id));
