@@ -304,7 +304,12 @@ public sealed class MetadataLog : IDisposable
         {
             while (position < bytes.Length)
             {
-                int size = new RecordBatchHeader(bytes.Span[position..]).SizeInBytes;
+                // Recovery checked the files at startup, but the disk may have damaged them since.
+                if (RecordBatchValidator.Check(bytes.Span[position..], out int size) is not RecordBatchFault.None and var fault)
+                {
+                    throw new InvalidRecordsException($"{fault}.", fault.ToErrorCode());
+                }
+
                 if (decoder.Decode(bytes.Slice(position, size)) is { } batch)
                 {
                     batches.Add(batch);

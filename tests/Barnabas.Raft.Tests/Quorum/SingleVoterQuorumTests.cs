@@ -207,6 +207,27 @@ public sealed class SingleVoterQuorumTests : IDisposable
         Assert.Contains("no snapshot", Assert.Throws<RaftStorageException>(() => Open()).Message);
     }
 
+    [Fact]
+    public void Record_that_is_damaged_after_recovery_is_not_replayed()
+    {
+        using (SingleVoterQuorum first = Open())
+        {
+            first.Start(new Listener());
+            first.Append(Values("intact"));
+            first.Flush();
+        }
+
+        using SingleVoterQuorum second = Open();
+        string file = Path.Combine(MetadataLog.PathIn(_directory.Path), "00000000000000000000.log");
+        using (var stream = new FileStream(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete))
+        {
+            stream.Seek(-3, SeekOrigin.End);
+            stream.WriteByte((byte)'X');
+        }
+
+        Assert.Contains("damaged at offset 1", Assert.Throws<RaftStorageException>(() => second.Start(new Listener())).Message);
+    }
+
     private static ReadOnlyMemory<byte>[] Values(params string[] values) => [.. values.Select(v => (ReadOnlyMemory<byte>)System.Text.Encoding.UTF8.GetBytes(v))];
 
     /// <summary>Waits longer than metadata.log.segment.ms before each value, so that it starts a segment.</summary>
