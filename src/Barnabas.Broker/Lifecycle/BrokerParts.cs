@@ -41,6 +41,7 @@ internal sealed class BrokerParts
     {
         var (node, tls, links, disk, context, _) = setup;
         var storage = parts.Add(new StoragePart(node, context));
+        parts.Add(new MetadataDirectoryPart(node.Configuration, storage));
         var metadata = parts.Add(OpenMetadata(setup, storage));
         parts.Add(new ConfigsPart(node, metadata.Image));
         var authentication = parts.Add(new AuthenticationPart(node, metadata.Image));
