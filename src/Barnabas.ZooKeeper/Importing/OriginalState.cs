@@ -79,6 +79,17 @@ internal sealed class OriginalState
         return password;
     }
 
+    /// <summary>The paths that the end of a session deleted. The list is optional, and so is the digest after it.</summary>
+    private static List<string> EphemeralsIn(JuteReader from)
+    {
+        const int DigestVersion = 2;
+        int count = from.Remaining == 0 ? 0 : from.Int();
+        // Two paths would not fit into the eight bytes of a digest.
+        return count == DigestVersion && from.Remaining == sizeof(long)
+            ? []
+            : [.. Enumerable.Range(0, Math.Clamp(count, 0, from.Remaining)).Select(_ => from.Text())];
+    }
+
     private void Apply(OpCode code, JuteReader from, long session, long time)
     {
         switch (code)
@@ -112,6 +123,8 @@ internal sealed class OriginalState
                 break;
             case OpCode.CloseSession:
                 Close(session);
+                // The snapshot may have a parent from before this transaction, and yet lack its child.
+                EphemeralsIn(from).ForEach(ChangeParentOf);
                 break;
             case not (OpCode.Check or OpCode.Error):
                 throw new InvalidDataException($"Transaction 0x{Zxid:x} has the unknown type {code}.");
@@ -138,8 +151,10 @@ internal sealed class OriginalState
     private void Delete(string path)
     {
         _nodes.Remove(path);
-        Change(ZnodePath.Parent(path), parent => parent with { Pzxid = Math.Max(parent.Pzxid, Zxid) });
+        ChangeParentOf(path);
     }
+
+    private void ChangeParentOf(string path) => Change(ZnodePath.Parent(path), parent => parent with { Pzxid = Math.Max(parent.Pzxid, Zxid) });
 
     private void Change(string path, Func<Znode, Znode> change)
     {
