@@ -70,7 +70,7 @@ internal static class OperationCodec
             bool isAllowed = multi == OpCode.MultiRead
                 ? code is OpCode.GetData or OpCode.GetChildren
                 : code is OpCode.Create or OpCode.Create2 or OpCode.CreateContainer or OpCode.CreateTtl or OpCode.Delete or OpCode.SetData or OpCode.Check;
-            parts.Add(isAllowed ? Read(code == OpCode.Create2 ? OpCode.Create : code, from) : throw new InvalidDataException($"{code} cannot be a part of {multi}."));
+            parts.Add(isAllowed ? Read(code, from) : throw new InvalidDataException($"{code} cannot be a part of {multi}."));
         }
 
         return parts;

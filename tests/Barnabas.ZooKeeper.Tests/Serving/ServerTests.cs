@@ -71,6 +71,24 @@ public sealed class ServerTests : Lab
     }
 
     [Fact]
+    public async Task A_creation_within_a_multi_returns_the_stat_if_it_asks_for_it()
+    {
+        using FrameChannel channel = await FrameChannel.OpenAsync(
+            Tcp.DialAsync, null, "127.0.0.1", (await StartAsync(Configure())).Port, Threads.System, default);
+        channel.Send(new ConnectRequest(0, 300_000, 0, []).ToFrame());
+        await channel.ReceiveAsync(100);
+
+        // Our client never asks, so the frame is written by hand.
+        JuteWriter multi = new JuteWriter().Int(1).Int((int)OpCode.Multi).Int((int)OpCode.Create2).Bool(false).Int(-1);
+        channel.Send(OperationCodec.Write(multi, Operation.Create("/a", [1, 2, 3])).Int(-1).Bool(true).Int(-1).ToArray());
+
+        JuteReader frame = await channel.ReceiveAsync(1000);
+        (_, long zxid, _) = (frame.Int(), frame.Long(), frame.Int());
+        Reply created = Assert.Single(ReplyCodec.Read(OpCode.Multi, frame).Parts);
+        Assert.Equal(("/a", zxid, 3), (created.Path, created.Stat.Czxid, created.Stat.DataLength));
+    }
+
+    [Fact]
     public async Task Emptied_containers_and_znodes_past_their_ttl_are_deleted()
     {
         TestSession session = await ConnectAsync((await StartAsync(Configure("znode.container.checkIntervalMs=1"))).Address);
