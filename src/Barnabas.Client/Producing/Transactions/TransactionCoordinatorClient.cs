@@ -61,7 +61,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
         return new(response.ProducerId, response.ProducerEpoch);
     }
 
-    public Task AnnounceAsync(ProducerIdentity producer, IEnumerable<TopicPartition> partitions) => AskAsync(
+    public Task AnnounceAsync(ProducerIdentity producer, IEnumerable<TopicPartition> partitions, Func<bool> isAborting) => AskAsync(
         ApiKey.AddPartitionsToTxn,
         new AddPartitionsToTxnRequest
         {
@@ -75,20 +75,23 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
             })],
         },
         static answer => WorstOf(from topic in answer.ResultsByTopicV3AndBelow from partition in topic.ResultsByPartition select partition.PartitionErrorCode),
-        LastClientAddPartitions);
+        LastClientAddPartitions,
+        isAborting: isAborting);
 
-    public Task AnnounceOffsetsAsync(ProducerIdentity producer, string group) => AskAsync(
+    public Task AnnounceOffsetsAsync(ProducerIdentity producer, string group, Func<bool> isAborting) => AskAsync(
         ApiKey.AddOffsetsToTxn,
         new AddOffsetsToTxnRequest { TransactionalId = _id, ProducerId = producer.Id, ProducerEpoch = producer.Epoch, GroupId = group },
-        static answer => answer.ErrorCode);
+        static answer => answer.ErrorCode,
+        isAborting: isAborting);
 
     /// <summary>Commits offsets within the transaction.</summary>
-    public Task CommitOffsetsAsync(TxnOffsetCommitRequest request, bool hasEpochs) => AskAsync(
+    public Task CommitOffsetsAsync(TxnOffsetCommitRequest request, bool hasEpochs, Func<bool> isAborting) => AskAsync(
         ApiKey.TxnOffsetCommit,
         request,
         static answer => WorstOf(from topic in answer.Topics from partition in topic.Partitions select partition.ErrorCode),
         hasEpochs ? short.MaxValue : LastOldTxnOffsetCommit,
-        (CoordinatorType.Group, request.GroupId));
+        (CoordinatorType.Group, request.GroupId),
+        isAborting);
 
     /// <summary>Ends the transaction, and returns the id and epoch of the next one.</summary>
     public async Task<ProducerIdentity> EndAsync(ProducerIdentity producer, bool commit, bool hasEpochs)
@@ -118,7 +121,12 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
     }
 
     private async Task<TResponse> AskAsync<TResponse>(
-        ApiKey key, IRequest<TResponse> request, Func<TResponse, ErrorCode> errorOf, short highestVersion = short.MaxValue, (CoordinatorType Type, string Key)? coordinator = null)
+        ApiKey key,
+        IRequest<TResponse> request,
+        Func<TResponse, ErrorCode> errorOf,
+        short highestVersion = short.MaxValue,
+        (CoordinatorType Type, string Key)? coordinator = null,
+        Func<bool>? isAborting = null)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
         var (type, of) = coordinator ?? (CoordinatorType.Transaction, _id);
@@ -152,6 +160,10 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
             }
 
             await PauseAsync(error, ++failures).ConfigureAwait(false);
+            if (isAborting?.Invoke() == true)
+            {
+                throw new TransactionException(ErrorCode.TransactionAbortable, $"{key} of {of}: the transaction was aborted.", isFatal: false);
+            }
         }
     }
 

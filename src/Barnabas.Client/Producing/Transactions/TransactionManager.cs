@@ -29,6 +29,12 @@ internal sealed class TransactionManager
     private bool _hasAnnounced;
     private bool _hasOffsets;
 
+    /// <summary>The coordinator has confirmed an addition, so it knows the transaction.</summary>
+    private bool _isKnown;
+
+    /// <summary>The requests that add partitions or offsets. The transaction must not end before them, or they would count for the next one.</summary>
+    private Task _additions = Task.CompletedTask;
+
     /// <summary><paramref name="flush"/> waits until all records sent so far have an outcome.</summary>
     public TransactionManager(ProducerOptions options, TransactionCoordinatorClient coordinators, ProducerLoop loop, Func<Task> flush, ILogger logger)
     {
@@ -37,7 +43,7 @@ internal sealed class TransactionManager
         _loop = loop;
         _flush = flush;
         _logger = logger;
-        _loop.Announce = partitions => _ = AnnounceAsync(partitions);
+        _loop.Announce = partitions => _ = Track(AnnounceAsync(partitions));
         _loop.BatchFailed = Fail;
     }
 
@@ -62,6 +68,7 @@ internal sealed class TransactionManager
             ThrowIfFatal();
             Require(TransactionPhase.Ready, "begin a transaction");
             (_phase, _unheard, _hasAnnounced, _hasOffsets) = (TransactionPhase.Open, null, false, false);
+            (_isKnown, _additions) = (false, Task.CompletedTask);
         }
     }
 
@@ -120,7 +127,7 @@ internal sealed class TransactionManager
                 })],
             })],
         };
-        await WithinAsync(CommitOffsetsAsync(request), "To send offsets", cancellation).ConfigureAwait(false);
+        await WithinAsync(Track(CommitOffsetsAsync(request)), "To send offsets", cancellation).ConfigureAwait(false);
     }
 
     public Task CommitAsync(CancellationToken cancellation) => StepAsync(TransactionPhase.Open, TransactionPhase.Committing, CommitAsync, "The commit", cancellation);
@@ -142,6 +149,12 @@ internal sealed class TransactionManager
             ThrowIfFailed();
         }
 
+        await WaitForAdditionsAsync().ConfigureAwait(false);
+        lock (_gate)
+        {
+            ThrowIfFailed();
+        }
+
         // A transaction without records is unknown to its coordinator.
         if (_loop.HasSent || _hasOffsets)
         {
@@ -152,6 +165,7 @@ internal sealed class TransactionManager
     private async Task AbortAsync()
     {
         await _loop.DiscardAsync(new(ErrorCode.TransactionAbortable, "The record was not sent, because its transaction was aborted.")).ConfigureAwait(false);
+        await WaitForAdditionsAsync().ConfigureAwait(false);
         lock (_gate)
         {
             ThrowIfFatal();
@@ -170,7 +184,14 @@ internal sealed class TransactionManager
         var next = _identity;
         if (_hasEpochs || _hasAnnounced)
         {
-            next = await _coordinators.EndAsync(_identity, commit, _hasEpochs).ConfigureAwait(false);
+            try
+            {
+                next = await _coordinators.EndAsync(_identity, commit, _hasEpochs).ConfigureAwait(false);
+            }
+            catch (TransactionException e) when (e.Code == ErrorCode.InvalidTxnState && !commit && !_hasEpochs && !_isKnown)
+            {
+                // No addition succeeded, so the coordinator has nothing to abort. The new epoch fences any that is still on its way.
+            }
         }
 
         // Without an epoch bump for each transaction, an abort may leave a gap in the sequence numbers. A new epoch is also needed after the cluster's feature
@@ -185,6 +206,32 @@ internal sealed class TransactionManager
         Continue(next);
     }
 
+    private bool IsAborting()
+    {
+        lock (_gate)
+        {
+            return _phase == TransactionPhase.Aborting;
+        }
+    }
+
+    private Task Track(Task addition)
+    {
+        lock (_gate)
+        {
+            // WhenAny does not fault: an addition reports its failure through Fail.
+            _additions = Task.WhenAll(_additions, Task.WhenAny(addition));
+            return addition;
+        }
+    }
+
+    private Task WaitForAdditionsAsync()
+    {
+        lock (_gate)
+        {
+            return _additions;
+        }
+    }
+
     private void Continue(ProducerIdentity identity)
     {
         _identity = identity;
@@ -196,7 +243,8 @@ internal sealed class TransactionManager
         try
         {
             _hasAnnounced = true;
-            await _coordinators.AnnounceAsync(_identity, partitions).ConfigureAwait(false);
+            await _coordinators.AnnounceAsync(_identity, partitions, IsAborting).ConfigureAwait(false);
+            _isKnown = true;
             _loop.OnAnnounced(partitions);
         }
         catch (OperationCanceledException)
@@ -219,10 +267,11 @@ internal sealed class TransactionManager
             if (!_hasEpochs)
             {
                 _hasAnnounced = true;
-                await _coordinators.AnnounceOffsetsAsync(_identity, request.GroupId).ConfigureAwait(false);
+                await _coordinators.AnnounceOffsetsAsync(_identity, request.GroupId, IsAborting).ConfigureAwait(false);
+                _isKnown = true;
             }
 
-            await _coordinators.CommitOffsetsAsync(request, _hasEpochs).ConfigureAwait(false);
+            await _coordinators.CommitOffsetsAsync(request, _hasEpochs, IsAborting).ConfigureAwait(false);
         }
         catch (KafkaException failure)
         {

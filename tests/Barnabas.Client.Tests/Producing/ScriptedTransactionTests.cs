@@ -1,0 +1,99 @@
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Producing;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing.Fakes;
+using Barnabas.Testing.Time;
+
+namespace Barnabas.Client.Tests.Producing;
+
+/// <summary>A transactional producer against a scripted coordinator, on a manual clock.</summary>
+public sealed class ScriptedTransactionTests : IAsyncLifetime
+{
+    private static readonly Dictionary<TopicPartition, OffsetAndMetadata> Offsets = new() { [new("t", 0)] = new(7) };
+
+    private readonly ManualTime _time = new();
+    private readonly FakeCluster _cluster;
+
+    public ScriptedTransactionTests()
+    {
+        _cluster = new(_time);
+        _cluster.AddTopic("t");
+        _cluster.On(ApiKey.EndTxn, Ended(ErrorCode.None));
+    }
+
+    public ValueTask InitializeAsync() => default;
+
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task Commit_waits_for_offsets_that_the_caller_stopped_waiting_for()
+    {
+        await using var producer = await BeginAsync();
+        for (int i = 0; i < 10; i++)
+        {
+            _cluster.Next(ApiKey.TxnOffsetCommit, Stored(ErrorCode.CoordinatorLoadInProgress));
+        }
+
+        _cluster.Next(ApiKey.TxnOffsetCommit, Stored(ErrorCode.IllegalGeneration));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => producer.SendOffsetsToTransactionAsync(Offsets, new("g"), new(canceled: true)));
+
+        var failure = await Assert.ThrowsAsync<TransactionException>(() => _time.RunAsync(producer.CommitTransactionAsync()));
+
+        Assert.Equal(ErrorCode.IllegalGeneration, failure.Code);
+        Assert.Equal(0, _cluster.Count(ApiKey.EndTxn));
+        await _time.RunAsync(producer.AbortTransactionAsync());
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.ConcurrentTransactions)]
+    [InlineData(ErrorCode.UnknownTopicOrPartition)]
+    [InlineData(ErrorCode.TopicAuthorizationFailed)]
+    public async Task Abort_before_any_partition_was_added_leaves_the_producer_usable(ErrorCode refusal)
+    {
+        _cluster.Features["transaction.version"] = 1;
+        _cluster.On(ApiKey.AddPartitionsToTxn, Added(refusal));
+        _cluster.Next(ApiKey.EndTxn, Ended(ErrorCode.InvalidTxnState));
+        await using var producer = await BeginAsync();
+        Task discarded = producer.SendAsync(new("t", "k", "1"));
+        await _time.RunAsync(_cluster.AskedAsync(ApiKey.AddPartitionsToTxn));
+
+        await _time.RunAsync(producer.AbortTransactionAsync());
+
+        await Assert.ThrowsAnyAsync<KafkaException>(() => discarded);
+        _cluster.On<AddPartitionsToTxnRequest>(static request => Added(request.V3AndBelowProducerEpoch == 0 ? ErrorCode.ProducerFenced : ErrorCode.None));
+        _time.Advance(TimeSpan.FromSeconds(2));
+        producer.BeginTransaction();
+        Assert.Equal(0, (await _time.RunAsync(producer.SendAsync(new("t", "k", "2")))).Offset);
+        await _time.RunAsync(producer.CommitTransactionAsync());
+    }
+
+    private static FakeReply Ended(ErrorCode error) => FakeReply.Answer(new EndTxnResponse { ErrorCode = error });
+
+    private static FakeReply Stored(ErrorCode error) =>
+        FakeReply.Answer(new TxnOffsetCommitResponse { Topics = [new() { Name = "t", Partitions = [new() { ErrorCode = error }] }] });
+
+    private static FakeReply Added(ErrorCode error) => FakeReply.Answer(
+        new AddPartitionsToTxnResponse { ResultsByTopicV3AndBelow = [new() { Name = "t", ResultsByPartition = [new() { PartitionErrorCode = error }] }] });
+
+    private async Task<KafkaProducer<string, string>> BeginAsync()
+    {
+        var producer = Producer();
+        await _time.RunAsync(producer.InitTransactionsAsync());
+        producer.BeginTransaction();
+        return producer;
+    }
+
+    private KafkaProducer<string, string> Producer(int maxBlockMs = int.MaxValue) => new(new()
+    {
+        BootstrapServers = _cluster.BootstrapServers,
+        Dialer = _cluster.Dialer,
+        Time = _time,
+        TransactionalId = "id",
+        LingerMs = 0,
+        MaxBlockMs = maxBlockMs,
+        DeliveryTimeoutMs = int.MaxValue,
+    });
+}
