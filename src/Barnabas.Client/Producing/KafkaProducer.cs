@@ -207,14 +207,18 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
     /// <summary>Unblocks the consumers that would otherwise wait until the brokers abort the transaction.</summary>
     private async Task AbortOpenTransactionAsync(CancellationToken cancellation)
     {
-        if (_transactions is not { IsOpen: true } transactions)
+        if (_transactions is not { } transactions)
         {
             return;
         }
 
         try
         {
-            await transactions.AbortAsync(cancellation).ConfigureAwait(false);
+            await transactions.WaitForEndAsync(cancellation).ConfigureAwait(false);
+            if (transactions.IsOpen)
+            {
+                await transactions.AbortAsync(cancellation).ConfigureAwait(false);
+            }
         }
         catch (KafkaException failure)
         {

@@ -70,6 +70,23 @@ public sealed class ScriptedTransactionTests : IAsyncLifetime
         await _time.RunAsync(producer.CommitTransactionAsync());
     }
 
+    [Fact]
+    public async Task Close_waits_for_a_commit_in_progress()
+    {
+        var producer = await BeginAsync();
+        await _time.RunAsync(producer.SendAsync(new("t", "k", "1")));
+        for (int i = 0; i < 10; i++)
+        {
+            _cluster.Next(ApiKey.EndTxn, Ended(ErrorCode.ConcurrentTransactions));
+        }
+
+        Task commit = producer.CommitTransactionAsync();
+        await _time.RunAsync(producer.DisposeAsync().AsTask());
+
+        Assert.Equal(11, _cluster.Count(ApiKey.EndTxn));
+        await commit;
+    }
+
     private static FakeReply Ended(ErrorCode error) => FakeReply.Answer(new EndTxnResponse { ErrorCode = error });
 
     private static FakeReply Stored(ErrorCode error) =>

@@ -134,6 +134,17 @@ internal sealed class TransactionManager
 
     public Task AbortAsync(CancellationToken cancellation) => StepAsync(TransactionPhase.Open, TransactionPhase.Aborting, AbortAsync, "The abort", cancellation);
 
+    /// <summary>Waits up to <c>max.block.ms</c> for a commit or abort in progress. Its outcome goes to whoever started it.</summary>
+    public Task WaitForEndAsync(CancellationToken cancellation)
+    {
+        lock (_gate)
+        {
+            return _phase is TransactionPhase.Committing or TransactionPhase.Aborting
+                ? WithinAsync(Task.WhenAny(_step), "The end of the transaction", cancellation)
+                : Task.CompletedTask;
+        }
+    }
+
     private async Task StartAsync()
     {
         _hasEpochs = await _coordinators.HasEpochsAsync().ConfigureAwait(false);
