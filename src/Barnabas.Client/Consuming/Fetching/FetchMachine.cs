@@ -129,6 +129,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
             if (Current(asked) is { } state)
             {
                 state.NotBeforeMs = nowMs + (passes ? options.RetryBackoffMs : options.RetryBackoffMaxMs);
+                state.PreferLeader();
             }
         }
 
@@ -283,11 +284,13 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     private FetchOutcome Refused(PartitionState state, RequestedPartition asked, ErrorCode error, ClusterView view, long nowMs)
     {
         state.NotBeforeMs = nowMs + options.RetryBackoffMs;
+
+        // The replica may have lost the partition. The leader names another one if there is any.
+        bool wasRedirected = state.PreferLeader();
         switch (error)
         {
-            case ErrorCode.OffsetOutOfRange when state.PreferredReplica(nowMs) is not null:
+            case ErrorCode.OffsetOutOfRange when wasRedirected:
                 // The replica lags behind the leader, so fetch from the leader.
-                state.PreferLeader();
                 return FetchOutcome.None;
             case ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch when view.FindPartition(asked.Partition) is { } known && known.LeaderEpoch > asked.LeaderEpoch:
                 // The metadata already has a newer leader, perhaps from this very response: no need to back off.

@@ -93,7 +93,13 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
         _preferredUntilMs = untilMs;
     }
 
-    public void PreferLeader() => _preferredReplica = NoReplica;
+    /// <returns>Whether a replica was preferred, even if that has expired: a fetch may have been sent to it before.</returns>
+    public bool PreferLeader()
+    {
+        bool hadReplica = _preferredReplica != NoReplica;
+        _preferredReplica = NoReplica;
+        return hadReplica;
+    }
 
     /// <summary>Moves to a position. Everything fetched or requested before is discarded.</summary>
     public void Seek(Position position)

@@ -1,5 +1,7 @@
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using Barnabas.Testing.Fakes;
 
 namespace Barnabas.Client.Tests.Consuming.Scripted;
@@ -55,4 +57,43 @@ public sealed class LeaderTests : ScriptedConsumers
         Assert.Equal(["b"], await ReadAsync(consumer, 1));
         Assert.All(Cluster.Broker(2).Received<FetchRequest>(), static request => Assert.Equal(0, request.SessionId));
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Preferred_replica_that_refuses_or_disconnects_is_left_for_the_leader(bool disconnects)
+    {
+        Write(Partition, "a");
+        Cluster.Broker(1).Next(ApiKey.Fetch, RedirectTo(2));
+        Cluster.Broker(2).On(ApiKey.Fetch, disconnects ? FakeReply.Drop : FakeReply.Default);
+        await using var consumer = Reader();
+
+        Assert.Equal(["a"], await ReadAsync(consumer, 1));
+        Assert.InRange(Cluster.Broker(2).Count(ApiKey.Fetch), 0, 1);
+    }
+
+    [Fact]
+    public async Task Lagging_replica_does_not_reset_the_position_when_the_preference_expires_during_the_fetch()
+    {
+        Write(Partition, "a");
+        TaskCompletionSource expired = new();
+        var outOfRange = FakeReply.Change<FetchResponse>(static response => response.Responses[0].Partitions[0].ErrorCode = ErrorCode.OffsetOutOfRange);
+        Cluster.Broker(1).Next(ApiKey.Fetch, RedirectTo(2));
+        Cluster.Broker(2).Next(ApiKey.Fetch, FakeReply.When(expired.Task, outOfRange));
+        await using var consumer = Reader();
+        consumer.Seek(T0, 0);
+        await Time.RunAsync(Cluster.Broker(2).AskedAsync(ApiKey.Fetch));
+
+        Time.AdvanceMs(Options().MetadataMaxAgeMs);
+        expired.SetResult();
+
+        Assert.Equal(["a"], await ReadAsync(consumer, 1));
+        Assert.Equal(0, Cluster.Count(ApiKey.ListOffsets));
+    }
+
+    private static FakeReply RedirectTo(int replica) => FakeReply.Change<FetchResponse>(response =>
+    {
+        response.Responses[0].Partitions[0].PreferredReadReplica = replica;
+        response.Responses[0].Partitions[0].Records = RecordData.Empty;
+    });
 }
