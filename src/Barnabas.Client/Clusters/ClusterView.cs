@@ -20,6 +20,9 @@ public sealed record ClusterView(
     /// <summary>Increases with each new view, so that callers can tell whether theirs is still current.</summary>
     public long Version { get; init; }
 
+    /// <summary>Wanted topics that a response for all topics did not list: they do not exist, or the client may not see them.</summary>
+    internal ImmutableHashSet<string> AbsentTopics { get; init; } = [];
+
     public TopicView? FindTopic(string name) => Topics.GetValueOrDefault(name);
 
     public string? NameOf(Guid topicId) => TopicNames.GetValueOrDefault(topicId);

@@ -21,6 +21,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     private const int LongestRequestedName = short.MaxValue / 3;
 
     private readonly HashSet<string> _topics = new(StringComparer.Ordinal);
+    private string[] _expectedAmongAll = [];
     private bool _wantsAll;
     private bool _wanted = true;
     private long _lastAnswerMs = long.MinValue;
@@ -67,6 +68,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     public MetadataRequest Request()
     {
         _wanted = false;
+        _expectedAmongAll = _wantsAll ? [.. _topics] : [];
         return new()
         {
             Topics = _wantsAll ? null : [.. _topics.Where(static name => name.Length <= LongestRequestedName).Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name })],
@@ -126,7 +128,11 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
             topics[name] = new(name, Guid.Empty, false, [], ErrorCode.InvalidTopicException);
         }
 
-        View = new(response.ClusterId, response.ControllerId, brokers.ToImmutable(), topics.ToImmutable(), topics.Count == 0 ? ImmutableDictionary<Guid, string>.Empty : NamesOf(topics.Values)) { Version = View.Version + 1 };
+        View = new(response.ClusterId, response.ControllerId, brokers.ToImmutable(), topics.ToImmutable(), topics.Count == 0 ? ImmutableDictionary<Guid, string>.Empty : NamesOf(topics.Values))
+        {
+            Version = View.Version + 1,
+            AbsentTopics = [.. _expectedAmongAll.Where(name => !topics.ContainsKey(name))],
+        };
         FailingSinceMs = null;
         _lastAnswerMs = nowMs;
         bool isIncomplete = _topics.Any(name => !topics.TryGetValue(name, out TopicView? view) || view.Error.IsRetriable || view.Partitions.Any(static p => p.Error.IsRetriable));

@@ -54,7 +54,7 @@ internal sealed class ClassicLeader(ConsumerOptions options, IReadOnlyList<ICons
     }
 
     /// <summary>Whether the metadata lacks a topic whose partitions are to be assigned.</summary>
-    public bool Misses(ClusterView view) => IsLeader && _topics.Any(topic => view.FindTopic(topic) is null);
+    public bool Misses(ClusterView view) => IsLeader && _topics.Any(topic => view.FindTopic(topic) is null && !view.AbsentTopics.Contains(topic));
 
     /// <summary>Whether the topics' partitions have changed since the last assignment.</summary>
     public bool IsOutdated(ClusterView view) => IsLeader && _assigned is not null && !Misses(view) && !_assigned.SequenceEqual(Describe(view));

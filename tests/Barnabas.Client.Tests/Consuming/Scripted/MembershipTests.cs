@@ -1,5 +1,7 @@
+using System.Text.RegularExpressions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Consuming.Assignors;
+using Barnabas.Client.Consuming.Groups;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
@@ -294,6 +296,19 @@ public sealed class MembershipTests : ScriptedConsumers
         Assert.Equal(["a"], await ReadAsync(consumer, 1));
         await Assert.ThrowsAsync<NotImplementedException>(() => Time.RunAsync(consumer.CloseAsync(TimeSpan.FromHours(1))));
         Assert.Null(Cluster.Group("g").MemberId);
+    }
+
+    [Fact]
+    public async Task Leader_with_a_pattern_assigns_though_a_member_subscribes_to_a_missing_topic()
+    {
+        byte[] subscription = ConsumerProtocolCodec.Encode(new ConsumerProtocolSubscription { Topics = ["missing"] });
+        Cluster.On(ApiKey.JoinGroup, FakeReply.Change<JoinGroupResponse>(join => join.Members.Add(new() { MemberId = "other", Metadata = subscription })));
+        await using var consumer = Consumer("g");
+
+        consumer.Subscribe(new Regex("^t$"));
+
+        await PollUntilAsync(consumer, () => consumer.Assignment.Count > 0);
+        Assert.Equal(T0, Assert.Single(consumer.Assignment));
     }
 
     private static FakeReply Refuse(ErrorCode error) => FakeReply.Change<OffsetCommitResponse>(response => response.Topics[0].Partitions[0].ErrorCode = error);
