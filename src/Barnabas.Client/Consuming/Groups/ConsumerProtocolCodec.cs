@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Barnabas.Client.Consuming.Assignors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
@@ -11,8 +10,6 @@ namespace Barnabas.Client.Consuming.Groups;
 /// </summary>
 internal static class ConsumerProtocolCodec
 {
-    private const int VersionBytes = sizeof(short);
-
     public static byte[] Encode(ConsumerProtocolSubscription subscription) => Encode(subscription, ConsumerProtocolSubscription.HighestVersion);
 
     public static byte[] Encode(IReadOnlyList<TopicPartition> assigned) => Encode(
@@ -53,8 +50,8 @@ internal static class ConsumerProtocolCodec
     private static T Decode<T>(ReadOnlyMemory<byte> bytes, short highest, T message)
         where T : IMessage
     {
-        short version = BinaryPrimitives.ReadInt16BigEndian(bytes.Span);
-        var reader = new MessageReader(bytes[VersionBytes..]);
+        var reader = new MessageReader(bytes);
+        short version = reader.ReadInt16();
         message.Decode(ref reader, Math.Min(version, highest));
         return message;
     }

@@ -311,6 +311,18 @@ public sealed class MembershipTests : ScriptedConsumers
         Assert.Equal(T0, Assert.Single(consumer.Assignment));
     }
 
+    [Fact]
+    public async Task Leader_reports_an_empty_subscription_of_another_member_and_joins_again()
+    {
+        Write(Partition, "a");
+        Cluster.Next(ApiKey.JoinGroup, FakeReply.Default);
+        Cluster.Next(ApiKey.JoinGroup, FakeReply.Change<JoinGroupResponse>(static join => join.Members.Add(new() { MemberId = "other" })));
+        await using var consumer = Member(GroupProtocol.Classic, new());
+
+        Assert.Equal(ErrorCode.InconsistentGroupProtocol, (await FailAsync<KafkaException>(consumer)).Code);
+        Assert.Equal(["a"], await ReadAsync(consumer, 1));
+    }
+
     private static FakeReply Refuse(ErrorCode error) => FakeReply.Change<OffsetCommitResponse>(response => response.Topics[0].Partitions[0].ErrorCode = error);
 
     private KafkaConsumer<string?, string?> Member(GroupProtocol protocol, RebalanceLog log, Func<ConsumerOptions, ConsumerOptions>? change = null)
