@@ -75,7 +75,8 @@ internal sealed class AutoCommit(ConsumerOptions options, Assignment assignment,
             offsets.Remove(partition);
         }
 
-        _last = commits.Begin(offsets, member, LogFailure);
+        // Rebalances and closing wait for this commit, so it must not keep retrying for a topic that was deleted.
+        _last = commits.Begin(offsets, member, LogFailure, waitsForTopics: false);
     }
 
     /// <summary>Callback for commits whose result the application did not ask for.</summary>

@@ -19,8 +19,11 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
 
     /// <returns>Completes when the commit has succeeded or failed; never faults.</returns>
     public Task Begin(
-        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, Func<MemberIdentity> member, Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, KafkaException?> callback) =>
-        _last = CommitAfterAsync(_last, offsets, member(), member, callback, _abandoning.Token);
+        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets,
+        Func<MemberIdentity> member,
+        Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, KafkaException?> callback,
+        bool waitsForTopics = true) =>
+        _last = CommitAfterAsync(_last, offsets, member(), member, callback, waitsForTopics, _abandoning.Token);
 
     /// <summary>Whether callbacks are queued.</summary>
     public bool HasEnded => !_callbacks.IsEmpty;
@@ -78,6 +81,7 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         MemberIdentity begun,
         Func<MemberIdentity> member,
         Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, KafkaException?> callback,
+        bool waitsForTopics,
         CancellationToken abandoned)
     {
         await before.ConfigureAwait(false);
@@ -86,7 +90,7 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         using var either = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, abandoned);
         try
         {
-            await committed.CommitAsync(offsets, begun, member, either.Token).ConfigureAwait(false);
+            await committed.CommitAsync(offsets, begun, member, either.Token, waitsForTopics).ConfigureAwait(false);
         }
         catch (KafkaException e)
         {

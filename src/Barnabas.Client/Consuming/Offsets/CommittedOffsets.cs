@@ -29,9 +29,15 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
     /// <param name="begun">The consumer's identity in the group when it had read up to these offsets.</param>
     /// <param name="member">Returns its current identity.</param>
     /// <param name="cancellation">Cancels the retries.</param>
+    /// <param name="waitsForTopics">Whether to retry while the coordinator does not know a topic, which may be new or deleted.</param>
     /// <exception cref="CommitFailedException">The consumer was removed from the group, or the group has rebalanced in the meantime.</exception>
     /// <exception cref="KafkaException">The coordinator refused an offset.</exception>
-    public async Task CommitAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, MemberIdentity begun, Func<MemberIdentity> member, CancellationToken cancellation)
+    public async Task CommitAsync(
+        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets,
+        MemberIdentity begun,
+        Func<MemberIdentity> member,
+        CancellationToken cancellation,
+        bool waitsForTopics = true)
     {
         if (offsets.Count == 0)
         {
@@ -39,6 +45,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
         }
 
         MemberIdentity current = begun;
+        string? unknown = null;
         await WithCoordinatorAsync(
             async node =>
             {
@@ -49,13 +56,23 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
 
                 OffsetCommitRequest request = Request(offsets, current);
                 using var answer = await cluster.AskAsync(node, ApiKey.OffsetCommit, version => ForVersion(request, version), cancellation, LastVersionWithNames, isCoordination: true).ConfigureAwait(false);
-                var refused = answer.Response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition))).FirstOrDefault(static a => a.partition.ErrorCode != ErrorCode.None);
+                var refused = answer.Response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition)))
+                    .Where(static a => a.partition.ErrorCode != ErrorCode.None)
+                    .OrderBy(static a => a.partition.ErrorCode == ErrorCode.UnknownTopicOrPartition)
+                    .FirstOrDefault();
                 if (refused.partition is null)
                 {
                     return (ErrorCode.None, true);
                 }
 
                 ErrorCode error = refused.partition.ErrorCode;
+                if (error == ErrorCode.UnknownTopicOrPartition && !waitsForTopics)
+                {
+                    // This error is sorted last, so the offsets of all known topics are stored.
+                    unknown = refused.Name;
+                    return (ErrorCode.None, true);
+                }
+
                 MemberIdentity now = member();
                 if (IsOvertaken(error, current, now))
                 {
@@ -72,6 +89,10 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
                 return (RetriableOrThrow(error, new(refused.Name, refused.partition.PartitionIndex)), false);
             },
             cancellation).ConfigureAwait(false);
+        if (unknown is not null)
+        {
+            throw new KafkaException(ErrorCode.UnknownTopicOrPartition, $"The offsets of {unknown} were not committed: the topic may have been deleted.");
+        }
     }
 
     /// <summary>

@@ -118,6 +118,7 @@ public sealed class MembershipTests : ScriptedConsumers
     [InlineData(ErrorCode.NotCoordinator)]
     [InlineData(ErrorCode.CoordinatorNotAvailable)]
     [InlineData(ErrorCode.RequestTimedOut)]
+    [InlineData(ErrorCode.UnknownTopicOrPartition)]
     public async Task Commit_that_fails_for_a_while_is_tried_again(ErrorCode error)
     {
         await using var consumer = Consumer("g");
@@ -321,6 +322,19 @@ public sealed class MembershipTests : ScriptedConsumers
 
         Assert.Equal(ErrorCode.InconsistentGroupProtocol, (await FailAsync<KafkaException>(consumer)).Code);
         Assert.Equal(["a"], await ReadAsync(consumer, 1));
+    }
+
+    [Fact]
+    public async Task Automatic_commit_does_not_wait_for_a_deleted_topic()
+    {
+        Write(Partition, "a");
+        var consumer = Member(GroupProtocol.Classic, new(), static options => options with { EnableAutoCommit = true, AutoCommitIntervalMs = int.MaxValue });
+        await ReadAsync(consumer, 1);
+        Cluster.Next(ApiKey.OffsetCommit, Refuse(ErrorCode.UnknownTopicOrPartition));
+
+        await Time.RunAsync(consumer.CloseAsync(TimeSpan.FromHours(1)));
+
+        Assert.Equal(1, Cluster.Count(ApiKey.OffsetCommit));
     }
 
     private static FakeReply Refuse(ErrorCode error) => FakeReply.Change<OffsetCommitResponse>(response => response.Topics[0].Partitions[0].ErrorCode = error);
