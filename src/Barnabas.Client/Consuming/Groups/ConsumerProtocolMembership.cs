@@ -212,7 +212,8 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
 
     public MembershipStep.Ask? Leave(GroupMembershipOperation operation, string reason)
     {
-        bool isMember = _state == State.Member || (_state == State.Joining && _asked is not null);
+        // The coordinator may have accepted a join whose response is still to come or was lost.
+        bool isMember = _state == State.Member || (_state == State.Joining && (_asked is not null || _failures > 0));
         bool isStatic = options.GroupInstanceId is not null;
         Reset(State.Idle);
         Latest = MemberIdentity.Nobody;

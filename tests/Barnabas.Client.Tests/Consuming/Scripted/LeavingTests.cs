@@ -1,5 +1,7 @@
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Consuming.Groups;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing.Fakes;
 
@@ -74,6 +76,18 @@ public sealed class LeavingTests : ScriptedConsumers
     {
         await Time.RunAsync(Reader().CloseAsync(TimeSpan.MaxValue));
         await Time.RunAsync(Reader().CloseAsync(Timeout.InfiniteTimeSpan));
+    }
+
+    [Fact]
+    public void Member_whose_join_was_not_answered_leaves_all_the_same()
+    {
+        var member = new ConsumerProtocolMembership(Options("g"), "member", new(100, 100, new Random(1)));
+        member.Subscribe(new(["t"], null), 0);
+        member.OnFailure(Assert.IsType<MembershipStep.Ask>(member.Next(0)), new(ErrorCode.NetworkException), 0);
+
+        MembershipStep.Ask? leave = member.Leave(GroupMembershipOperation.Default, "closed");
+
+        Assert.Equal(-1, Assert.IsType<ConsumerGroupHeartbeatRequest>(leave?.Request(1)).MemberEpoch);
     }
 
     private KafkaConsumer<string?, string?> Member(GroupProtocol protocol)
