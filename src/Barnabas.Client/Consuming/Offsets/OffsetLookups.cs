@@ -19,7 +19,7 @@ internal sealed class OffsetLookups(ConsumerOptions options, OffsetFinder finder
     public async Task<IReadOnlyDictionary<TopicPartition, long>> OfAsync(AutoOffsetReset place, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {
         long timestamp = place.Timestamp(options.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        var found = await FindAsync(partitions.ToDictionary(static partition => partition, _ => timestamp), cancellation).ConfigureAwait(false);
+        var found = await FindAsync(partitions.Distinct().ToDictionary(static partition => partition, _ => timestamp), cancellation).ConfigureAwait(false);
         return found.ToDictionary(static pair => pair.Key, static pair => pair.Value.Offset);
     }
 

@@ -127,6 +127,17 @@ public sealed class OffsetResetTests : ScriptedConsumers
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, (await FailAsync<KafkaException>(consumer)).Code);
     }
 
+    [Fact]
+    public async Task Partition_may_be_named_twice_in_a_look_up()
+    {
+        Write(Partition, "a");
+        await using var consumer = Consumer();
+
+        var ends = await Time.RunAsync(consumer.EndOffsetsAsync([T0, T0], TestContext.Current.CancellationToken));
+
+        Assert.Equal(1, Assert.Single(ends).Value);
+    }
+
     private static FakeReply Refuse(ErrorCode error) => FakeReply.Change<ListOffsetsResponse>(response => response.Topics[0].Partitions[0].ErrorCode = error);
 
     private async Task<long> PositionAfterPollAsync(KafkaConsumer<string?, string?> consumer)
