@@ -334,6 +334,42 @@ public sealed class ScriptedClusterTests : IAsyncLifetime
         Assert.Equal(0, (await sent).Offset);
     }
 
+    [Fact]
+    public async Task Records_without_a_key_are_sent_with_a_batch_size_of_zero()
+    {
+        _cluster.AddTopic("wide", partitions: 3);
+        await using var producer = Producer(static options => options with { BatchSize = 0 });
+
+        await _time.RunAsync(Task.WhenAll(Enumerable.Range(0, 10).Select(i => producer.SendAsync(new("wide", null!, $"{i}")))));
+
+        Assert.Equal(10, _cluster.FindTopic("wide")!.Partitions.Sum(static partition => partition.EndOffset));
+    }
+
+    [Fact]
+    public async Task Producer_that_was_refused_an_id_asks_again_for_the_next_record()
+    {
+        _cluster.Next(ApiKey.InitProducerId, FakeReply.Answer(new InitProducerIdResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed }));
+        await using var producer = Producer();
+        await Assert.ThrowsAnyAsync<KafkaException>(() => _time.RunAsync(producer.SendAsync(new("t", "k", "1"))));
+
+        Assert.Equal(0, (await _time.RunAsync(producer.SendAsync(new("t", "k", "2")))).Offset);
+    }
+
+    [Fact]
+    public async Task Forced_close_fails_sends_that_wait_for_metadata_or_a_producer_id()
+    {
+        _cluster.On(ApiKey.InitProducerId, FakeReply.Never);
+        var producer = Producer(static options => options with { MaxBlockMs = int.MaxValue });
+        Task withoutId = producer.SendAsync(new("t", "k", "1"));
+        await _time.RunAsync(_cluster.AskedAsync(ApiKey.InitProducerId));
+        Task withoutTopic = producer.SendAsync(new("missing", "k", "2"));
+
+        await _time.RunAsync(producer.CloseAsync(TimeSpan.FromSeconds(1)));
+
+        await Assert.ThrowsAsync<KafkaException>(() => withoutId.WaitAsync(Bound));
+        await Assert.ThrowsAsync<KafkaException>(() => withoutTopic.WaitAsync(Bound));
+    }
+
     private static Action<ProduceResponse> Refuse(ErrorCode code) => response =>
     {
         foreach (var partition in response.Responses.SelectMany(static topic => topic.PartitionResponses))

@@ -87,6 +87,36 @@ public sealed class ScriptedTransactionTests : IAsyncLifetime
         await commit;
     }
 
+    [Theory]
+    [InlineData(ErrorCode.RequestTimedOut)]
+    [InlineData(ErrorCode.CoordinatorLoadInProgress)]
+    public async Task Init_is_retried_after_a_temporary_error(ErrorCode error)
+    {
+        _cluster.Next(ApiKey.InitProducerId, FakeReply.Answer(new InitProducerIdResponse { ErrorCode = error }));
+        await using var producer = Producer();
+
+        await _time.RunAsync(producer.InitTransactionsAsync());
+
+        Assert.Equal(2, _cluster.Count(ApiKey.InitProducerId));
+    }
+
+    [Fact]
+    public async Task Init_that_timed_out_is_joined_by_the_next_call()
+    {
+        TaskCompletionSource answered = new();
+        _cluster.Next(ApiKey.InitProducerId, FakeReply.When(answered.Task));
+        await using var producer = Producer(maxBlockMs: 10_000);
+        Task first = producer.InitTransactionsAsync();
+        await _time.RunAsync(_cluster.AskedAsync(ApiKey.InitProducerId));
+        _time.AdvanceMs(10_000);
+        await Assert.ThrowsAsync<KafkaTimeoutException>(() => first);
+        answered.SetResult();
+
+        await _time.RunAsync(producer.InitTransactionsAsync());
+
+        Assert.Equal(1, _cluster.Count(ApiKey.InitProducerId));
+    }
+
     private static FakeReply Ended(ErrorCode error) => FakeReply.Answer(new EndTxnResponse { ErrorCode = error });
 
     private static FakeReply Stored(ErrorCode error) =>

@@ -337,6 +337,38 @@ public sealed class MembershipTests : ScriptedConsumers
         Assert.Equal(1, Cluster.Count(ApiKey.OffsetCommit));
     }
 
+    [Fact]
+    public async Task Member_joins_with_the_largest_max_poll_interval()
+    {
+        Write(Partition, "a");
+        await using var consumer = Member(GroupProtocol.Classic, new(), static options => options with { MaxPollIntervalMs = int.MaxValue });
+
+        Assert.Equal(["a"], await ReadAsync(consumer, 1));
+    }
+
+    [Fact]
+    public async Task Offset_that_a_transaction_is_committing_is_waited_for()
+    {
+        Write(Partition, "a", "b");
+        Cluster.Group("g").Offsets[("t", 0)] = new(1);
+        Cluster.Next(ApiKey.OffsetFetch, FakeReply.Change<OffsetFetchResponse>(
+            static response => response.Groups[0].Topics[0].Partitions[0].ErrorCode = ErrorCode.UnstableOffsetCommit));
+        await using var consumer = Member(GroupProtocol.Classic, new());
+
+        Assert.Equal(["b"], await ReadAsync(consumer, 1));
+    }
+
+    [Fact]
+    public async Task Refusal_to_tell_a_committed_offset_comes_out_of_the_poll()
+    {
+        Write(Partition, "a");
+        Cluster.On(ApiKey.OffsetFetch, FakeReply.Change<OffsetFetchResponse>(
+            static response => response.Groups[0].Topics[0].Partitions[0].ErrorCode = ErrorCode.TopicAuthorizationFailed));
+        await using var consumer = Member(GroupProtocol.Classic, new());
+
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, (await FailAsync<KafkaException>(consumer)).Code);
+    }
+
     private static FakeReply Refuse(ErrorCode error) => FakeReply.Change<OffsetCommitResponse>(response => response.Topics[0].Partitions[0].ErrorCode = error);
 
     private KafkaConsumer<string?, string?> Member(GroupProtocol protocol, RebalanceLog log, Func<ConsumerOptions, ConsumerOptions>? change = null)
