@@ -18,7 +18,8 @@ internal sealed class JavaPattern
     {
         PatternTranslator translation = new(pattern);
         (Groups, _looksBack) = (translation.Groups, translation.LooksBack);
-        _part = new(translation.Result, RegexOptions.CultureInvariant, MatchTimeout);
+        // After a failure, .NET skips all that a leading loop has consumed, even where a lazy loop in an atomic group would match from a later start.
+        _part = new($"{PatternTranslator.Barrier}(?:{translation.Result})", RegexOptions.CultureInvariant, MatchTimeout);
         Whole = new($@"\A(?:{translation.Result})\z", RegexOptions.CultureInvariant, MatchTimeout);
     }
 

@@ -21,7 +21,7 @@ internal sealed class PatternTranslator
     /// Always matches. .NET's optimizer merges nested loops and looks past the end of an atomic group, which can change the result; it does neither across
     /// this.
     /// </summary>
-    private const string Barrier = @"(?!\z.)";
+    public const string Barrier = @"(?!\z.)";
 
     private const int Unbounded = int.MaxValue;
     private const int LargestCount = 100_000;

@@ -26,9 +26,9 @@ public sealed partial class FileDisk : IDisk
     public void SetLastModified(string path, long milliseconds) =>
         Change(path, () => File.SetLastWriteTimeUtc(path, DateTimeOffset.FromUnixTimeMilliseconds(milliseconds).UtcDateTime));
 
-    public void DeleteFile(string path) => Change(path, () => File.Delete(path));
+    public void DeleteFile(string path) => Change(path, path, File.Delete);
 
-    public void MoveFile(string from, string to) => Change(from, () => File.Move(from, to, overwrite: true));
+    public void MoveFile(string from, string to) => Change(from, (from, to), static move => File.Move(move.from, move.to, overwrite: true));
 
     public bool DirectoryExists(string path) => Directory.Exists(path);
 
@@ -115,7 +115,11 @@ public sealed partial class FileDisk : IDisk
 
     private static DiskFile OpenWhenFree(InUseRetry retry, string path, bool create) => retry.Open(path, () => OpenShared(path, create));
 
-    private static void Change(string path, Action change) => Translated(path, Retry is null ? _ => change() : p => Retry.Change(p, change));
+    private static void Change(string path, Action change) => Change(path, change, static action => action());
+
+    private static void Change<T>(string path, T argument, Action<T> change) => Translated(argument, Retry is null ? change : Retried(Retry, path, change));
+
+    private static Action<T> Retried<T>(InUseRetry retry, string path, Action<T> change) => argument => retry.Change(path, () => change(argument));
 
     private static void Translated<T>(T argument, Action<T> action) => Translated((argument, action), static call =>
     {

@@ -40,7 +40,7 @@ public sealed class DroppedKeysTests
         Assert.False(validator.Validate(ConfigResource.Topic("orders"), first, new Dictionary<string, string>()).IsFailure);
         Assert.False(validator.Validate(ConfigResource.Topic("orders"), new Dictionary<string, string>(first) { ["retention.ms"] = "1000" }, first).IsFailure);
 
-        Assert.Equal(["Topic orders sets what Kafka 4 has dropped and what has no effect: message.format.version=2.8"], log.Texts);
+        Assert.Equal(["Topic orders sets keys that Kafka 4 has dropped, which have no effect: message.format.version=2.8"], log.Texts);
     }
 
     private static async Task<string?> DescribedAsync(EmbeddedBroker broker)

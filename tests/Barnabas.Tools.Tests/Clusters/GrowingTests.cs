@@ -63,6 +63,7 @@ public sealed class GrowingTests : IAsyncDisposable
 
         await first.StopAsync();
         Directory.Delete(Path.Combine(_directory.Path, "data"), recursive: true);
+        await Poll.UntilAsync("the others know that node 1 has left", Bound, () => _nodes[^2..].TrueForAll(static node => !node.Image.Cluster.IsActive(1)));
         Assert.Equal(before, await ContentsAsync(2));
         await RunAsync("topics", 3, "--create --topic later --replication-factor 2");
     }
