@@ -98,7 +98,10 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
         _bench.Cluster.Next(ApiKey.Metadata, FakeReply.Never);
         var waiting = _bench.NewClient().RequireBrokersAsync(ClientBench.Token).AsTask();
         await _bench.Cluster.AskedAsync(ApiKey.Metadata);
-        await _bench.Time.PassAsync(TimeSpan.FromSeconds(29), TimeSpan.FromSeconds(31));
+
+        // Not in one leap: the connection may still be setting its timer.
+        await Wait.UntilAsync(() => Task.FromResult(_bench.Cluster.Count(ApiKey.Metadata) > 1), () => _bench.Time.AdvanceMs(250));
+        Assert.True(_bench.Time.Elapsed >= TimeSpan.FromSeconds(30));
         await _bench.Time.RunAsync(waiting);
     }
 

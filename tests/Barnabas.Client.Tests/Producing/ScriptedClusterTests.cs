@@ -260,7 +260,14 @@ public sealed class ScriptedClusterTests : IAsyncLifetime
         await _time.WaitForTimerAsync(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(1));
         await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(blocked, TimeSpan.FromSeconds(10)));
 
-        var timeout = await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(producer.SendAsync(new("t", "k", "2")), TimeSpan.FromSeconds(2)));
+        // In small steps, so that the clock cannot reach the delivery timeout before the producer's thread has seen the failures.
+        var unsent = producer.SendAsync(new("t", "k", "2"));
+        await Poll.UntilAsync("the record has expired", TimeSpan.FromMinutes(1), () =>
+        {
+            _time.AdvanceMs(100);
+            return unsent.IsCompleted;
+        });
+        var timeout = await Assert.ThrowsAsync<KafkaTimeoutException>(() => unsent);
 
         Assert.Matches(@"within delivery\.timeout\.ms: .* after [01] attempts\. The last error: .+\.$", timeout.Message);
     }
