@@ -74,7 +74,7 @@ internal sealed class Member(string id, Client client, Routes routes, Func<Produ
                 (_topicId, _partitions) = assignment.TopicPartitions is [var topic] ? (topic.TopicId, topic.Partitions) : (_topicId, []);
             }
 
-            _partitions.ForEach(partition => ledger.OnAssigned(id, _epoch, partition));
+            ledger.OnAssigned(id, _epoch, _partitions);
         }
 
         client.Log($"{id} sent epoch {epoch}: {response?.ErrorCode}; has partitions [{string.Join(',', _partitions)}] in epoch {_epoch}");

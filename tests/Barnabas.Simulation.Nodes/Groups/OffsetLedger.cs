@@ -9,6 +9,7 @@ namespace Barnabas.Simulation.Nodes.Groups;
 internal sealed class OffsetLedger(TransactionLedger ledger)
 {
     private readonly Dictionary<(int Partition, string Member), int> _assignedIn = [];
+    private readonly Dictionary<string, (int Epoch, List<int> Partitions)> _latest = [];
 
     /// <summary>Describes each commit that is forbidden, and has null for the others.</summary>
     private readonly List<string?> _commits = [];
@@ -16,12 +17,19 @@ internal sealed class OffsetLedger(TransactionLedger ledger)
 
     public string Work => $"{_accepted} of {_commits.Count} offsets committed, {_commits.Count(static commit => commit is not null)} forbidden";
 
-    public void OnAssigned(string member, int epoch, int partition) => _assignedIn[(partition, member)] = Math.Max(epoch, _assignedIn.GetValueOrDefault((partition, member)));
+    public void OnAssigned(string member, int epoch, List<int> partitions)
+    {
+        _latest[member] = (epoch, partitions);
+        partitions.ForEach(partition => _assignedIn[(partition, member)] = Math.Max(epoch, _assignedIn.GetValueOrDefault((partition, member))));
+    }
 
     /// <summary>Returns the offset for a commit that is about to be sent.</summary>
     public long NewCommit(string member, int epoch, int partition)
     {
-        _commits.Add(_assignedIn.Where(entry => entry.Key.Partition == partition && entry.Key.Member != member && entry.Value > epoch)
+        // Kafka accepts every commit in a member's current epoch, and a member keeps its epoch from one revocation to the next. Not committing a partition that it has
+        // given up meanwhile is then the client's duty.
+        bool hasGivenUp = _latest.TryGetValue(member, out var latest) && latest.Epoch == epoch && !latest.Partitions.Contains(partition);
+        _commits.Add(_assignedIn.Where(entry => !hasGivenUp && entry.Key.Partition == partition && entry.Key.Member != member && entry.Value > epoch)
             .Select(entry => $"{member} has committed partition {partition} with epoch {epoch}, after {entry.Key.Member} had it in epoch {entry.Value}").FirstOrDefault());
         return _commits.Count - 1;
     }
