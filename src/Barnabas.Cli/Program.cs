@@ -45,8 +45,8 @@ if (args is ["zookeeper", "shell", .. var words])
     return await ZooKeeperCommand.ShellAsync(words);
 }
 
-// A tool starts in a fraction of a second because neither the broker nor the other tools are loaded with it.
-if (args is [var name, ..] && CommandCatalog.Find(name) is { } tool)
+// A tool starts in a fraction of a second because neither the broker nor the other tools are loaded with it. A server, in turn, should not load the client.
+if (args is [not ("server" or "zookeeper") and var name, ..] && CommandCatalog.Find(name) is { } tool)
 {
     return await ToolProcess.RunAsync(tool, args[1..]);
 }
