@@ -146,5 +146,5 @@ internal sealed class Leadership
     private bool IsReady(WaitingFetch waiting, long now) =>
         waiting.Until <= now || waiting.Fetch.LogEnd.Offset < _log.EndOffset || waiting.Fetch.HighWatermark < KnownHighWatermark;
 
-    private readonly record struct WaitingFetch(object Token, FetchRequest Fetch, long Until);
+    private sealed record WaitingFetch(object Token, FetchRequest Fetch, long Until);
 }

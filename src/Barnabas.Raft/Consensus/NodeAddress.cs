@@ -1,4 +1,4 @@
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>The address at which the other quorum nodes reach a node.</summary>
-internal readonly record struct NodeAddress(string Host, int Port);
+internal sealed record NodeAddress(string Host, int Port);

@@ -12,7 +12,7 @@ internal sealed class PendingRequests(QuorumTimes times, ICollection<QuorumEffec
     /// <summary>Sends a request, or returns false if another one to this node is pending or has just failed.</summary>
     public bool TrySend(long now, int node, QuorumRequest request)
     {
-        if (_nodes.TryGetValue(node, out Pending pending) && now < pending.Until)
+        if (_nodes.TryGetValue(node, out Pending? pending) && now < pending.Until)
         {
             return false;
         }
@@ -24,7 +24,7 @@ internal sealed class PendingRequests(QuorumTimes times, ICollection<QuorumEffec
 
     /// <summary>Whether the response is to the pending request. Any other is late or a duplicate, and has to be ignored.</summary>
     public bool TryComplete(int node, long requestId) =>
-        _nodes.TryGetValue(node, out Pending pending) && pending.Id == requestId && _nodes.Remove(node);
+        _nodes.TryGetValue(node, out Pending? pending) && pending.Id == requestId && _nodes.Remove(node);
 
     /// <summary>Sends nothing to the node until the retry backoff has passed.</summary>
     public void BackOff(long now, int node) => _nodes[node] = new Pending(0, now + times.RetryBackoff);
@@ -32,5 +32,5 @@ internal sealed class PendingRequests(QuorumTimes times, ICollection<QuorumEffec
     /// <summary>Forgets all requests, because this node's role has changed and it needs different ones.</summary>
     public void Clear() => _nodes.Clear();
 
-    private readonly record struct Pending(long Id, long Until);
+    private sealed record Pending(long Id, long Until);
 }

@@ -61,7 +61,7 @@ internal sealed class VoterProgress
         foreach (Voter voter in voters.Voters.Where(voter => !voter.Key.Matches(_leader)))
         {
             ReplicaKey known = before.Keys.Concat(_observers.Keys).FirstOrDefault(voter.Key.Matches, voter.Key);
-            _followers[voter.Key] = before.Remove(known, out Replica follower) || _observers.Remove(known, out follower) ? follower : new Replica(0, now, now, -1, long.MaxValue);
+            _followers[voter.Key] = before.Remove(known, out Replica? follower) || _observers.Remove(known, out follower) ? follower : new Replica(0, now, now, -1, long.MaxValue);
         }
 
         foreach ((ReplicaKey key, Replica former) in before)
@@ -95,7 +95,7 @@ internal sealed class VoterProgress
 
     /// <summary>Whether a node that is not a voter yet could be one without holding the others up.</summary>
     public bool IsCaughtUp(long now, ReplicaKey observer) =>
-        _observers.TryGetValue(observer, out Replica replica) && replica.CaughtUpAt >= 0 && now - replica.SeenAt < CaughtUpSession;
+        _observers.TryGetValue(observer, out Replica? replica) && replica.CaughtUpAt >= 0 && now - replica.SeenAt < CaughtUpSession;
 
     /// <summary>Forgets observers that have stopped fetching.</summary>
     public void Forget(long now)
@@ -131,5 +131,5 @@ internal sealed class VoterProgress
     /// <param name="BeginAt">When it is due another BeginQuorumEpoch, if it is a voter.</param>
     /// <param name="CaughtUpAt">When it last had all of the leader's log; -1 if never.</param>
     /// <param name="LeaderEndOffset">Where the leader's log ended when it last fetched.</param>
-    public readonly record struct Replica(long EndOffset, long SeenAt, long BeginAt, long CaughtUpAt, long LeaderEndOffset);
+    public sealed record Replica(long EndOffset, long SeenAt, long BeginAt, long CaughtUpAt, long LeaderEndOffset);
 }

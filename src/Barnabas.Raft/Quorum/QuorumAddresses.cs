@@ -44,7 +44,7 @@ internal sealed class QuorumAddresses(Voter self, IReadOnlyDictionary<int, NodeA
     public NodeAddress? Find(int id) =>
         id == self.Id && self.Endpoints is [var own, ..] ? own.Address
         : _leader is { } leader && leader.Id == id ? leader.Address
-        : AddressOf(_voters?.Current.Voters.Find(id)) ?? (configured.TryGetValue(id, out NodeAddress address) ? address : null);
+        : AddressOf(_voters?.Current.Voters.Find(id)) ?? (configured.TryGetValue(id, out NodeAddress? address) ? address : null);
 
     /// <summary>The address that belongs to the listener which the quorum uses, the first of this node's own.</summary>
     public NodeAddress? AddressOf(Voter? voter)

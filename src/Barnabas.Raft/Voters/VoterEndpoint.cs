@@ -3,4 +3,4 @@ using Barnabas.Raft.Consensus;
 namespace Barnabas.Raft.Voters;
 
 /// <summary>A controller listener's name and advertised address.</summary>
-internal readonly record struct VoterEndpoint(string Listener, NodeAddress Address);
+internal sealed record VoterEndpoint(string Listener, NodeAddress Address);

@@ -118,7 +118,7 @@ internal sealed class VoterRelocation(IDisk disk, string logDirectory, IReadOnly
         return builder.ToArray();
     }
 
-    private Voter Move(Voter voter) => !addresses.TryGetValue(voter.Id, out NodeAddress address) ? voter : voter with
+    private Voter Move(Voter voter) => !addresses.TryGetValue(voter.Id, out NodeAddress? address) ? voter : voter with
     {
         Endpoints = [.. voter.Endpoints.Select(endpoint => endpoint.Listener == listener ? endpoint with { Address = address } : endpoint)],
     };
