@@ -145,7 +145,7 @@ public sealed class NewLeaderTests : IDisposable
     {
         var asked = new FetchedPartition(FetchKey.ByName("t", 0)) { CurrentLeaderEpoch = leaderEpoch, FetchOffset = offset, LastFetchedEpoch = lastEpoch };
         var limits = new FetchLimits(0, 0, IsolationLevel.ReadUncommitted, AtLeastOneBatch: false, replica)
-            { Rack = rack, MayReadFollowers = rack is not null };
+        { Rack = rack, MayReadFollowers = rack is not null };
         var result = _partition.Read(asked, 0, atLeastOneBatch: false, limits);
         FetchReader.Release([(asked, result)]);
         return result;
