@@ -11,7 +11,11 @@ namespace Barnabas.Broker.Configuration;
 internal static class BootstrapServers
 {
     public static ListenerEndpoint[] Of(BrokerConfiguration configuration) =>
-        [.. configuration.QuorumBootstrapServers.Select(static server => ListenerText.TryParse("CONTACT://" + server)).OfType<ListenerEndpoint>().Distinct()];
+        [.. configuration.QuorumBootstrapServers.Select(TryParse).OfType<ListenerEndpoint>().Distinct()];
+
+    /// <summary>Returns an entry that <see cref="Of"/> leaves out, and that may have been meant as another node.</summary>
+    public static string? FirstMalformed(BrokerConfiguration configuration) =>
+        configuration.QuorumVoters.Count > 0 ? null : configuration.QuorumBootstrapServers.FirstOrDefault(static server => server.Length > 0 && TryParse(server) is null);
 
     /// <summary>Whether the text alone shows that a server is another node. A node that listens on every interface may have any host name.</summary>
     public static bool NameAnotherNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Of(configuration) switch
@@ -32,6 +36,8 @@ internal static class BootstrapServers
     /// <summary>Whether only the name service could tell that a server is this node.</summary>
     public static bool AreInDoubt(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Of(configuration).Any(server =>
         !IsLocalhost(server.Host) && !OwnListeners(configuration).Any(listener => listener.Host.Equals(server.Host, StringComparison.OrdinalIgnoreCase)));
+
+    private static ListenerEndpoint? TryParse(string server) => ListenerText.TryParse("CONTACT://" + server);
 
     private static ListenerEndpoint[] OwnListeners(BrokerConfiguration configuration) =>
         [.. configuration.Listeners.Concat(configuration.AdvertisedListeners).Where(listener => configuration.ControllerListenerNames.Contains(listener.Name))];

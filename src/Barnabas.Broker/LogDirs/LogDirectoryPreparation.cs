@@ -103,6 +103,11 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         }
 
         string? clusterId = directories.Except(unformatted).Select(directory => ReadMeta(directory).ClusterId).FirstOrDefault();
+        if (clusterId is null && BootstrapServers.FirstMalformed(configuration) is { } malformed)
+        {
+            throw new BrokerStartException($"controller.quorum.bootstrap.servers has the entry '{malformed}'. Write each server as host:port, and separate them with commas.");
+        }
+
         bool founds = clusterId is null && configuration is { IsBroker: true, IsController: true }
             && configuration.QuorumVoters.All(voter => voter.Id == configuration.NodeId) && BootstrapServers.AreThisNode(configuration);
         if (clusterId is null && !founds && configuration.ControllerListenerNames.Count == 0)

@@ -56,6 +56,21 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
         }
     }
 
+    [Theory]
+    [InlineData("node-1,node-2,node-3")]
+    [InlineData("node-1:9093,node-2")]
+    [InlineData("CONTROLLER://node-1:9093,CONTROLLER://node-2:9093")]
+    [InlineData("node-1:9093 node-2:9093")]
+    public async Task Node_with_malformed_bootstrap_servers_founds_no_cluster(string servers)
+    {
+        foreach (string? clusterId in new[] { null, ClusterId })
+        {
+            var failure = await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync(1, clusterId, $"controller.quorum.bootstrap.servers={servers}", GiveUpSoon));
+
+            Assert.Contains("Write each server as host:port", failure.Message);
+        }
+    }
+
     [Fact]
     public async Task Default_cluster_id_formats_empty_directories_and_leaves_others_their_id()
     {
