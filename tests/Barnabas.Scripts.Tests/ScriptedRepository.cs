@@ -86,7 +86,7 @@ internal sealed class ScriptedRepository : IDisposable
         return new ScriptResult(process.ExitCode, output);
     }
 
-    private static void Script(string path, string text)
+    public static void Script(string path, string text)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllText(path, $"#!/usr/bin/env bash\n{text}\n");
