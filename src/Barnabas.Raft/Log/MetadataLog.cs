@@ -32,6 +32,9 @@ public sealed class MetadataLog : IDisposable
     private readonly PartitionLog _log;
     private readonly SortedSet<OffsetAndEpoch> _snapshots = [];
 
+    /// <summary>The snapshot that last failed its check, so that it is read and reported only once.</summary>
+    private OffsetAndEpoch? _damaged;
+
     private MetadataLog(MetadataLogOptions options)
     {
         _options = options;
@@ -257,13 +260,14 @@ public sealed class MetadataLog : IDisposable
 
     /// <summary>
     /// Deletes the oldest snapshots beyond retention but always keeps the latest, then the log below the oldest snapshot left, then segments whose
-    /// deletion delay has passed.
+    /// deletion delay has passed. No snapshot is deleted while the latest one is damaged.
     /// </summary>
     public void Clean(long now)
     {
         // A file that is in use is left for the next call.
         using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
-        while (_snapshots.Count > 1 && IsBeyondRetention(_snapshots.Min, now))
+        bool isLatestIntact = false;
+        while (_snapshots.Count > 1 && IsBeyondRetention(_snapshots.Min, now) && (isLatestIntact = isLatestIntact || IsIntact(_snapshots.Max)))
         {
             OffsetAndEpoch oldest = _snapshots.Min;
             try
@@ -325,6 +329,30 @@ public sealed class MetadataLog : IDisposable
         }
 
         return batches;
+    }
+
+    private bool IsIntact(OffsetAndEpoch id)
+    {
+        if (id == _damaged)
+        {
+            return false;
+        }
+
+        try
+        {
+            Snapshot.Check(_disk, Path.Combine(Directory, SnapshotFileName.Of(id)));
+            return true;
+        }
+        catch (FileInUseException)
+        {
+            return false;
+        }
+        catch (Exception failure) when (failure is RaftStorageException or IOException)
+        {
+            _damaged = id;
+            QuorumLog.OlderSnapshotsKept(_options.Storage.Logger, Directory, failure.Message);
+            return false;
+        }
     }
 
     private bool IsBeyondRetention(OffsetAndEpoch id, long now)

@@ -6,4 +6,7 @@ internal static partial class QuorumLog
 {
     [LoggerMessage(LogLevel.Error, "The quorum's {Request} to node {NodeId} failed unexpectedly, and will be retried")]
     public static partial void RequestFailed(ILogger logger, Exception failure, string request, int nodeId);
+
+    [LoggerMessage(LogLevel.Error, "The latest snapshot in {Directory} cannot be read, so the older ones stay until there is a new one. Check the disk. {Reason}")]
+    public static partial void OlderSnapshotsKept(ILogger logger, string directory, string reason);
 }

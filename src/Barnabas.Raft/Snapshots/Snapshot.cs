@@ -15,32 +15,35 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
     /// <exception cref="RaftStorageException">The file is damaged or incomplete.</exception>
     internal static Snapshot Read(IDisk disk, string path, OffsetAndEpoch id)
     {
-        byte[] bytes;
-        using (IDiskFile file = disk.Open(path, create: false))
-        {
-            bytes = new byte[file.Length];
-            if (file.Read(bytes, 0) != bytes.Length)
-            {
-                throw new RaftStorageException($"The snapshot {path} shrank while it was being read.");
-            }
-        }
-
-        var decoder = new BatchDecoder(VoterSetState.Static);
         var records = new List<ReadOnlyMemory<byte>>();
-        int position = 0;
+        (long timestamp, VoterSetState voters) = Scan(disk, path, records);
+        return new Snapshot(id, timestamp, voters, records);
+    }
+
+    /// <summary>Checks a whole file without decoding its data records.</summary>
+    /// <exception cref="RaftStorageException">The file is damaged or incomplete.</exception>
+    internal static void Check(IDisk disk, string path) => Scan(disk, path, null);
+
+    private static (long Timestamp, VoterSetState Voters) Scan(IDisk disk, string path, List<ReadOnlyMemory<byte>>? records)
+    {
+        using IDiskFile file = disk.Open(path, create: false);
+        var decoder = new BatchDecoder(VoterSetState.Static);
+        byte[] buffer = new byte[RecordBatchHeader.Size];
+        long position = 0;
         try
         {
-            while (position < bytes.Length)
+            while (position < file.Length)
             {
-                RecordBatchFault fault = RecordBatchValidator.Check(bytes.AsSpan(position), out int size);
+                ReadOnlyMemory<byte> bytes = ReadBatch(file, position, ref buffer);
+                RecordBatchFault fault = RecordBatchValidator.Check(bytes.Span, out int size);
                 if (fault != RecordBatchFault.None)
                 {
                     throw new RaftStorageException($"The snapshot {path} is damaged at byte {position}: {fault}. Delete it if an older snapshot or the complete log exists.");
                 }
 
-                if (decoder.Decode(bytes.AsMemory(position, size)) is { } batch)
+                if ((records is not null || new RecordBatchHeader(bytes.Span).Attributes.IsControl) && decoder.Decode(bytes) is { } batch)
                 {
-                    records.AddRange(batch.Records);
+                    records?.AddRange(batch.Records);
                 }
 
                 position += size;
@@ -51,11 +54,22 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
             throw new RaftStorageException($"The snapshot {path} is damaged at byte {position}: {e.Message}", e);
         }
 
-        if (decoder.SnapshotTimestamp is not { } timestamp || !decoder.SawFooter)
+        return decoder is { SnapshotTimestamp: { } timestamp, SawFooter: true }
+            ? (timestamp, decoder.Voters)
+            : throw new RaftStorageException($"The snapshot {path} is incomplete: its header or footer is missing.");
+    }
+
+    /// <summary>Returns the batch at a position, or only its beginning if its length cannot be right.</summary>
+    private static ReadOnlyMemory<byte> ReadBatch(IDiskFile file, long position, ref byte[] buffer)
+    {
+        int read = file.Read(buffer.AsSpan(0, RecordBatchHeader.Size), position);
+        int size = read == RecordBatchHeader.Size ? new RecordBatchHeader(buffer).SizeInBytes : 0;
+        if (size > read && size <= Math.Min(file.Length - position, Array.MaxLength))
         {
-            throw new RaftStorageException($"The snapshot {path} is incomplete: its header or footer is missing.");
+            buffer = buffer.Length >= size ? buffer : new byte[size];
+            read = file.Read(buffer.AsSpan(0, size), position);
         }
 
-        return new Snapshot(id, timestamp, decoder.Voters, records);
+        return buffer.AsMemory(0, read);
     }
 }

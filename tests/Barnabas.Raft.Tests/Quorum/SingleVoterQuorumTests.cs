@@ -75,6 +75,39 @@ public sealed class SingleVoterQuorumTests : IDisposable
         Assert.Equal(["00000000000000000004-0000000001.checkpoint"], Directory.GetFiles(log, "*.checkpoint").Select(Path.GetFileName));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Last_readable_snapshot_outlasts_retention_until_a_newer_one_is_intact(bool isCutShort)
+    {
+        string log = MetadataLog.PathIn(_directory.Path);
+        string damaged = Path.Combine(log, "00000000000000000003-0000000001.checkpoint");
+        using (SingleVoterQuorum first = Open(retentionBytes: 1))
+        {
+            first.Start(new Listener());
+            AppendInSegments(first, "a", "b", "c");
+            first.CompleteSnapshot(first.WriteSnapshot(1, 1, 0, Values("A")));
+            OffsetAndEpoch newer = first.WriteSnapshot(2, 1, 0, Values("A", "B"));
+            byte[] bytes = File.ReadAllBytes(damaged);
+            bytes[bytes.Length / 2] ^= (byte)(isCutShort ? 0 : 0xff);
+            File.WriteAllBytes(damaged, isCutShort ? bytes[..^1] : bytes);
+
+            first.CompleteSnapshot(newer);
+            _time.Advance(TimeSpan.FromDays(1));
+            first.Clean();
+        }
+
+        File.Delete(damaged);
+        using SingleVoterQuorum second = Open(retentionBytes: 1);
+        var listener = new Listener();
+        second.Start(listener);
+        Assert.Equal("A@0", listener.Snapshot);
+        Assert.Equal(["2:b", "3:c"], listener.Batches);
+
+        second.CompleteSnapshot(second.WriteSnapshot(3, 1, 0, Values("A", "B", "C")));
+        Assert.Equal(["00000000000000000004-0000000001.checkpoint"], Directory.GetFiles(log, "*.checkpoint").Select(Path.GetFileName));
+    }
+
     [Fact]
     public void Damaged_snapshot_is_refused_by_name()
     {
