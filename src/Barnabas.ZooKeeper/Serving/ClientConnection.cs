@@ -35,6 +35,9 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
 
     public Session Session => session;
 
+    /// <summary>See <see cref="ConnectRequest.HasReadOnlyFlag"/>.</summary>
+    public required bool ExpectsReadOnlyFlag { private get; init; }
+
     public EndPoint? Peer => accepted.Transport.RemoteEndPoint;
 
     public int Waiting => _waiting.Count;
@@ -106,7 +109,8 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
             }
 
             _isGranted = true;
-            Send((reply.IsOk ? session : Session.None).ToFrame());
+            byte[] response = (reply.IsOk ? session : Session.None).ToFrame();
+            Send(ExpectsReadOnlyFlag ? response : response[..^1]);
             if (!reply.IsOk)
             {
                 Close();

@@ -129,7 +129,7 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
     {
         int timeout = Math.Clamp(request.TimeoutMs, options.MinSessionTimeoutMs, options.MaxSessionTimeoutMs);
         Session session = request.SessionId == 0 ? new(timeout, entropy.Id(), entropy.Bytes(ConnectRequest.PasswordBytes)) : new(timeout, request.SessionId, request.Password);
-        var connection = new ClientConnection(this, accepted, entropy.Id(), session);
+        var connection = new ClientConnection(this, accepted, entropy.Id(), session) { ExpectsReadOnlyFlag = request.HasReadOnlyFlag };
         accepted.Channel.Sent = () => Locked(connection.CheckRoom);
         lock (Gate)
         {

@@ -6,7 +6,7 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.ZooKeeper.Sessions;
 
 /// <summary>
-/// One session with ZooKeeper. It starts to connect when it is created, and moves from server to server until it is disposed or a server says that the session
+/// One session with ZooKeeper. It starts to connect when it is created, and moves from server to server until it is disposed or the session
 /// has expired. Requests are pipelined and take effect in the order of the calls. Thread-safe.
 /// </summary>
 internal sealed class ZooKeeperClient : IAsyncDisposable
@@ -24,6 +24,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
     private readonly List<Operation> _credentials = [];
     private long _seenZxid;
     private long _heardAt;
+    private long? _lastFrameAt;
 
     // Guarded by the lock. While there is a channel, every call has been sent; while there is none, no call has.
     private readonly Lock _lock = new();
@@ -132,6 +133,13 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
 
                 if (failures % _servers.Length == 0)
                 {
+                    // Every server has had its chance first, because the time may have passed while this process was paused.
+                    if (failures > 0 && _options.ExpiresWhenUnreachable && _options.Time.MonotonicMs - _lastFrameAt >= Session.TimeoutMs * 4L / 3)
+                    {
+                        end = KeeperState.Expired;
+                        break;
+                    }
+
                     Disconnect(KeeperState.Disconnected);
                     var pause = TimeSpan.FromMilliseconds(10 + (50 * Math.Min(failures / _servers.Length, 10)));
                     await _options.Threads.Delay(pause, _options.Time, _stopped.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -190,7 +198,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
             return KeeperState.Expired;
         }
 
-        Session = granted;
+        (Session, _lastFrameAt) = (granted, _options.Time.MonotonicMs);
         bool isAccepted = _options.Security.Login is not { } login || await DigestMd5.LogInAsync(login, AskAsync).ConfigureAwait(false);
         foreach (Operation credential in _credentials)
         {
@@ -257,6 +265,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
     private KeeperState? OnFrame(JuteReader frame)
     {
         (int xid, long zxid, KeeperError error) = ReadHeader(frame);
+        _lastFrameAt = _options.Time.MonotonicMs;
         if (xid == Xids.Event && WatchedEvent.Read(frame) is var fired && _watches.OnEvent(fired))
         {
             Raise(fired.Type, fired.Path);

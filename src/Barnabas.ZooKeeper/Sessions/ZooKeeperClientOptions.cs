@@ -20,6 +20,12 @@ internal sealed record ZooKeeperClientOptions(ConnectString Connect)
 
     public ClientSecurity Security { get; init; } = new();
 
+    /// <summary>
+    /// Whether the session counts as expired once no server has responded for four thirds of its timeout. Otherwise only a server ends it. Brokers wait for that,
+    /// because their sessions outlast an outage of the ensemble, and new ones would take every broker out of the cluster at once.
+    /// </summary>
+    public bool ExpiresWhenUnreachable { get; init; }
+
     /// <summary>A session to take over from another client.</summary>
     public Session Resume { get; init; } = Session.None;
 

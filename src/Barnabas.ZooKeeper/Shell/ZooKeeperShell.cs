@@ -112,7 +112,13 @@ internal sealed partial class ZooKeeperShell(TextReader input, TextWriter output
 
     private async Task ConnectAsync(string servers)
     {
-        var options = new ZooKeeperClientOptions(ConnectString.Parse(servers)) { SessionTimeout = _arguments.Timeout, Security = _arguments.Security, OnEvent = Show };
+        var options = new ZooKeeperClientOptions(ConnectString.Parse(servers))
+        {
+            SessionTimeout = _arguments.Timeout,
+            ExpiresWhenUnreachable = true,
+            Security = _arguments.Security,
+            OnEvent = Show,
+        };
         await (_client?.DisposeAsync() ?? default).ConfigureAwait(false);
         (_arguments, _client) = (_arguments with { Servers = servers }, new(options));
         // At a terminal, a short wait keeps the first event from landing behind the prompt.

@@ -17,13 +17,16 @@ internal sealed class Transaction(ZnodeTree tree, Caller caller, long time)
         _ when write.PathFault is not null => new(KeeperError.BadArguments),
         _ when write.IsCreate => Create(write),
         OpCode.Delete => Delete(write),
-        OpCode.SetData => Refusal(write, Permissions.Write) ?? new() { Stat = tree.SetData(write.Path, write.Data, tree[write.Path]!.Version + 1, time) },
+        OpCode.SetData => Refusal(write, Permissions.Write) ?? new() { Stat = tree.SetData(write.Path, write.Data, After(tree[write.Path]!.Version), time) },
         OpCode.SetAcl => SetAcl(write),
         OpCode.Check => Refusal(write, Permissions.Read) ?? Reply.Ok,
         _ => new(KeeperError.Unimplemented),
     };
 
     private static bool Expects(Operation write, int version) => write.Version == Operation.AnyVersion || write.Version == version;
+
+    /// <summary>A version that has wrapped around skips -1, with which a conditional write would match every version.</summary>
+    private static int After(int version) => version + 1 == Operation.AnyVersion ? 0 : version + 1;
 
     private Reply Multi(IReadOnlyList<Operation> parts)
     {
@@ -90,7 +93,7 @@ internal sealed class Transaction(ZnodeTree tree, Caller caller, long time)
     {
         Znode? node = tree[write.Path];
         return caller.Resolve(write.Acls, ref _aclBudget) is { } acls
-            ? Refusal(write, Permissions.Admin) ?? new() { Stat = tree.Replace(write.Path, node! with { Acls = acls, Aversion = node.Aversion + 1 }) }
+            ? Refusal(write, Permissions.Admin) ?? new() { Stat = tree.Replace(write.Path, node! with { Acls = acls, Aversion = After(node.Aversion) }) }
             : new(KeeperError.InvalidAcl);
     }
 

@@ -5,11 +5,14 @@ internal sealed record ConnectRequest(long LastZxid, int TimeoutMs, long Session
 {
     public const int PasswordBytes = 16;
 
-    /// <summary>Skips the protocol version, which has always been 0, and the read-only flag at the end, which old clients omit.</summary>
+    /// <summary>Old clients omit the read-only flag at the end, and expect none in the response.</summary>
+    public bool HasReadOnlyFlag { get; private init; } = true;
+
+    /// <summary>Skips the protocol version, which has always been 0.</summary>
     public static ConnectRequest Read(JuteReader reader)
     {
         reader.Int();
-        return new(reader.Long(), reader.Int(), reader.Long(), reader.Bytes() ?? []);
+        return new(reader.Long(), reader.Int(), reader.Long(), reader.Bytes() ?? []) { HasReadOnlyFlag = reader.Remaining > 0 };
     }
 
     public byte[] ToFrame() => new JuteWriter().Int(0).Long(LastZxid).Int(TimeoutMs).Long(SessionId).Bytes(Password).Bool(false).ToArray();

@@ -1,3 +1,4 @@
+using Barnabas.ZooKeeper.Serving;
 using Barnabas.ZooKeeper.Sessions;
 using Barnabas.ZooKeeper.Wire;
 
@@ -32,4 +33,41 @@ public sealed class ClientTests : Lab
     [Fact]
     public void A_chroot_is_removed_only_as_a_whole_name() =>
         Assert.Equal("/zookeeper/config", ConnectString.Parse("localhost/zoo").ToClient("/zookeeper/config"));
+
+    [Fact]
+    public async Task After_a_long_outage_a_client_expires_its_session_itself_or_resumes_it_as_it_was_told()
+    {
+        ServerFiles files = Configure();
+        ZooKeeperServer server = await StartAsync(files);
+        var clock = new SkippingClock();
+        TestSession expiring = await ConnectAsync(files.Address, options => options with { Time = clock, ExpiresWhenUnreachable = true });
+        TestSession waiting = await ConnectAsync(files.Address, options => options with { Time = clock });
+        await waiting.DoAsync(Operation.Create("/e", mode: CreateMode.Ephemeral));
+        await server.DisposeAsync();
+        await FailsToConnectAsync(expiring);
+
+        clock.Skip(TimeSpan.FromMinutes(10));
+
+        Assert.Equal(KeeperState.Expired, await expiring.Client.Ended.WaitAsync(Patience));
+        await FailsToConnectAsync(waiting);
+        await StartAsync(files);
+        Assert.Equal(waiting.Client.Session.Id, (await waiting.DoAsync(Operation.Exists("/e"))).Stat.EphemeralOwner);
+
+        // The first request may fail with the old connection.
+        static async Task FailsToConnectAsync(TestSession session)
+        {
+            Assert.Equal(KeeperError.ConnectionLoss, (await session.Client.SendAsync(Operation.Exists("/"))).Error);
+            Assert.Equal(KeeperError.ConnectionLoss, (await session.Client.SendAsync(Operation.Exists("/"))).Error);
+        }
+    }
+
+    /// <summary>Its timestamps can jump forward, while its timers run in real time.</summary>
+    private sealed class SkippingClock : TimeProvider
+    {
+        private long _skipped;
+
+        public void Skip(TimeSpan time) => Interlocked.Add(ref _skipped, (long)time.TotalSeconds * TimestampFrequency);
+
+        public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _skipped);
+    }
 }

@@ -55,6 +55,37 @@ public sealed class KeeperMachineTests
     }
 
     [Fact]
+    public void A_version_that_has_wrapped_around_skips_the_one_that_matches_all()
+    {
+        _machine.Tree.Replace("/", _machine.Tree["/"]! with { Version = -2, Aversion = -2 });
+
+        Assert.Equal(0, Write(Operation.SetData("/", [], -2)).Stat.Version);
+        Assert.Equal(0, Write(Operation.SetAcl("/", Acl.Open, -2)).Stat.Aversion);
+    }
+
+    [Fact]
+    public void A_check_outside_a_multi_changes_no_znode_and_the_next_write_follows_it()
+    {
+        Stat created = Write(Operation.Create("/a")).Stat;
+
+        Assert.Equal(KeeperError.BadVersion, Write(Operation.Check("/a", 5)).Error);
+        Assert.Equal(KeeperError.Ok, Write(Operation.Check("/a", 0)).Error);
+
+        Assert.Equal(created, _machine.Tree["/a"]!.Stat);
+        Assert.Equal(1, Write(Operation.SetData("/a", [], 0)).Stat.Version);
+    }
+
+    [Fact]
+    public void A_reader_of_an_acl_sees_password_hashes_only_if_it_may_change_the_acl()
+    {
+        Identity ann = new("digest", "ann:hash");
+        Write(Operation.Create("/a", acls: [new(Permissions.Admin, ann), .. Acl.WorldReadable]));
+
+        Assert.Equal("ann:x", Reads.Answer(_machine.Tree, Client, Operation.GetAcl("/a")).Acls[0].Identity.Id);
+        Assert.Equal("ann:hash", Reads.Answer(_machine.Tree, new(8, [ann]), Operation.GetAcl("/a")).Acls[0].Identity.Id);
+    }
+
+    [Fact]
     public void An_empty_or_malformed_acl_is_refused_and_a_repeated_entry_is_stored_once()
     {
         Assert.Equal(KeeperError.InvalidAcl, Write(Operation.Create("/a", acls: [])).Error);
