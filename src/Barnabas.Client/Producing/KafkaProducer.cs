@@ -75,6 +75,11 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
     {
         if (cancellation.IsCancellationRequested)
         {
+            if (_transactions is { IsOpen: true })
+            {
+                _transactions.OnUnsent(new OperationCanceledException($"A send to {record.Topic} was cancelled.", cancellation));
+            }
+
             return Task.FromCanceled<RecordMetadata>(cancellation);
         }
 
@@ -106,9 +111,10 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         _transactions?.OnSend();
         record = _interceptors.OnSend(record);
         object? receiver = _telemetry.Begin(ref record, callback);
+        Task? appending = null;
         try
         {
-            Task appending = Append(record, receiver, isBounded: false, CancellationToken.None);
+            appending = Append(record, receiver, isBounded: false, CancellationToken.None);
             if (appending.IsCompletedSuccessfully)
             {
                 return;
@@ -125,7 +131,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         }
         catch (Exception e)
         {
-            Fail(record, receiver, e);
+            Fail(record, receiver, e, failsTransaction: appending is null);
             throw;
         }
     }
@@ -150,13 +156,14 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
     public ProducerTransaction BeginTransaction()
     {
         RequireTransactions().Begin();
-        return new(this);
+        return new(this) { AbortIfOpen = () => AbortOpenTransactionAsync(CancellationToken.None) };
     }
 
     public Task SendOffsetsToTransactionAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation = default) =>
         RequireTransactions().SendOffsetsAsync(offsets, group, cancellation);
 
-    public Task CommitTransactionAsync(CancellationToken cancellation = default) => RequireTransactions().CommitAsync(cancellation);
+    public Task CommitTransactionAsync(CancellationToken cancellation = default) =>
+        cancellation.IsCancellationRequested ? Task.FromCanceled(cancellation) : RequireTransactions().CommitAsync(cancellation);
 
     public Task AbortTransactionAsync(CancellationToken cancellation = default) => RequireTransactions().AbortAsync(cancellation);
 
@@ -242,7 +249,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         RecordScratch serialized = _serializer.Serialize(record, cancellation, out ValueTask serializing);
         if (!serializing.IsCompleted)
         {
-            return _appender.AppendAsync(serialized, receiver, topic, serializing.AsTask(), isBounded, cancellation);
+            return QueueAsync(serialized, receiver, topic, serializing.AsTask(), isBounded, cancellation);
         }
 
         try
@@ -250,12 +257,19 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
             serializing.GetAwaiter().GetResult();
             return _appender.TryAppend(serialized, receiver, topic)
                 ? Task.CompletedTask
-                : _appender.AppendAsync(serialized.Copy(), receiver, topic, Task.CompletedTask, isBounded, cancellation);
+                : QueueAsync(serialized.Copy(), receiver, topic, Task.CompletedTask, isBounded, cancellation);
         }
         finally
         {
             serialized.IsInUse = false;
         }
+    }
+
+    private Task QueueAsync(RecordScratch record, object? receiver, TopicQueues topic, Task serializing, bool isBounded, CancellationToken cancellation)
+    {
+        return _transactions?.Queued.RunAsync(AppendAsync) ?? AppendAsync(CancellationToken.None);
+
+        Task AppendAsync(CancellationToken aborted) => _appender.AppendAsync(record, receiver, topic, serializing, isBounded, cancellation, aborted);
     }
 
     private async Task<RecordMetadata> AwaitAsync(ProducerRecord<TKey, TValue> record, object? receiver, Task appending, Task<RecordMetadata> delivery, CancellationToken cancellation)
@@ -266,7 +280,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         }
         catch (Exception e)
         {
-            Fail(record, receiver, e);
+            Fail(record, receiver, e, failsTransaction: false);
             throw;
         }
 
@@ -281,15 +295,14 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         }
         catch (Exception e)
         {
-            _transactions?.OnUnsent(e);
             _reporter.Report(receiver, UnsentRecord.MetadataOf(record), UnsentRecord.ErrorOf(e));
         }
     }
 
-    /// <summary>Reports a record that failed before it was buffered.</summary>
-    private void Fail(ProducerRecord<TKey, TValue> record, object? receiver, Exception failure, bool isAccepted = true)
+    /// <summary>Reports a record that failed before it was buffered. If it was queued, <see cref="QueuedSends"/> has already failed its transaction.</summary>
+    private void Fail(ProducerRecord<TKey, TValue> record, object? receiver, Exception failure, bool failsTransaction)
     {
-        if (isAccepted)
+        if (failsTransaction)
         {
             _transactions?.OnUnsent(failure);
         }

@@ -5,7 +5,7 @@ namespace Barnabas.Client.Producing;
 
 internal static partial class ProducerLog
 {
-    [LoggerMessage(21, LogLevel.Information, "Producer {ClientId} is closed")]
+    [LoggerMessage(21, LogLevel.Debug, "Producer {ClientId} is closed")]
     public static partial void Closed(ILogger logger, string clientId);
 
     [LoggerMessage(22, LogLevel.Warning, "Producer {ClientId} could not send all records within {Ms} ms: the remaining ones are lost")]
@@ -20,7 +20,7 @@ internal static partial class ProducerLog
     [LoggerMessage(25, LogLevel.Warning, "No producer id: {Code}: {Reason}")]
     public static partial void NoProducerId(ILogger logger, ErrorCode code, string reason);
 
-    [LoggerMessage(26, LogLevel.Information, "Producer id {Id}, epoch {Epoch}")]
+    [LoggerMessage(26, LogLevel.Debug, "Producer id {Id}, epoch {Epoch}")]
     public static partial void GotProducerId(ILogger logger, long id, short epoch);
 
     [LoggerMessage(27, LogLevel.Critical, "The producer's loop failed")]

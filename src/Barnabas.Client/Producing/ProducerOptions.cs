@@ -111,6 +111,12 @@ public sealed record ProducerOptions : ClientOptions
 
     internal bool IsIdempotenceAsked => _enableIdempotence == true;
 
+    /// <summary>
+    /// A delivery timeout that the application has set includes the wait for metadata and memory. The default does not, so that it cannot cut short a
+    /// long <c>max.block.ms</c>.
+    /// </summary>
+    internal bool IsDeliveryTimeoutSet => _deliveryTimeoutMs is not null;
+
     internal int? CompressionLevel => CompressionType switch
     {
         CompressionCodec.Gzip => CompressionGzipLevel,

@@ -3,6 +3,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Accumulating;
 using Barnabas.Client.Producing.Partitioning;
 using Barnabas.Client.Records;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Producing;
@@ -40,9 +41,12 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
     /// <param name="isBounded">Whether the record counts towards the memory limit for queued records. If the limit is reached, this method blocks the calling
     /// thread, because a caller that awaits none of its sends would otherwise pile up records without limit.</param>
     /// <param name="cancellation">Cancels the wait; the record is then not sent.</param>
-    public async Task AppendAsync(RecordScratch record, object? receiver, TopicQueues topic, Task serializing, bool isBounded, CancellationToken cancellation)
+    /// <param name="aborted">Cancelled if the record's transaction is aborted.</param>
+    public async Task AppendAsync(
+        RecordScratch record, object? receiver, TopicQueues topic, Task serializing, bool isBounded, CancellationToken cancellation, CancellationToken aborted)
     {
-        using var deadline = new SendDeadline(options, options.Time, cancellation, closing);
+        using var deadline = new SendDeadline(options, hasRecord: true, cancellation, closing, aborted);
+        record.QueuedMs = options.IsDeliveryTimeoutSet ? options.Time.MonotonicMs : null;
         long counted = 0;
         bool isWaiting = false;
         int reserved = 0;
@@ -128,7 +132,7 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
     /// <exception cref="KafkaException">The topic does not exist, or the client is not authorized to see it.</exception>
     public async Task<TopicView> FindTopicAsync(string name, CancellationToken cancellation)
     {
-        using var deadline = new SendDeadline(options, options.Time, cancellation, closing);
+        using var deadline = new SendDeadline(options, hasRecord: false, cancellation, closing);
         TopicQueues queues = accumulator.Topic(name);
         // Marks the topic as in use during the wait, so that its metadata is kept.
         queues.BeginWait();

@@ -1,26 +1,32 @@
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Accumulating;
+using Barnabas.Client.Producing.Sending;
 
 namespace Barnabas.Client.Producing;
 
 /// <summary>
-/// Limits how long a send may wait before its record is in the buffer: to <c>max.block.ms</c>, or until the caller cancels or the producer is closed.
+/// Limits how long a send may wait before its record is in the buffer: to <c>max.block.ms</c> or a shorter <c>delivery.timeout.ms</c>, or until the caller
+/// cancels, the transaction is aborted or the producer is closed.
 /// </summary>
 internal sealed class SendDeadline : IDisposable
 {
-    private readonly ProducerOptions _options;
+    private readonly string _limitKey;
+    private readonly long _limitMs;
     private readonly CancellationToken _caller;
     private readonly CancellationToken _closing;
+    private readonly CancellationToken _aborted;
     private readonly CancellationTokenSource _over;
     private readonly CancellationTokenSource _any;
 
-    public SendDeadline(ProducerOptions options, TimeProvider time, CancellationToken caller, CancellationToken closing)
+    /// <summary><paramref name="hasRecord"/> is false if the caller only waits for metadata.</summary>
+    public SendDeadline(ProducerOptions options, bool hasRecord, CancellationToken caller, CancellationToken closing, CancellationToken aborted = default)
     {
-        _options = options;
-        _caller = caller;
-        _closing = closing;
-        _over = new(TimeSpan.FromMilliseconds(Math.Min(options.MaxBlockMs, int.MaxValue)), time);
-        _any = CancellationTokenSource.CreateLinkedTokenSource(_over.Token, caller, closing);
+        (_limitKey, _limitMs) = hasRecord && options.IsDeliveryTimeoutSet && options.DeliveryTimeoutMs < options.MaxBlockMs
+            ? ("delivery.timeout.ms", options.DeliveryTimeoutMs)
+            : ("max.block.ms", options.MaxBlockMs);
+        (_caller, _closing, _aborted) = (caller, closing, aborted);
+        _over = new(TimeSpan.FromMilliseconds(Math.Min(_limitMs, int.MaxValue)), options.Time);
+        _any = CancellationTokenSource.CreateLinkedTokenSource(_over.Token, caller, closing, aborted);
     }
 
     public CancellationToken Token => _any.Token;
@@ -36,9 +42,9 @@ internal sealed class SendDeadline : IDisposable
             return new OperationCanceledException(cancelled.Message, cancelled, _caller);
         }
 
-        return _closing.IsCancellationRequested
-            ? RecordAccumulator.Closed()
-            : new KafkaTimeoutException($"{missing} within max.block.ms, which is {_options.MaxBlockMs}{(reason is null ? "." : $": {reason}")}", cancelled);
+        return _closing.IsCancellationRequested ? RecordAccumulator.Closed()
+            : _aborted.IsCancellationRequested ? TransactionErrors.Discarded()
+            : new KafkaTimeoutException($"{missing} within {_limitKey}, which is {_limitMs}{(reason is null ? "." : $": {reason}")}", cancelled);
     }
 
     public void Dispose()

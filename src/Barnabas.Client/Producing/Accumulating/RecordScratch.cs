@@ -54,6 +54,9 @@ internal sealed class RecordScratch : IBufferWriter<byte>
     /// <summary>The partition that the record specifies or that was chosen for it; null until then.</summary>
     public int? Partition { get; set; }
 
+    /// <summary>When the record began to wait for metadata or memory, if that wait counts towards <c>delivery.timeout.ms</c>.</summary>
+    public long? QueuedMs { get; set; }
+
     /// <summary>The size of the buffer in bytes.</summary>
     public int Capacity => _bytes.Length;
 

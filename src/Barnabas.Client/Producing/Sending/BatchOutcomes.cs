@@ -92,10 +92,11 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
         batch.Queue.Sender!.Tell(ended, actions);
     }
 
-    private static KafkaException ErrorOf(ProducerBatch batch, in BatchResponse answer)
+    private KafkaException ErrorOf(ProducerBatch batch, in BatchResponse answer)
     {
         string reason = string.IsNullOrEmpty(answer.Message) ? ErrorTable.Get(answer.Error).Message : answer.Message;
-        return new(answer.Error, $"{batch.Queue.Partition}: {reason}");
+        string causes = settings.IsTransactional ? TransactionErrors.CausesOf(answer.Error, settings.TransactionTimeoutMs) : "";
+        return new(answer.Error, $"{batch.Queue.Partition}: {reason}{causes}");
     }
 
     private bool IsWritten(ErrorCode error) => error == ErrorCode.None || (error == ErrorCode.DuplicateSequenceNumber && settings.IsIdempotent);

@@ -18,6 +18,7 @@ internal sealed record SenderSettings
         CompressionLevel = options.CompressionLevel;
         RequestTimeoutMs = options.RequestTimeoutMs;
         TransactionalId = options.TransactionalId;
+        TransactionTimeoutMs = options.TransactionTimeoutMs;
         IsAdaptive = options.PartitionerAdaptivePartitioningEnable;
         AvailabilityTimeoutMs = options.PartitionerAvailabilityTimeoutMs;
     }
@@ -30,6 +31,8 @@ internal sealed record SenderSettings
     public bool IsTransactional => TransactionalId is not null;
 
     public string? TransactionalId { get; }
+
+    public int TransactionTimeoutMs { get; }
 
     /// <summary>How long the broker may wait for the acknowledgements of the replicas.</summary>
     public int RequestTimeoutMs { get; }

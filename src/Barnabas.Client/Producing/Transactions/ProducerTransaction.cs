@@ -10,6 +10,10 @@ namespace Barnabas.Client.Producing.Transactions;
 public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyncDisposable
 {
     private bool _isEnded;
+    private bool _isCommitCancelled;
+
+    /// <summary>Waits for a commit in progress, and aborts the transaction if it is still open then; null for producers other than ours.</summary>
+    internal Func<Task>? AbortIfOpen { get; init; }
 
     /// <inheritdoc cref="ITransactionalProducer.SendOffsetsToTransactionAsync"/>
     public Task SendOffsetsAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation = default) =>
@@ -18,6 +22,7 @@ public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyn
     /// <inheritdoc cref="ITransactionalProducer.CommitTransactionAsync"/>
     public async Task CommitAsync(CancellationToken cancellation = default)
     {
+        cancellation.ThrowIfCancellationRequested();
         try
         {
             await producer.CommitTransactionAsync(cancellation).ConfigureAwait(false);
@@ -27,6 +32,11 @@ public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyn
         {
             // The commit is still in progress, so it is too late to abort.
             _isEnded = true;
+            throw;
+        }
+        catch (OperationCanceledException)
+        {
+            _isCommitCancelled = true;
             throw;
         }
     }
@@ -46,6 +56,13 @@ public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyn
         }
 
         _isEnded = true;
+        if (_isCommitCancelled)
+        {
+            // The commit may still be in progress. Waiting for it leaves the producer ready for the next transaction.
+            await (AbortIfOpen?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
+            return;
+        }
+
         try
         {
             await producer.AbortTransactionAsync().ConfigureAwait(false);

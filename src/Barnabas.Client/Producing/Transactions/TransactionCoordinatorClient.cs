@@ -151,7 +151,8 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
 
             if (!error.Facts.IsRetriable && error != ErrorCode.ConcurrentTransactions)
             {
-                throw new TransactionException(error, $"{key} of {of}: {error.Facts.Message}", IsFatal(error));
+                string causes = TransactionErrors.CausesOf(error, options.TransactionTimeoutMs);
+                throw new TransactionException(error, $"{key} of {of}: {error.Facts.Message}{causes}", IsFatal(error));
             }
 
             if (error is not (ErrorCode.ConcurrentTransactions or ErrorCode.CoordinatorLoadInProgress))

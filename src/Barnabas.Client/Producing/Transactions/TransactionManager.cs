@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Producing.Transactions;
 
 /// <summary>
-/// Manages a producer's transactions. If an init, commit or abort times out for its caller, it continues in the background, and the next call of the same kind
+/// Manages a producer's transactions. If an init, commit or abort times out or is cancelled, it continues in the background, and the next call of the same kind
 /// joins it, so that the application gets its outcome. Thread-safe.
 /// </summary>
 internal sealed class TransactionManager
@@ -45,7 +45,10 @@ internal sealed class TransactionManager
         _logger = logger;
         _loop.Announce = partitions => _ = Track(AnnounceAsync(partitions));
         _loop.BatchFailed = Fail;
+        Queued = new(OnUnsent);
     }
+
+    public QueuedSends Queued { get; }
 
     /// <summary>Whether a transaction is open and no commit or abort has started.</summary>
     public bool IsOpen
@@ -154,6 +157,7 @@ internal sealed class TransactionManager
 
     private async Task CommitAsync()
     {
+        await Queued.DrainAsync().ConfigureAwait(false);
         await _flush().ConfigureAwait(false);
         lock (_gate)
         {
@@ -175,7 +179,8 @@ internal sealed class TransactionManager
 
     private async Task AbortAsync()
     {
-        await _loop.DiscardAsync(new(ErrorCode.TransactionAbortable, "The record was not sent, because its transaction was aborted.")).ConfigureAwait(false);
+        await Queued.DropAsync().ConfigureAwait(false);
+        await _loop.DiscardAsync(TransactionErrors.Discarded()).ConfigureAwait(false);
         await WaitForAdditionsAsync().ConfigureAwait(false);
         lock (_gate)
         {
@@ -370,6 +375,15 @@ internal sealed class TransactionManager
         try
         {
             await step.WaitAsync(TimeSpan.FromMilliseconds(Math.Min(_options.MaxBlockMs, int.MaxValue)), _options.Time, cancellation).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (during is { } phase && cancellation.IsCancellationRequested)
+        {
+            lock (_gate)
+            {
+                _unheard = (phase, step);
+            }
+
+            throw;
         }
         catch (TimeoutException late)
         {

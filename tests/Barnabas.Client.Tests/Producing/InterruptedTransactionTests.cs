@@ -1,0 +1,132 @@
+using Barnabas.Client.Errors;
+using Barnabas.Client.Producing;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing.Fakes;
+using Barnabas.Testing.Time;
+
+namespace Barnabas.Client.Tests.Producing;
+
+/// <summary>Transactions whose sends or commits are cancelled, aborted or timed out.</summary>
+public sealed class InterruptedTransactionTests : IAsyncLifetime
+{
+    private readonly ManualTime _time = new();
+    private readonly FakeCluster _cluster;
+    private readonly KafkaProducer<string, string> _producer;
+    private readonly List<bool> _committed = [];
+
+    public InterruptedTransactionTests()
+    {
+        _cluster = new(_time);
+        _cluster.AddTopic("t");
+        _cluster.On<EndTxnRequest>(request =>
+        {
+            _committed.Add(request.Committed);
+            return Ended(ErrorCode.None);
+        });
+        _producer = new(new()
+        {
+            BootstrapServers = _cluster.BootstrapServers,
+            Dialer = _cluster.Dialer,
+            Time = _time,
+            TransactionalId = "id",
+            LingerMs = 0,
+            MaxBlockMs = int.MaxValue,
+            DeliveryTimeoutMs = int.MaxValue,
+        });
+    }
+
+    public async ValueTask InitializeAsync() => await _time.RunAsync(_producer.InitTransactionsAsync());
+
+    public async ValueTask DisposeAsync()
+    {
+        await _time.RunAsync(_producer.DisposeAsync().AsTask());
+        await _cluster.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Cancelled_send_fails_the_commit(bool isCancelledBefore)
+    {
+        var transaction = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.SendAsync(new("t", "alice", "-42")));
+        using CancellationTokenSource request = new();
+        Task credit = _producer.SendAsync(new("t", 7, null, "bob", "+42"), isCancelledBefore ? new(canceled: true) : request.Token);
+        await request.CancelAsync();
+
+        var failure = await Assert.ThrowsAsync<TransactionException>(() => _time.RunAsync(transaction.CommitAsync()));
+
+        Assert.False(failure.IsFatal);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => credit);
+        await _time.RunAsync(transaction.DisposeAsync().AsTask());
+        Assert.Equal([false], _committed);
+    }
+
+    [Fact]
+    public async Task Send_that_still_waits_for_metadata_at_the_abort_is_not_part_of_the_next_transaction()
+    {
+        _producer.BeginTransaction();
+        Task aborted = _producer.SendAsync(new("late", "k", "aborted"));
+        await _time.RunAsync(_producer.AbortTransactionAsync());
+
+        var transaction = _producer.BeginTransaction();
+        _cluster.AddTopic("late");
+
+        Assert.Equal(0, (await _time.RunAsync(_producer.SendAsync(new("late", "k", "committed")))).Offset);
+        Assert.Equal(ErrorCode.TransactionAbortable, (await Assert.ThrowsAsync<KafkaException>(() => aborted)).Code);
+        await _time.RunAsync(transaction.CommitAsync());
+    }
+
+    [Fact]
+    public async Task Token_that_is_cancelled_already_starts_no_commit()
+    {
+        var transaction = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.SendAsync(new("t", "k", "1")));
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => transaction.CommitAsync(new(canceled: true)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _producer.CommitTransactionAsync(new(canceled: true)));
+        await _time.RunAsync(transaction.DisposeAsync().AsTask());
+
+        Assert.Equal([false], _committed);
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.None)]
+    [InlineData(ErrorCode.TransactionAbortable)]
+    public async Task Scope_of_a_cancelled_commit_waits_for_the_outcome_and_leaves_the_producer_ready(ErrorCode outcome)
+    {
+        var transaction = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.SendAsync(new("t", "k", "1")));
+        _cluster.Next(ApiKey.EndTxn, Ended(ErrorCode.ConcurrentTransactions));
+        _cluster.Next(ApiKey.EndTxn, Ended(outcome));
+        using CancellationTokenSource request = new();
+        Task commit = transaction.CommitAsync(request.Token);
+        await request.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => commit);
+
+        await _time.RunAsync(transaction.DisposeAsync().AsTask());
+
+        Assert.Equal(outcome == ErrorCode.None ? [] : [false], _committed);
+        Assert.Equal(outcome, (await Record.ExceptionAsync(() => _producer.CommitTransactionAsync()) as KafkaException)?.Code ?? ErrorCode.None);
+        _producer.BeginTransaction();
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.InvalidTxnState)]
+    [InlineData(ErrorCode.InvalidProducerEpoch)]
+    [InlineData(ErrorCode.ProducerFenced)]
+    public async Task Errors_that_follow_a_timeout_name_it(ErrorCode error)
+    {
+        const string Cause = "transaction.timeout.ms, which is 60000";
+        _cluster.Next<ProduceRequest>(_ => FakeReply.Change<ProduceResponse>(answer => answer.Responses[0].PartitionResponses[0].ErrorCode = error));
+        _cluster.Next(ApiKey.EndTxn, Ended(error));
+        _producer.BeginTransaction();
+
+        Assert.Contains(Cause, (await Assert.ThrowsAnyAsync<KafkaException>(() => _time.RunAsync(_producer.SendAsync(new("t", "k", "1"))))).Message);
+        Assert.Contains(Cause, (await Assert.ThrowsAnyAsync<KafkaException>(() => _time.RunAsync(_producer.AbortTransactionAsync()))).Message);
+    }
+
+    private static FakeReply Ended(ErrorCode error) => FakeReply.Answer(new EndTxnResponse { ErrorCode = error });
+}
