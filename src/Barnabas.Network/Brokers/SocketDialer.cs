@@ -8,13 +8,14 @@ namespace Barnabas.Network.Brokers;
 
 /// <summary>
 /// Opens TCP connections. Tries every address of a host name (<c>client.dns.lookup=use_all_dns_ips</c>) in an <see cref="AddressRace"/>, each with the full
-/// connection timeout. The address that worked last comes first. Thread-safe.
+/// connection timeout. The address used last comes first if a broker responded there, and last if not, because a proxy accepts connections even while its
+/// broker is down. Thread-safe.
 /// </summary>
 /// <param name="time">For timeouts.</param>
 /// <param name="resolve">Looks up the addresses of a host name.</param>
 internal sealed class SocketDialer(TimeProvider time, Func<string, CancellationToken, Task<IPAddress[]>> resolve) : IBrokerDialer
 {
-    private readonly ConcurrentDictionary<string, IPAddress> _answered = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Host, int Port), (IPAddress Address, bool HasResponded)> _last = new();
 
     public SocketDialer(TimeProvider time)
         : this(time, Dns.GetHostAddressesAsync)
@@ -26,13 +27,14 @@ internal sealed class SocketDialer(TimeProvider time, Func<string, CancellationT
         try
         {
             var (address, connection) = await AddressRace.RunAsync(
-                await AddressesAsync(host, options, cancellation).ConfigureAwait(false),
-                (candidate, lost) => KafkaConnection.ConnectAsync(host, new IPEndPoint(candidate, port), options, time, lost),
+                await AddressesAsync(host, port, options, cancellation).ConfigureAwait(false),
+                (candidate, lost) => KafkaConnection.ConnectAsync(
+                    host, new IPEndPoint(candidate, port), options with { OnFirstResponse = () => _last[(host, port)] = (candidate, true) }, time, lost),
                 static unwanted => unwanted.DisposeAsync(),
                 options.Threads,
                 time,
                 cancellation).ConfigureAwait(false);
-            _answered[host] = address;
+            _last[(host, port)] = (address, false);
             return connection;
         }
         catch (Exception e) when (e is SocketException or TimeoutException)
@@ -41,7 +43,7 @@ internal sealed class SocketDialer(TimeProvider time, Func<string, CancellationT
         }
     }
 
-    private async Task<IPAddress[]> AddressesAsync(string host, KafkaConnectionOptions options, CancellationToken cancellation)
+    private async Task<IPAddress[]> AddressesAsync(string host, int port, KafkaConnectionOptions options, CancellationToken cancellation)
     {
         if (IPAddress.TryParse(host, out IPAddress? literal))
         {
@@ -49,6 +51,12 @@ internal sealed class SocketDialer(TimeProvider time, Func<string, CancellationT
         }
 
         IPAddress[] found = await resolve(host, cancellation).WaitAsync(options.ConnectTimeout, time, cancellation).ConfigureAwait(false);
-        return [.. found.OrderByDescending(address => address.Equals(_answered.GetValueOrDefault(host)))];
+        if (!_last.TryGetValue((host, port), out var last) || Array.IndexOf(found, last.Address) is not (>= 0 and int index))
+        {
+            return found;
+        }
+
+        int first = last.HasResponded ? index : index + 1;
+        return [.. found[first..], .. found[..first]];
     }
 }

@@ -30,6 +30,7 @@ public sealed class KafkaConnection : IAsyncDisposable
     private readonly ITimer _timer;
     private readonly Completion _ended;
     private readonly Lock _gate = new();
+    private bool _hasResponded;
 
     // The lock guards everything below except the two batch lists, which belong to the current sender.
     private readonly Queue<OutboundRequest> _unsent = new();
@@ -106,6 +107,9 @@ public sealed class KafkaConnection : IAsyncDisposable
                 ? options.Threads.Run("Kafka connection", () => socket.Connect(endPoint))
                 : socket.ConnectAsync(endPoint, cancellationToken).AsTask();
             await connecting.WaitAsync(options.ConnectTimeout, time, cancellationToken).ConfigureAwait(false);
+
+            // Set last, because on Unix a socket with options that .NET does not track cannot try the several addresses of a name.
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         }
         catch
         {
@@ -362,6 +366,12 @@ public sealed class KafkaConnection : IAsyncDisposable
         {
             response.Dispose();
             throw new InvalidFrameException($"response with correlation id {correlationId}, which is not that of the oldest request");
+        }
+
+        if (!_hasResponded)
+        {
+            _hasResponded = true;
+            _options.OnFirstResponse?.Invoke();
         }
 
         Finish(request, response, null);

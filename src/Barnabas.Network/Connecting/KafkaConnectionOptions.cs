@@ -33,6 +33,9 @@ public sealed record KafkaConnectionOptions
     /// <summary>Performs the TLS handshake before anything else is received; null without TLS.</summary>
     internal Func<TlsTransport, Task>? Handshake { get; init; }
 
+    /// <summary>Called when the first response arrives, which proves that a broker is at the other end.</summary>
+    internal Action? OnFirstResponse { get; init; }
+
     /// <summary>Runs the connection, and the code that awaits its responses.</summary>
     internal Threads Threads { get; init; } = Threads.System;
 }

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Barnabas.Network.Brokers;
+using Barnabas.Protocol.Wire;
+using Barnabas.Testing.Time;
 
 namespace Barnabas.Network.Tests.Brokers;
 
@@ -44,6 +46,45 @@ public sealed class SocketDialerTests : IDisposable
     {
         var dialer = new SocketDialer(TimeProvider.System, static (_, _) => new TaskCompletionSource<IPAddress[]>().Task);
         await Assert.ThrowsAsync<IOException>(() => dialer.ConnectAsync("kafka", Port, new() { ConnectTimeout = TimeSpan.FromMilliseconds(1) }, TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
+    public async Task Address_is_kept_only_if_a_broker_responds_there()
+    {
+        using TcpListener proxy = new(Deaf, Port);
+        proxy.Start();
+        _addresses.AddRange([Deaf, IPAddress.Loopback]);
+        // No time passes, so the next address never overtakes the first.
+        SocketDialer dialer = new(new ManualTime(), (_, _) => Task.FromResult<IPAddress[]>([.. _addresses]));
+
+        await (await dialer.ConnectAsync("kafka", Port, new(), default)).DisposeAsync();
+        (await proxy.AcceptSocketAsync()).Dispose();
+
+        for (int i = 0; i < 2; i++)
+        {
+            await using var connection = await dialer.ConnectAsync("kafka", Port, new(), default);
+            using Socket broker = await _listener.AcceptSocketAsync().WaitAsync(TimeSpan.FromSeconds(30));
+            MessageWriter request = new();
+            request.WriteInt64(0);
+            request.WriteInt32(0);
+            var response = connection.SendAsync(request);
+            await broker.SendAsync(new byte[] { 0, 0, 0, 4, 0, 0, 0, 0 });
+            (await response).Dispose();
+        }
+
+        Assert.False(proxy.Pending());
+    }
+
+    [Fact]
+    public async Task Connection_has_keep_alive()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux lists the timers of sockets.");
+        await using var connection = await Dialer().ConnectAsync("127.0.0.1", Port, new(), default);
+
+        // The third field is the remote address, and the sixth the timer, of which 02 is keep-alive.
+        Assert.Contains(
+            Directory.GetFiles("/proc/self/net", "tcp*").SelectMany(File.ReadLines).Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
+            fields => fields[2].EndsWith($":{Port:X4}", StringComparison.Ordinal) && fields[5].StartsWith("02:", StringComparison.Ordinal));
     }
 
     private SocketDialer Dialer() => new(TimeProvider.System, (_, _) => Task.FromResult<IPAddress[]>([.. _addresses]));
