@@ -25,7 +25,7 @@ public static class KafkaHealthCheckExtensions
         public IHealthChecksBuilder AddKafka(
             string name = "kafka", object? serviceKey = null, HealthStatus? failureStatus = null, IEnumerable<string>? tags = null, TimeSpan? timeout = null)
         {
-            builder.Services.TryAddKeyedSingleton<IAdminClient>(serviceKey, static (provider, _) => new AdminClient(ClientDefaults.Admin(provider, null)));
+            builder.Services.TryAddKeyedSingleton<IAdminClient>(serviceKey, static (provider, key) => new AdminClient(ClientDefaults.Admin(provider, null, key)));
             return builder.Add(new(name, provider => new ClusterHealthCheck(provider.GetRequiredKeyedService<IAdminClient>(serviceKey)), failureStatus, tags, timeout ?? DefaultTimeout));
         }
 

@@ -12,11 +12,11 @@ namespace Barnabas.Client.Hosting.Registration;
 /// <summary>Creates client options from what the application already has: its configuration, logging and time provider. Stateless.</summary>
 internal static class ClientDefaults
 {
-    public static ProducerOptions Producer(IServiceProvider services, IConfiguration? section) =>
-        WithTime(ProducerOptions.FromProperties(Properties(ClientKind.Producer, services, section), Logging(services)), services);
+    public static ProducerOptions Producer(IServiceProvider services, IConfiguration? section, object? serviceKey = null) =>
+        WithTime(ProducerOptions.FromProperties(Properties(ClientKind.Producer, services, section, serviceKey), Logging(services)), services);
 
-    public static ConsumerOptions Consumer(IServiceProvider services, IConfiguration? section) =>
-        WithTime(ConsumerOptions.FromProperties(Properties(ClientKind.Consumer, services, section), Logging(services)), services);
+    public static ConsumerOptions Consumer(IServiceProvider services, IConfiguration? section, object? serviceKey = null) =>
+        WithTime(ConsumerOptions.FromProperties(Properties(ClientKind.Consumer, services, section, serviceKey), Logging(services)), services);
 
     /// <summary>
     /// Options of a hosted consumer. The host commits its offsets once records are processed, so <c>enable.auto.commit</c> is off, whatever the application's
@@ -25,11 +25,21 @@ internal static class ClientDefaults
     public static ConsumerOptions HostedConsumer(IServiceProvider services, IConfiguration? section) =>
         WithTime(ConsumerOptions.FromProperties([.. Properties(ClientKind.Consumer, services, section), new("enable.auto.commit", "false")], Logging(services)), services);
 
-    public static AdminOptions Admin(IServiceProvider services, IConfiguration? section) =>
-        WithTime(AdminOptions.FromProperties(Properties(ClientKind.Admin, services, section), Logging(services)), services);
+    public static AdminOptions Admin(IServiceProvider services, IConfiguration? section, object? serviceKey = null) =>
+        WithTime(AdminOptions.FromProperties(Properties(ClientKind.Admin, services, section, serviceKey), Logging(services)), services);
 
-    private static List<KeyValuePair<string, string>> Properties(ClientKind client, IServiceProvider services, IConfiguration? section) =>
-        KafkaProperties.Of(client, services.GetServices<SharedProperties>(), section);
+    /// <summary>The connection string comes first, so that any <c>bootstrap.servers</c> in a section overrides it. It must not join <c>bootstrap.controllers</c>.</summary>
+    private static List<KeyValuePair<string, string>> Properties(ClientKind client, IServiceProvider services, IConfiguration? section, object? serviceKey = null)
+    {
+        var properties = KafkaProperties.Of(client, services.GetServices<SharedProperties>(), section);
+        if (ConnectionStrings.Find(services.GetService<IConfiguration>(), serviceKey as string ?? (section as IConfigurationSection)?.Key) is { } servers
+            && !properties.Exists(static pair => pair.Key.EndsWith("controllers", StringComparison.OrdinalIgnoreCase)))
+        {
+            properties.Insert(0, new("bootstrap.servers", servers));
+        }
+
+        return properties;
+    }
 
     private static ILoggerFactory Logging(IServiceProvider services) => services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
 

@@ -10,6 +10,7 @@ namespace Microsoft.Extensions.DependencyInjection;
 
 /// <summary>
 /// Registers Kafka clients in a container. Their options come from configuration sections with Kafka's dotted names, and from code, which takes precedence.
+/// A client without <c>bootstrap.servers</c> uses the connection string that is named like its service key or its section, or else <c>kafka</c>.
 /// Logging and time are the application's. Service keys allow several clients of the same types: inject one with <see cref="FromKeyedServicesAttribute"/>.
 /// </summary>
 public static class KafkaServiceCollectionExtensions
@@ -25,6 +26,10 @@ public static class KafkaServiceCollectionExtensions
         /// </summary>
         public IServiceCollection AddKafkaProducer<TKey, TValue>(Func<ProducerOptions, ProducerOptions> configure, object? serviceKey = null) =>
             services.AddProducer<TKey, TValue>(null, (_, options) => configure(options), serviceKey);
+
+        /// <inheritdoc cref="AddKafkaProducer{TKey, TValue}(IServiceCollection, Func{ProducerOptions, ProducerOptions}, object?)"/>
+        public IServiceCollection AddKafkaProducer<TKey, TValue>(string? serviceKey = null) =>
+            services.AddProducer<TKey, TValue>(null, static (_, options) => options, serviceKey);
 
         /// <inheritdoc cref="AddKafkaProducer{TKey, TValue}(IServiceCollection, Func{ProducerOptions, ProducerOptions}, object?)"/>
         public IServiceCollection AddKafkaProducer<TKey, TValue>(Func<IServiceProvider, ProducerOptions, ProducerOptions> configure, object? serviceKey = null) =>
@@ -64,7 +69,7 @@ public static class KafkaServiceCollectionExtensions
         private IServiceCollection AddProducer<TKey, TValue>(IConfiguration? section, Func<IServiceProvider, ProducerOptions, ProducerOptions> configure, object? serviceKey)
         {
             services.AddKeyedSingleton<IKafkaProducer<TKey, TValue>>(
-                serviceKey, (provider, _) => new KafkaProducer<TKey, TValue>(configure(provider, ClientDefaults.Producer(provider, section))));
+                serviceKey, (provider, _) => new KafkaProducer<TKey, TValue>(configure(provider, ClientDefaults.Producer(provider, section, serviceKey))));
             services.AddSingleton<IHostedProducer>(provider => new HostedProducer<TKey, TValue>(provider.GetRequiredKeyedService<IKafkaProducer<TKey, TValue>>(serviceKey), serviceKey));
             services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ProducerLifetime>());
             return services;
@@ -72,9 +77,10 @@ public static class KafkaServiceCollectionExtensions
 
         private IServiceCollection AddConsumer<TKey, TValue>(IConfiguration? section, Func<IServiceProvider, ConsumerOptions, ConsumerOptions> configure, object? serviceKey) =>
             services.AddKeyedTransient<IKafkaConsumer<TKey, TValue>>(
-                serviceKey, (provider, _) => new KafkaConsumer<TKey, TValue>(configure(provider, ClientDefaults.Consumer(provider, section))));
+                serviceKey, (provider, _) => new KafkaConsumer<TKey, TValue>(configure(provider, ClientDefaults.Consumer(provider, section, serviceKey))));
 
         private IServiceCollection AddAdmin(IConfiguration? section, Func<IServiceProvider, AdminOptions, AdminOptions> configure, object? serviceKey) =>
-            services.AddKeyedSingleton<IAdminClient>(serviceKey, (provider, _) => new AdminClient(configure(provider, ClientDefaults.Admin(provider, section))));
+            services.AddKeyedSingleton<IAdminClient>(
+                serviceKey, (provider, _) => new AdminClient(configure(provider, ClientDefaults.Admin(provider, section, serviceKey))));
     }
 }

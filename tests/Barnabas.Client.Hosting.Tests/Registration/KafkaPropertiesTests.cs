@@ -38,6 +38,15 @@ public sealed class KafkaPropertiesTests
     public void An_unknown_key_of_the_clients_own_is_kept_so_that_the_client_names_it() =>
         Assert.Equal([new("no.such.key", "1")], KafkaProperties.Of(ClientKind.Admin, [], Section(("no.such.key", "1"))));
 
+    [Fact]
+    public void A_shared_key_that_no_client_knows_is_passed_to_the_first_client_so_that_it_warns()
+    {
+        SharedProperties[] shared = [new(Section(("IsolationLevl", "a"), ("Linger:Mss", "b"), ("GroupId", "c"), ("Audit:Acks", "d"), ("Clients:Mail:Acks", "e")))];
+
+        Assert.Equal([new("IsolationLevl", "a"), new("Linger.Mss", "b")], KafkaProperties.Of(ClientKind.Producer, shared, null));
+        Assert.Empty(KafkaProperties.Of(ClientKind.Producer, shared, null));
+    }
+
     private static IConfigurationRoot Section(params (string Key, string Value)[] values) =>
         new ConfigurationBuilder().AddInMemoryCollection(values.Select(static pair => KeyValuePair.Create(pair.Key, (string?)pair.Value))).Build();
 }
