@@ -11,7 +11,7 @@ internal static partial class ClusterLog
     [LoggerMessage(3, LogLevel.Warning, "No known broker has answered for {Ms} ms: starting again from the bootstrap addresses")]
     public static partial void Rebootstrap(ILogger logger, long ms);
 
-    [LoggerMessage(4, LogLevel.Information, "Cluster {ClusterId}: {Brokers} brokers")]
+    [LoggerMessage(4, LogLevel.Debug, "Cluster {ClusterId}: {Brokers} brokers")]
     public static partial void Found(ILogger logger, string? clusterId, int brokers);
 
     [LoggerMessage(7, LogLevel.Error, "No broker has answered for {Seconds} s; bootstrap.servers is {Servers}. The last error: {Reason}")]

@@ -54,6 +54,7 @@ internal sealed class OptionTable<TOptions>
 
         // The protocol comes first, because secrets that it does not need may be missing on this machine.
         List<Setting> given = [.. all.Where(static setting => !ConfigProviders.Owns(setting.Name)).Select(setting => Provided(setting, setting.Name == SecuritySettings.ProtocolKey))];
+        given = LibrdkafkaValues.Translate(given);
 
         // These are set aside early: a line of a private key that happens to begin with "ssl" would be named as a TLS setting.
         List<string> unknown = [.. given.Where(IsStrayLine).Select(static setting => setting.Given)];
@@ -116,14 +117,20 @@ internal sealed class OptionTable<TOptions>
         }
     }
 
-    /// <summary>Checks the options, and logs them with the client's version, as Kafka's clients do when they start. Secrets are hidden.</summary>
+    /// <summary>Checks the options, and logs those that differ from their defaults; at Debug, all of them. Secrets are hidden.</summary>
     /// <exception cref="ClientConfigurationException">A value is not accepted.</exception>
     public void Start(TOptions options, ILogger logger)
     {
         Check(options);
         if (logger.IsEnabled(LogLevel.Information))
         {
-            ConfigurationLog.Resolved(logger, _client, ClientSoftware.Version, string.Concat(Resolved(options).Select(static pair => $"\n    {pair.Key} = {pair.Value}")));
+            // A value may have several lines, such as a certificate.
+            ConfigurationLog.Starts(logger, _client, ClientSoftware.Version, OptionText.Of(this, options).ReplaceLineEndings(" "));
+        }
+
+        if (logger.IsEnabled(LogLevel.Debug))
+        {
+            ConfigurationLog.Resolved(logger, _client, string.Concat(Resolved(options).Select(static pair => $"\n    {pair.Key} = {pair.Value}")));
         }
     }
 

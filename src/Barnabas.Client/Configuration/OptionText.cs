@@ -9,8 +9,15 @@ internal static class OptionText
     public static bool Print<TOptions>(StringBuilder text, OptionTable<TOptions> table, TOptions options)
         where TOptions : ClientOptions
     {
+        string changed = Of(table, options);
+        text.Append(changed);
+        return changed.Length > 0;
+    }
+
+    public static string Of<TOptions>(OptionTable<TOptions> table, TOptions options)
+        where TOptions : ClientOptions
+    {
         var changed = table.ToProperties(options);
-        text.AppendJoin(", ", table.Resolved(options).Where(pair => changed.ContainsKey(pair.Key)).Select(static pair => $"{pair.Key} = {pair.Value}"));
-        return changed.Count > 0;
+        return string.Join(", ", table.Resolved(options).Where(pair => changed.ContainsKey(pair.Key)).Select(static pair => $"{pair.Key} = {pair.Value}"));
     }
 }

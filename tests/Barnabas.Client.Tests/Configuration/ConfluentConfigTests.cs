@@ -54,6 +54,37 @@ public sealed class ConfluentConfigTests
     }
 
     [Fact]
+    public void Number_of_an_enum_member_means_the_same_as_its_name()
+    {
+        foreach (var (config, property, values) in Settings())
+        {
+            foreach (Enum value in values.OfType<Enum>())
+            {
+                Assert.Equal((property.Name, value, ResultOf($"{value}")), (property.Name, value, ResultOf($"{value:D}")));
+            }
+
+            string ResultOf(string text) => Read(config, [new("SecurityProtocol", "SaslSsl"), new(property.Name, text)]).Result.Split('!') is [var all] ? all : "!";
+        }
+    }
+
+    [Theory]
+    [InlineData("AWS_MSK_IAM")]
+    [InlineData("OAUTHBEARER")]
+    public void Login_that_needs_tokens_from_the_application_points_to_the_callback(string mechanism)
+    {
+        var options = AdminOptions.FromProperties([new("bootstrap.servers", "localhost:1"), new("security.protocol", "SASL_PLAINTEXT"), new("sasl.mechanism", mechanism)]);
+        Assert.Contains("token callback to SaslOptions.OAuthBearer", Assert.Throws<ClientConfigurationException>(() => new AdminClient(options)).Message);
+    }
+
+    [Theory]
+    [InlineData("SslCaCertificateStores", "CA,Root")]
+    [InlineData("SecurityProtocol", "4")]
+    [InlineData("security.protocol", "1")]
+    [InlineData("LingerMs", "-0.5")]
+    public void Values_next_to_the_accepted_ones_are_refused(string key, string value) =>
+        Assert.StartsWith("!", Read(typeof(ProducerConfig), [new("SecurityProtocol", "Ssl"), new(key, value)]).Result);
+
+    [Fact]
     public void Settings_of_a_producer_keep_their_meaning()
     {
         var options = ProducerOptions.FromProperties(new ProducerConfig
@@ -91,6 +122,9 @@ public sealed class ConfluentConfigTests
 
     [Theory]
     [InlineData("queue.buffering.max.ms", "7", "linger.ms=7")]
+    [InlineData("LingerMs", "0.5", "linger.ms=1")]
+    [InlineData("queue.buffering.max.ms", "20.0", "linger.ms=20")]
+    [InlineData("SslCaCertificateStores", "Root", "")]
     [InlineData("metadata.broker.list", "one:9092", "bootstrap.servers=one:9092")]
     [InlineData("request.required.acks", "1", "acks=1,enable.idempotence=false")]
     [InlineData("compression.codec", "gzip", "compression.type=gzip")]

@@ -171,7 +171,9 @@ public sealed class OptionTableTests
     public async Task Resolved_configuration_is_logged_at_start()
     {
         await using var admin = new AdminClient(new AdminOptions { BootstrapServers = "one:9092", ClientId = "me", Logging = _log });
-        string line = Assert.Single(_log.Lines);
+        Assert.Equal(2, _log.Lines.Count);
+        Assert.DoesNotContain('\n', _log.Lines[0]);
+        string line = _log.Lines[1];
         Assert.Contains("\n    client.id = me", line);
         Assert.Contains("\n    default.api.timeout.ms = 60000", line);
     }

@@ -67,6 +67,7 @@ internal static class LibrdkafkaKeys
         new("topic.blacklist", ClientKind.All) { Instead = "exclude topics with the pattern of the subscription" },
         new("plugin.library.paths", ClientKind.All) { Instead = "set the Interceptors option to objects in code" },
         new("statistics.interval.ms", ClientKind.All) { Default = "0", Instead = Metrics },
+        new("socket.keepalive.enable", ClientKind.All) { Default = "true", Instead = "TCP keep-alive is always on" },
         new("debug", ClientKind.All) { Instead = Log },
         new("log_level", ClientKind.All) { Instead = Log },
         .. new[]
@@ -75,7 +76,7 @@ internal static class LibrdkafkaKeys
             "builtin.features", "consume.callback.max.messages", "coordinator.query.interval.ms", "delivery.report.only.error", "enable.random.seed", "enabled_events",
             "fetch.error.backoff.ms", "fetch.queue.backoff.ms", "group.protocol.type", "internal.termination.signal", "log.connection.close", "log.queue", "log.thread.name",
             "message.copy.max.bytes", "offset.store.path", "offset.store.sync.interval.ms", "produce.offset.report", "queue.buffering.backpressure.threshold",
-            "receive.message.max.bytes", "reconnect.backoff.jitter.ms", "socket.blocking.max.ms", "socket.keepalive.enable", "socket.max.fails", "socket.nagle.disable",
+            "receive.message.max.bytes", "reconnect.backoff.jitter.ms", "socket.blocking.max.ms", "socket.max.fails", "socket.nagle.disable",
             "sticky.partitioning.linger.ms", "topic.metadata.propagation.max.ms", "topic.metadata.refresh.fast.cnt", "topic.metadata.refresh.fast.interval.ms",
             "topic.metadata.refresh.sparse",
             // Keys of Confluent.Kafka itself, with the prefix that its configuration files use and without it, as in code.

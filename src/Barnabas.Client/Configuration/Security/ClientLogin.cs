@@ -32,6 +32,13 @@ internal static class ClientLogin
 
     private static SaslLogin Of(SaslOptions sasl, TimeProvider time)
     {
+        if (Spelling.AreSame(sasl.Mechanism, "AWS_MSK_IAM"))
+        {
+            throw new SettingException(
+                $"{SaslOptions.MechanismKey} is {sasl.Mechanism}, which only Amazon's Java library supports. MSK accepts the same IAM credentials by OAUTHBEARER: "
+                + "in code, pass a token callback to SaslOptions.OAuthBearer that gets its tokens from the package AWS.MSK.Auth.");
+        }
+
         string mechanism = SaslMechanisms.Require(SaslOptions.MechanismKey, sasl.Mechanism);
         SystemProperties properties = new(JavaOptions.OfProcess());
         JaasEntry? jaas = sasl.Tokens is null ? JaasLookup.Find(mechanism, SaslOptions.JaasKey, sasl[SaslOptions.JaasKey], properties, "KafkaClient") : null;

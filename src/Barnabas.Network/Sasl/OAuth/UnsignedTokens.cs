@@ -41,7 +41,8 @@ internal sealed class UnsignedTokens
         if (!_claims.ContainsKey(subject))
         {
             throw new SettingException(
-                $"OAUTHBEARER has no source of tokens: set {TokenSources.EndpointKey} or, for development, add unsecuredLoginStringClaim_{subject}=\"name\" to {jaas.Source}.");
+                $"OAUTHBEARER has no source of tokens: set {TokenSources.EndpointKey}, pass a token callback to SaslOptions.OAuthBearer in a client's code "
+                + $"or, for development, add unsecuredLoginStringClaim_{subject}=\"name\" to {jaas.Source}.");
         }
     }
 
