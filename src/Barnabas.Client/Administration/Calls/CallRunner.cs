@@ -36,10 +36,20 @@ internal sealed partial class CallRunner(ClusterClient cluster, AdminOptions opt
         return state.OutcomeOf(0).EnsureSuccess();
     }
 
+    /// <summary>Starts the timeout of a call that has several steps. The result returns the options for the next step, with the time that is left.</summary>
+    public Func<CallOptions> StartTimeout(CallOptions callOptions)
+    {
+        TimeSpan timeout = TimeoutOf(callOptions);
+        long started = options.Time.GetTimestamp();
+        return () => timeout <= TimeSpan.Zero
+            ? callOptions
+            : callOptions with { Timeout = TimeSpan.FromTicks(Math.Max(0, (timeout - options.Time.GetElapsedTime(started)).Ticks)) };
+    }
+
     private async Task<CallState<TKey, TValue>> EndAsync<TKey, TValue>(KeyedCall<TKey, TValue> call, TKey[] wanted, CallOptions? callOptions, CancellationToken cancellation)
         where TKey : notnull
     {
-        var timeout = callOptions?.Timeout ?? TimeSpan.FromMilliseconds(options.DefaultApiTimeoutMs);
+        var timeout = TimeoutOf(callOptions);
         long started = options.Time.GetTimestamp();
         using var over = options.Time.Limit(timeout);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, cancellation);
@@ -133,6 +143,8 @@ internal sealed partial class CallRunner(ClusterClient cluster, AdminOptions opt
             return e;
         }
     }
+
+    private TimeSpan TimeoutOf(CallOptions? callOptions) => callOptions?.Timeout ?? TimeSpan.FromMilliseconds(options.DefaultApiTimeoutMs);
 
     private int TimeoutMs(TimeSpan left) => (int)Math.Clamp(left.TotalMilliseconds, 0, options.RequestTimeoutMs);
 
