@@ -9,7 +9,17 @@ internal sealed class GeneralStickyAssignment
 {
     private readonly StickyGroup _group;
 
-    private GeneralStickyAssignment(StickyGroup group) => _group = group;
+    /// <summary>For each topic, a number that is the same for topics with the same subscribers. A search needs to follow only one of those.</summary>
+    private readonly Dictionary<string, int> _audiences;
+
+    private GeneralStickyAssignment(StickyGroup group)
+    {
+        _group = group;
+        _audiences = group.Subscribers
+            .GroupBy(static topic => string.Join(',', topic.Value.Select(static member => member.Index)), static topic => topic.Key)
+            .SelectMany(static (topics, audience) => topics.Select(topic => KeyValuePair.Create(topic, audience)))
+            .ToDictionary(StringComparer.Ordinal);
+    }
 
     public static void Assign(StickyGroup group)
     {
@@ -71,7 +81,7 @@ internal sealed class GeneralStickyAssignment
     private List<(StickyMember From, string Topic, StickyMember To)>? FindChain(StickyMember start)
     {
         Dictionary<StickyMember, (StickyMember From, string Topic)> reachedBy = [];
-        HashSet<string> seenTopics = new(StringComparer.Ordinal);
+        HashSet<int> seenAudiences = [];
         HashSet<StickyMember> seen = [start];
         List<StickyMember> reached = [start];
         while (reached.Count > 0)
@@ -79,7 +89,7 @@ internal sealed class GeneralStickyAssignment
             List<StickyMember> next = [];
             foreach (StickyMember from in reached)
             {
-                foreach (string topic in from.Held.Select(static held => held.Topic).Distinct().Where(seenTopics.Add))
+                foreach (string topic in from.Held.Select(static held => held.Topic).Where(topic => seenAudiences.Add(_audiences[topic])))
                 {
                     foreach (StickyMember to in _group.Subscribers[topic].Where(seen.Add))
                     {

@@ -83,6 +83,41 @@ public sealed class StickyAssignorTests
     }
 
     [Fact]
+    public void Partition_of_a_member_that_missed_a_generation_is_revoked_before_another_gets_it()
+    {
+        GroupMember[] members = [Cooperative("late", [new("a", 0), new("a", 1), new("a", 2)], 3), Cooperative("current", [new("a", 3)], 4)];
+
+        var assigned = new CooperativeStickyConsumerAssignor().Assign(members, [new("a", 4)]);
+
+        Assert.Equal(2, assigned["late"].Count);
+        Assert.Equal([new TopicPartition("a", 3)], assigned["current"]);
+    }
+
+    [Fact]
+    public void Partitions_of_a_deleted_topic_are_dropped()
+    {
+        GroupMember[] members = [Owning("m1", ["a", "gone"], [new("a", 0), new("gone", 0)], 1), Owning("m2", ["gone"], [new("gone", 1)], 1)];
+
+        var assigned = new StickyConsumerAssignor().Assign(members, [new("a", 1)]);
+
+        Assert.Equal([new TopicPartition("a", 0)], assigned.Values.SelectMany(static partitions => partitions));
+    }
+
+    [Fact]
+    public async Task Large_group_with_unequal_subscriptions_is_assigned_well_within_a_rebalance_timeout()
+    {
+        SubscribedTopic[] topics = [.. Enumerable.Range(0, 100).Select(static i => new SubscribedTopic($"t{i:00}", 100))];
+        string[] all = [.. topics.Select(static topic => topic.Name)];
+        GroupMember[] members = [.. Enumerable.Range(0, 100).Select(i => Owning($"m{i}", i == 0 ? all[..1] : all, [], -1))];
+        var before = new StickyConsumerAssignor().Assign(members[..50], topics);
+        members = [.. members.Select(member => With(member, before.GetValueOrDefault(member.MemberId, []), 1))];
+
+        var assigned = await Task.Run(() => new StickyConsumerAssignor().Assign(members, topics)).WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+
+        Assert.All(assigned.Values, static partitions => Assert.Equal(100, partitions.Count));
+    }
+
+    [Fact]
     public void User_data_without_a_generation_or_of_another_client_is_no_obstacle()
     {
         byte[] withGeneration = new StickyConsumerAssignor().UserData([new("a", 1)], 5)!;
