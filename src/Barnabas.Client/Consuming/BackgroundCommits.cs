@@ -16,14 +16,24 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
     private readonly ConcurrentQueue<Action> _callbacks = new();
     private CancellationTokenSource _abandoning = new();
     private Task _last = Task.CompletedTask;
+    private long _finished;
+
+    /// <summary>The number of commits begun so far.</summary>
+    public long Begun { get; private set; }
+
+    /// <summary>The number of commits that have succeeded or failed. The poll is woken whenever it grows.</summary>
+    public long Finished => Interlocked.Read(ref _finished);
 
     /// <returns>Completes when the commit has succeeded or failed; never faults.</returns>
     public Task Begin(
         IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets,
         Func<MemberIdentity> member,
         Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, KafkaException?> callback,
-        bool waitsForTopics = true) =>
-        _last = CommitAfterAsync(_last, offsets, member(), member, callback, waitsForTopics, _abandoning.Token);
+        bool waitsForTopics = true)
+    {
+        Begun++;
+        return _last = CommitAfterAsync(_last, offsets, member(), member, callback, waitsForTopics, _abandoning.Token);
+    }
 
     /// <summary>Whether callbacks are queued.</summary>
     public bool HasEnded => !_callbacks.IsEmpty;
@@ -67,7 +77,8 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         _abandoning.Dispose();
     }
 
-    private async Task AbandonAsync()
+    /// <summary>Fails the commits in flight. None is still being sent when this returns.</summary>
+    public async Task AbandonAsync()
     {
         await _abandoning.CancelAsync().ConfigureAwait(false);
         await _last.ConfigureAwait(false);
@@ -115,6 +126,7 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
 
             callback(offsets, failure);
         });
+        Interlocked.Increment(ref _finished);
         poll.Signal();
     }
 }

@@ -20,6 +20,7 @@ namespace Barnabas.Client.Consuming;
 internal sealed class ConsumerLoop(
     ConsumerOptions options,
     ClusterClient cluster,
+    WantedTopics wanted,
     Assignment assignment,
     FetchMachine fetches,
     PositionMachine positions,
@@ -185,6 +186,7 @@ internal sealed class ConsumerLoop(
         if (!topics.AsSpan().SequenceEqual(_topics))
         {
             _topics = topics;
+            wanted.SetAssigned(topics);
             // The loop wakes when the metadata arrives, and asks again while a partition has no leader.
             cluster.AddTopics(topics);
         }

@@ -53,7 +53,8 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _metrics = new(options.ClientId, _assignment, options.IsolationLevel);
         _poll = new(options.Time, "Kafka poll");
         var random = new Random(RandomIds.Next().GetHashCode());
-        _cluster = new(options, new Random(random.Next()), options.AllowAutoCreateTopics);
+        var wanted = new WantedTopics();
+        _cluster = new(options, new Random(random.Next()), options.AllowAutoCreateTopics, isUnused: wanted.IsUnused);
         _wakeups = new(options, _poll, _cluster);
         // New metadata may have topics that match a subscribed pattern, or errors that a poll has to throw.
         _cluster.Updated += _poll.Signal;
@@ -62,14 +63,14 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _positions = new(_assignment, options);
         var backoff = new Backoff(options.RetryBackoffMs, options.RetryBackoffMaxMs, new Random(random.Next()));
         var finder = new OffsetFinder(_cluster, options, backoff);
-        _offsets = new(options, finder, _wakeups);
+        _offsets = new(options, finder, _wakeups, wanted);
         _committed = new(_cluster, options, backoff);
         _commits = new(_committed, options, _poll, interceptors.OnCommit);
         _autoCommit = new(options, _assignment, _commits, () => Member, _logger);
-        _group = new(options, _cluster, backoff, _poll, _logger);
+        _group = new(options, _cluster, wanted, backoff, _poll, _logger);
         var topicErrors = new TopicErrors(_cluster, () => _group.Topics.Concat(Assignment.Select(static partition => partition.Topic)), () => Assignment, _logger);
         _topics = new(_cluster, options, backoff);
-        _loop = new(options, _cluster, _assignment, _fetches, _positions, finder, _committed, () => Member, _metrics, _poll, _logger);
+        _loop = new(options, _cluster, wanted, _assignment, _fetches, _positions, finder, _committed, () => Member, _metrics, _poll, _logger);
         _control = new(_assignment, options.IsolationLevel, _loop.Wake);
         _handover = new(options, _control, _autoCommit, _commits, _group, _user);
         _reader = new(_assignment, _fetches, options, BuiltInSerialization.Resolve<TKey>("key.deserializer", options.KeyDeserializer), BuiltInSerialization.Resolve<TValue>("value.deserializer", options.ValueDeserializer), _loop.Wake);
@@ -282,6 +283,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         }
 
         subscribe();
+        _control.Follow(_group.Accepts);
     }
 
     private static IReadOnlyCollection<T> Named<T>(IReadOnlyCollection<T> wanted, Func<T, string> topic) =>
@@ -309,7 +311,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     private async Task CommitOrAllAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>? offsets, CancellationToken cancellation)
     {
         using ConcurrentUseGuard.Use use = Enter();
-        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> all = offsets ?? _assignment.Positions();
+        var all = offsets?.ToDictionary() ?? _assignment.Positions();
         _autoCommit.OnCommit(all.Keys);
         await _wakeups.RunAsync(
             async bound =>

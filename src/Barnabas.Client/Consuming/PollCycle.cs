@@ -22,7 +22,11 @@ internal sealed class PollCycle(
     Action throwFailure)
 {
     /// <summary>Milliseconds until offsets have to be committed, or the group has to see another poll.</summary>
-    private long DueInMs => group.IsActive ? Math.Max(1, Math.Min(autoCommit.DueInMs, options.MaxPollIntervalMs / 3)) : autoCommit.DueInMs;
+    private long DueInMs =>
+        group.IsActive ? Math.Max(1, Math.Min(Math.Min(autoCommit.DueInMs, handover.DueInMs), options.MaxPollIntervalMs / 3)) : autoCommit.DueInMs;
+
+    /// <summary>Whether a cycle has to run before the next record may be returned.</summary>
+    public bool IsDue => poll.IsSignalled || handover.IsWaiting;
 
     /// <summary>Repeats the cycle until there is something to return, or returns null after the timeout.</summary>
     /// <param name="read">Returns fetched records; null if there are none.</param>
@@ -48,15 +52,18 @@ internal sealed class PollCycle(
             autoCommit.BeginIfDue();
             if (group.IsActive && await group.OnPollAsync().ConfigureAwait(false) is { } rebalance)
             {
-                await handover.TakeOverAsync(rebalance, cancellation).ConfigureAwait(false);
+                await handover.AdvanceAsync(rebalance).ConfigureAwait(false);
             }
 
-            assignment.Ask();
-            topicErrors.ThrowIfAny();
-            throwFailure();
-            if (read() is { } some)
+            if (!handover.IsWaiting)
             {
-                return some;
+                assignment.Ask();
+                topicErrors.ThrowIfAny();
+                throwFailure();
+                if (read() is { } some)
+                {
+                    return some;
+                }
             }
 
             TimeSpan left = timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout - options.Time.GetElapsedTime(start);

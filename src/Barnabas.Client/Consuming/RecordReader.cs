@@ -27,7 +27,7 @@ internal sealed class RecordReader<TKey, TValue>(
     {
         while (_open is not null || Open())
         {
-            if (_openState!.Version != _open!.Asked.Version || _openState.IsPaused)
+            if (_openState!.Version != _open!.Asked.Version || _openState.IsSuspended)
             {
                 // Since the last record, the application has called Seek or paused the partition, or the group has revoked it.
                 Settle(isDone: true);

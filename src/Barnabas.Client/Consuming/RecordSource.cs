@@ -80,7 +80,7 @@ internal sealed class RecordSource<TKey, TValue>(
     /// <summary>The next record if it has been fetched; null if not, or if the poll has other work to do first.</summary>
     private ConsumerRecord<TKey, TValue>? TakeNext()
     {
-        if (poll.IsSignalled)
+        if (cycle.IsDue)
         {
             return null;
         }

@@ -155,6 +155,31 @@ public sealed class MetadataTrackerTests
         Assert.Equal(2000 + MaxAge, _tracker.NextRequestMs(2000));
     }
 
+    [Fact]
+    public void Leader_named_in_a_response_leaves_the_other_partitions_and_topics_in_the_view()
+    {
+        var wide = Topic("a", leader: 1, epoch: 5);
+        wide.Partitions.Add(new() { PartitionIndex = 1, LeaderId = 1 });
+        Answer(Response(wide, Topic("b", leader: 1, epoch: 5, id: new("22222222-0000-4000-8000-000000000000"))), 0);
+
+        _tracker.Learn([new(new("a", 0), 2, 6)], new Dictionary<int, BrokerNode>());
+
+        TopicPartition[] all = [new("a", 0), new("a", 1), new("b", 0)];
+        Assert.Equal([2, 1, 1], all.Select(partition => _tracker.View.LeaderOf(partition)!.Id));
+    }
+
+    [Fact]
+    public void Newer_leader_that_a_stale_response_does_not_list_counts_as_none()
+    {
+        Answer(Response(Topic("a", leader: 2, epoch: 5)), 0);
+        MetadataResponse stale = Response(Topic("a", leader: 1, epoch: 4));
+        stale.Brokers.RemoveAt(1);
+
+        Answer(stale, 0);
+
+        Assert.Null(_tracker.View.LeaderOf(new("a", 0)));
+    }
+
     /// <summary>The answer to a question that is asked now.</summary>
     private bool Answer(MetadataResponse response, long nowMs)
     {

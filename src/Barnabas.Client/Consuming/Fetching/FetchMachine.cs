@@ -38,7 +38,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         _withFullBuffers.Clear();
         foreach (PartitionState state in assignment.All)
         {
-            bool isFull = state is { Phase: PositionPhase.Fetching, IsPaused: false } && state.BufferedFetches >= MostFor(state);
+            bool isFull = state is { Phase: PositionPhase.Fetching, IsSuspended: false } && state.BufferedFetches >= MostFor(state);
             if ((isFull || IsFetchable(state, nowMs)) && view.FindPartition(state.Partition) is { LeaderId: >= 0 } partition)
             {
                 int node = state.PreferredReplica(nowMs) is { } replica && view.Brokers.ContainsKey(replica) ? replica : partition.LeaderId;
@@ -157,7 +157,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
                 _buffer.Remove(node);
                 records.Release();
             }
-            else if (!state.IsPaused)
+            else if (!state.IsSuspended)
             {
                 return records;
             }
@@ -203,7 +203,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
 
     private static int MostFor(PartitionState state) => state.EndsWithBuffer ? 1 : MaxBufferedFetches;
 
-    private static bool Wants(PartitionState state) => state is { Phase: PositionPhase.Fetching, IsPaused: false, IsInFlight: false } && state.BufferedFetches < MostFor(state);
+    private static bool Wants(PartitionState state) => state is { Phase: PositionPhase.Fetching, IsSuspended: false, IsInFlight: false } && state.BufferedFetches < MostFor(state);
 
     private static bool IsFetchable(PartitionState state, long nowMs) => Wants(state) && state.NotBeforeMs <= nowMs;
 
@@ -252,6 +252,12 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         if (data.PreferredReadReplica >= 0)
         {
             state.Prefer(data.PreferredReadReplica, nowMs + options.MetadataMaxAgeMs);
+            if (!view.Brokers.ContainsKey(data.PreferredReadReplica))
+            {
+                // Until the metadata has that broker, the leader would only repeat its advice, immediately and without records.
+                state.NotBeforeMs = nowMs + options.RetryBackoffMs;
+                return FetchOutcome.RefreshMetadata;
+            }
         }
 
         try

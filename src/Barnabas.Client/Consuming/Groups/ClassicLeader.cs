@@ -15,6 +15,9 @@ namespace Barnabas.Client.Consuming.Groups;
 internal sealed class ClassicLeader(ConsumerOptions options, IReadOnlyList<IConsumerAssignor> assignors)
 {
     private readonly SortedSet<string> _topics = new(StringComparer.Ordinal);
+
+    /// <summary>The last known rack of each broker. One that is down is missing from the metadata, which is no reason to rebalance.</summary>
+    private readonly Dictionary<int, string?> _racks = [];
     private IReadOnlyList<GroupMember> _members = [];
     private IReadOnlyList<SubscribedTopic>? _assigned;
     private bool _skips;
@@ -88,11 +91,16 @@ internal sealed class ClassicLeader(ConsumerOptions options, IReadOnlyList<ICons
 
     private SubscribedTopic[] Describe(ClusterView view)
     {
+        foreach (var (id, broker) in view.Brokers)
+        {
+            _racks[id] = broker.Rack;
+        }
+
         bool hasRacks = _members.Any(static member => !string.IsNullOrEmpty(member.Rack));
         return [.. _topics.Select(view.FindTopic).OfType<TopicView>().Where(static topic => topic.Partitions.Length > 0)
-            .Select(topic => new SubscribedTopic(topic.Name, topic.Partitions.Length, hasRacks ? [.. topic.Partitions.Select(partition => RacksOf(partition, view))] : []))];
+            .Select(topic => new SubscribedTopic(topic.Name, topic.Partitions.Length, hasRacks ? [.. topic.Partitions.Select(RacksOf)] : []))];
     }
 
-    private static ImmutableHashSet<string> RacksOf(PartitionView partition, ClusterView view) =>
-        [.. partition.Replicas.Select(replica => view.Brokers.GetValueOrDefault(replica)?.Rack).OfType<string>()];
+    private ImmutableHashSet<string> RacksOf(PartitionView partition) =>
+        [.. partition.Replicas.Select(replica => _racks.GetValueOrDefault(replica)).OfType<string>()];
 }

@@ -1,4 +1,5 @@
 using Barnabas.Client.Clusters;
+using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
@@ -13,7 +14,8 @@ namespace Barnabas.Client.Consuming.Groups;
 /// Drives a membership: sends its requests to the coordinator, one at a time, and calls it again when its next step is due. Runs as one loop from the first
 /// subscription until the consumer is closed. <see cref="Gate"/> guards the membership.
 /// </summary>
-internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, IGroupMembership membership, Backoff backoff, Wakeup poll, ILogger logger) : IAsyncDisposable
+internal sealed class GroupLoop(
+    ConsumerOptions options, ClusterClient cluster, WantedTopics wanted, IGroupMembership membership, Backoff backoff, Wakeup poll, ILogger logger) : IAsyncDisposable
 {
     /// <summary>
     /// Timeout for leaving the group. It is enough to find a coordinator that has moved; one that cannot be reached removes the member when its session times
@@ -32,6 +34,7 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
     private Task? _loop;
     private volatile Exception? _failure;
     private bool _awaitsInstance;
+    private string[] _groupTopics = [];
 
     /// <summary>Completes when the membership's request in flight has been answered. Guarded by <see cref="Gate"/>.</summary>
     private TaskCompletionSource _answered = new();
@@ -74,6 +77,7 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
         lock (Gate)
         {
             leave = membership.Leave(operation, reason);
+            FollowGroupTopics();
         }
 
         if (leave is null)
@@ -116,14 +120,19 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
             {
                 MembershipStep step;
                 bool needsMetadata;
-                IReadOnlyCollection<string> topics;
+                string[] newTopics;
                 lock (Gate)
                 {
                     membership.OnMetadata(cluster.View, Now);
                     step = membership.Next(Now);
                     _answered = step is MembershipStep.Ask ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _answered;
                     needsMetadata = membership.NeedsMetadata;
-                    topics = needsMetadata ? [.. membership.GroupTopics] : [];
+                    newTopics = FollowGroupTopics();
+                }
+
+                if (newTopics.Length > 0)
+                {
+                    cluster.AddTopics(newTopics);
                 }
 
                 // There may be a rebalance or an error, which only a poll can hand to the application.
@@ -139,7 +148,6 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
                 if (needsMetadata)
                 {
                     // The loop wakes when the metadata arrives.
-                    cluster.AddTopics(topics);
                     cluster.RequestUpdate();
                 }
 
@@ -156,6 +164,19 @@ internal sealed class GroupLoop(ConsumerOptions options, ClusterClient cluster, 
             _failure = e;
             poll.Signal();
         }
+    }
+
+    /// <summary>Keeps the topics of the whole group in the metadata. Returns them if they have changed, else none. Called under <see cref="Gate"/>.</summary>
+    private string[] FollowGroupTopics()
+    {
+        if (membership.GroupTopics.SequenceEqual(_groupTopics))
+        {
+            return [];
+        }
+
+        _groupTopics = [.. membership.GroupTopics];
+        wanted.SetOfGroup(_groupTopics);
+        return _groupTopics;
     }
 
     private async Task AskAsync(MembershipStep.Ask ask)

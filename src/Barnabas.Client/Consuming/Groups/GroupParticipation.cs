@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Clusters;
+using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
@@ -13,7 +14,8 @@ namespace Barnabas.Client.Consuming.Groups;
 /// Manages a subscription's whole lifetime: chooses the group protocol, keeps a client-side pattern up to date, and applies each rebalance. For the
 /// application's thread, except for its background loop.
 /// </summary>
-internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient cluster, Backoff backoff, Wakeup poll, ILogger logger) : IAsyncDisposable
+internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient cluster, WantedTopics wantedTopics, Backoff backoff, Wakeup poll, ILogger logger)
+    : IAsyncDisposable
 {
     private readonly ProtocolChoice _choice = new(options, cluster, poll);
     private IConsumerRebalanceListener? _listener;
@@ -71,6 +73,9 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
     private bool IsProtocolOurChoice => _membership is ConsumerProtocolMembership && _wanted is { Pattern: null } && _choice.Wanted(_wanted) == GroupProtocol.Auto;
 
     private long Now => options.Time.MonotonicMs;
+
+    /// <summary>Whether the subscription covers a topic. Only the broker can tell that for its patterns, so they cover every topic that it assigns.</summary>
+    public bool Accepts(string topic) => _wanted is not { Pattern: null } subscription || subscription.Accepts(topic);
 
     public void Subscribe(IReadOnlyCollection<string> topics, IConsumerRebalanceListener? listener)
     {
@@ -184,7 +189,10 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
     /// Applies a rebalance: calls the listener for the revoked or lost partitions, then <paramref name="change"/> to change the assignment, then the listener
     /// for the new ones. The first exception of the listener is rethrown at the end.
     /// </summary>
-    public async Task TakeOverAsync(Rebalance rebalance, Action<Rebalance> change)
+    /// <param name="rebalance">The pending change.</param>
+    /// <param name="afterRevoked">Awaited after the listener has given up partitions, before the group learns of it.</param>
+    /// <param name="change">Changes the consumer's assignment.</param>
+    public async Task TakeOverAsync(Rebalance rebalance, Func<Task> afterRevoked, Action<Rebalance> change)
     {
         GroupLog.Rebalanced(logger, options.GroupId!, string.Join(", ", rebalance.Revoked), string.Join(", ", rebalance.Lost), string.Join(", ", rebalance.Assigned ?? []));
         IConsumerRebalanceListener? listener = _listener;
@@ -197,6 +205,11 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
         if (listener is not null && rebalance.Revoked.Count > 0)
         {
             failure = await RunAsync(() => listener.OnPartitionsRevokedAsync(rebalance.Revoked), failure).ConfigureAwait(false);
+        }
+
+        if (rebalance.Revoked.Count > 0)
+        {
+            await afterRevoked().ConfigureAwait(false);
         }
 
         bool isAssigned;
@@ -222,6 +235,7 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
     {
         _wanted = null;
         _pattern = null;
+        wantedTopics.SetSubscribed([]);
         cluster.WantAllTopics(false);
         if (_loop is not null)
         {
@@ -264,13 +278,14 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
             throw new InvalidOperationException("group.id is not set, and a subscription needs a group. To read partitions without a group, use Assign.");
         }
 
-        if (subscription.Equals(_wanted))
+        if (subscription.Equals(_wanted) && subscription.Matcher == _wanted!.Matcher)
         {
             return;
         }
 
         _wanted = subscription;
         // The metadata needs these topics, because assignments identify topics by id, and a leader has to know their partitions.
+        wantedTopics.SetSubscribed(subscription.Topics);
         cluster.AddTopics(subscription.Topics);
         cluster.WantAllTopics(_pattern is not null || subscription.Pattern is not null);
         if (_loop is not null)
@@ -321,7 +336,7 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
         _membership = isConsumerProtocol
             ? new ConsumerProtocolMembership(options, KafkaUuid.ToText(RandomIds.Next()), backoff)
             : new ClassicMembership(options, options.PartitionAssignmentStrategy, backoff);
-        _loop = new(options, cluster, _membership, backoff, poll, logger);
+        _loop = new(options, cluster, wantedTopics, _membership, backoff, poll, logger);
         Tell();
     }
 

@@ -1,10 +1,11 @@
+using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Consuming.Offsets;
 
 /// <summary>The application's offset lookups, for assigned and other partitions alike. For the application's thread.</summary>
-internal sealed class OffsetLookups(ConsumerOptions options, OffsetFinder finder, Wakeups wakeups)
+internal sealed class OffsetLookups(ConsumerOptions options, OffsetFinder finder, Wakeups wakeups, WantedTopics wanted)
 {
     /// <summary>The first record of each partition at or after a time; null if there is none.</summary>
     /// <exception cref="KafkaException">A partition's leader returned an error.</exception>
@@ -25,7 +26,17 @@ internal sealed class OffsetLookups(ConsumerOptions options, OffsetFinder finder
 
     private async Task<Dictionary<TopicPartition, FoundOffset>> FindAsync(IReadOnlyDictionary<TopicPartition, long> timestamps, CancellationToken cancellation)
     {
-        var found = await wakeups.RunAsync(bound => finder.FindAsync(timestamps, bound), cancellation).ConfigureAwait(false);
+        Dictionary<TopicPartition, FoundOffset> found;
+        wanted.SetLookedUp(timestamps.Keys.Select(static partition => partition.Topic));
+        try
+        {
+            found = await wakeups.RunAsync(bound => finder.FindAsync(timestamps, bound), cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            wanted.SetLookedUp([]);
+        }
+
         foreach (var (partition, offset) in found)
         {
             if (offset.Error != ErrorCode.None)

@@ -82,12 +82,23 @@ internal sealed class AssignmentControl(Assignment assignment, IsolationLevel is
     /// <exception cref="InvalidOperationException">The partition is not assigned to this consumer.</exception>
     public void Ask(TopicPartition partition) => Change([partition], static state => state.IsHeldBack = false);
 
-    /// <summary>Removes all partitions. The loop is not woken, because there is nothing left for it to do.</summary>
+    /// <summary>Suspends the partitions of topics that the subscription does not cover, and resumes those of topics that it covers again.</summary>
+    public void Follow(Func<string, bool> isSubscribed)
+    {
+        IReadOnlySet<TopicPartition> partitions = Partitions;
+        if (partitions.Count > 0)
+        {
+            HashSet<string> dropped = [.. partitions.Select(static partition => partition.Topic).Distinct().Where(topic => !isSubscribed(topic))];
+            Change(partitions, state => state.IsUnsubscribed = dropped.Contains(state.Partition.Topic));
+        }
+    }
+
+    /// <summary>Removes all partitions. If there are none, the loop is not woken, which would start it.</summary>
     public void Clear()
     {
-        lock (assignment.Gate)
+        if (!IsEmpty)
         {
-            assignment.Replace([]);
+            Replace([]);
         }
     }
 

@@ -41,6 +41,12 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
 
     public bool IsPaused { get; set; }
 
+    /// <summary>The subscription has dropped the topic, but the group has not revoked the partition yet.</summary>
+    public bool IsUnsubscribed { get; set; }
+
+    /// <summary>Nothing is fetched, and nothing in the buffer is returned to the application.</summary>
+    public bool IsSuspended => IsPaused || IsUnsubscribed;
+
     /// <summary>
     /// The application has not asked for records since the partition was assigned or sought to its beginning or end, so no position is looked up yet. That way,
     /// reading starts at an offset committed before the first poll, and no automatic commit overwrites that offset.

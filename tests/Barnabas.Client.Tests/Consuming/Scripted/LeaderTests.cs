@@ -69,7 +69,21 @@ public sealed class LeaderTests : ScriptedConsumers
         await using var consumer = Reader();
 
         Assert.Equal(["a"], await ReadAsync(consumer, 1));
-        Assert.InRange(Cluster.Broker(2).Count(ApiKey.Fetch), 0, 1);
+        Assert.Equal(1, Cluster.Broker(2).Count(ApiKey.Fetch));
+    }
+
+    [Fact]
+    public async Task Preferred_replica_that_the_metadata_lacks_is_looked_up()
+    {
+        Write(Partition, "a");
+        await using var consumer = Reader(static options => options with { MetadataMaxAgeMs = int.MaxValue });
+        await ReadAsync(consumer, 1);
+        FakeBroker added = Cluster.AddBroker(3);
+
+        Cluster.Broker(1).On(ApiKey.Fetch, RedirectTo(3));
+        Write(Partition, "b");
+
+        await Time.RunAsync(added.AskedAsync(ApiKey.Fetch).WaitAsync(Bound, TestContext.Current.CancellationToken));
     }
 
     [Fact]

@@ -280,6 +280,8 @@ public sealed class MembershipTests : ScriptedConsumers
         consumer.Resume([T0]);
 
         Assert.Equal(["b", "c"], await ReadAsync(consumer, 2));
+        var fetched = Cluster.Received<FetchRequest>().SelectMany(static fetch => fetch.Topics).Where(topic => topic.TopicId == Cluster.FindTopic("t")!.Id);
+        Assert.Equal([0, 2], fetched.Select(static topic => topic.Partitions[0].FetchOffset).Where(static offset => offset < 3).Distinct());
     }
 
     [Theory]
@@ -313,18 +315,6 @@ public sealed class MembershipTests : ScriptedConsumers
     }
 
     [Fact]
-    public async Task Leader_reports_an_empty_subscription_of_another_member_and_joins_again()
-    {
-        Write(Partition, "a");
-        Cluster.Next(ApiKey.JoinGroup, FakeReply.Default);
-        Cluster.Next(ApiKey.JoinGroup, FakeReply.Change<JoinGroupResponse>(static join => join.Members.Add(new() { MemberId = "other" })));
-        await using var consumer = Member(GroupProtocol.Classic, new());
-
-        Assert.Equal(ErrorCode.InconsistentGroupProtocol, (await FailAsync<KafkaException>(consumer)).Code);
-        Assert.Equal(["a"], await ReadAsync(consumer, 1));
-    }
-
-    [Fact]
     public async Task Automatic_commit_does_not_wait_for_a_deleted_topic()
     {
         Write(Partition, "a");
@@ -338,15 +328,6 @@ public sealed class MembershipTests : ScriptedConsumers
     }
 
     [Fact]
-    public async Task Member_joins_with_the_largest_max_poll_interval()
-    {
-        Write(Partition, "a");
-        await using var consumer = Member(GroupProtocol.Classic, new(), static options => options with { MaxPollIntervalMs = int.MaxValue });
-
-        Assert.Equal(["a"], await ReadAsync(consumer, 1));
-    }
-
-    [Fact]
     public async Task Offset_that_a_transaction_is_committing_is_waited_for()
     {
         Write(Partition, "a", "b");
@@ -356,6 +337,7 @@ public sealed class MembershipTests : ScriptedConsumers
         await using var consumer = Member(GroupProtocol.Classic, new());
 
         Assert.Equal(["b"], await ReadAsync(consumer, 1));
+        Assert.All(Cluster.Received<OffsetFetchRequest>(), static request => Assert.True(request.RequireStable));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
@@ -13,6 +14,22 @@ namespace Barnabas.Client.Tests.Consuming.Scripted;
 /// <summary>Records that cannot be read.</summary>
 public sealed class PoisonTests : ScriptedConsumers
 {
+    [Fact]
+    public async Task Control_batch_that_compaction_has_emptied_is_skipped()
+    {
+        const short TransactionalControl = 0x30;
+        Write(Partition, "replaced", "a");
+        byte[] empty = Batch("")[..RecordBatchHeader.Size];
+        BinaryPrimitives.WriteInt32BigEndian(empty.AsSpan(RecordBatchHeader.BatchLengthOffset), empty.Length - RecordBatchHeader.LogOverhead);
+        BinaryPrimitives.WriteInt16BigEndian(empty.AsSpan(RecordBatchHeader.AttributesOffset), TransactionalControl);
+        BinaryPrimitives.WriteInt32BigEndian(empty.AsSpan(RecordBatchHeader.RecordCountOffset), 0);
+        RecordBatchStamp.RenewCrc(empty);
+        Cluster.Next(ApiKey.Fetch, FakeReply.Change<FetchResponse>(response => response.Responses[0].Partitions[0].Records = new(empty)));
+        await using var consumer = Reader(static options => options with { IsolationLevel = IsolationLevel.ReadCommitted });
+
+        Assert.Equal(["a"], await ReadAsync(consumer, 1));
+    }
+
     [Fact]
     public async Task Damaged_batch_is_named_again_and_again_until_it_is_sought_past()
     {
