@@ -320,10 +320,12 @@ public sealed class ScriptedClusterTests : IAsyncLifetime
     {
         await using var producer = Producer(static options => options with { Partitioner = new RoundRobinPartitioner() });
         await _time.RunAsync(producer.SendAsync(new("t", "k", "1")));
+        Task<RecordMetadata> early = producer.SendAsync(new("t", 2, null, "k", "2"));
+        await _time.RunAsync(_cluster.AskedAsync(ApiKey.Metadata, _cluster.Count(ApiKey.Metadata) + 3));
         _cluster.RemoveTopic("t");
         _cluster.AddTopic("t", partitions: 3);
 
-        Assert.Equal(2, (await _time.RunAsync(producer.SendAsync(new("t", 2, null, "k", "2")))).Partition);
+        Assert.Equal(2, (await _time.RunAsync(early)).Partition);
 
         var next = await _time.RunAsync(Task.WhenAll(Enumerable.Range(0, 3).Select(i => producer.SendAsync(new("t", "k", $"{i}")))));
         Assert.Equal([0, 1, 2], next.Select(static metadata => metadata.Partition).Order());

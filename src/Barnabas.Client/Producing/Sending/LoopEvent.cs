@@ -23,6 +23,6 @@ internal readonly record struct LoopEvent(LoopEventKind Kind)
 
     public IReadOnlyList<TopicPartition>? Partitions { get; init; }
 
-    /// <summary>Completes when no batch or request of a discarded transaction is left.</summary>
-    public TaskCompletionSource? Idle { get; init; }
+    /// <summary>Completes when the event has taken effect; after a discard, when no batch or request of the transaction is left.</summary>
+    public TaskCompletionSource? Done { get; init; }
 }

@@ -64,19 +64,17 @@ internal sealed class ProducerLoop : IDisposable
     /// <summary>Whether records of the current transaction were sent, with whatever outcome.</summary>
     public bool HasSent => _hasSent;
 
-    /// <summary>Continues with the id and epoch of the next transaction.</summary>
-    public void OnTransactionReady(ProducerIdentity identity, bool announces) =>
-        Post(new(LoopEventKind.TransactionReady) { Identity = identity, Announces = announces });
+    /// <summary>
+    /// Continues with the id and epoch of the next transaction. Completes when the loop has them: a record appended earlier could be sent as part of the last
+    /// transaction.
+    /// </summary>
+    public Task OnTransactionReadyAsync(ProducerIdentity identity, bool announces) =>
+        PostAsync(new(LoopEventKind.TransactionReady) { Identity = identity, Announces = announces });
 
     public void OnAnnounced(IReadOnlyList<TopicPartition> partitions) => Post(new(LoopEventKind.Announced) { Partitions = partitions });
 
     /// <summary>Fails all records that are not delivered yet. Completes when no request with records is in flight any more.</summary>
-    public Task DiscardAsync(KafkaException reason)
-    {
-        var idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(new(LoopEventKind.Discard) { Error = reason, Idle = idle });
-        return idle.Task;
-    }
+    public Task DiscardAsync(KafkaException reason) => PostAsync(new(LoopEventKind.Discard) { Error = reason });
 
     public Task FlushAsync()
     {
@@ -196,13 +194,14 @@ internal sealed class ProducerLoop : IDisposable
             case LoopEventKind.TransactionReady:
                 _hasSent = false;
                 _machine.OnTransactionReady(happened.Identity, happened.Announces);
+                happened.Done!.SetResult();
                 break;
             case LoopEventKind.Announced:
                 _machine.OnAnnounced(happened.Partitions!);
                 break;
             case LoopEventKind.Discard:
                 _machine.Abort(happened.Error!, _actions);
-                _idleWaits.Add(happened.Idle!);
+                _idleWaits.Add(happened.Done!);
                 break;
         }
     }
@@ -306,7 +305,7 @@ internal sealed class ProducerLoop : IDisposable
         while (_events.TryDequeue(out LoopEvent happened))
         {
             happened.Flush?.CompleteIfEmpty();
-            happened.Idle?.TrySetResult();
+            happened.Done?.TrySetResult();
         }
 
         _idleWaits.ForEach(static idle => idle.TrySetResult());
@@ -332,6 +331,14 @@ internal sealed class ProducerLoop : IDisposable
     {
         _events.Enqueue(happened);
         _wakeup.Signal();
+    }
+
+    /// <summary>Completes when the event is done, or the loop has stopped and will never handle it.</summary>
+    private Task<Task> PostAsync(in LoopEvent happened)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Post(happened with { Done = done });
+        return Task.WhenAny(done.Task, Ended);
     }
 
     private async Task ConnectAsync(int broker)

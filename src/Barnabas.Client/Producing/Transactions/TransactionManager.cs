@@ -151,7 +151,7 @@ internal sealed class TransactionManager
     private async Task StartAsync()
     {
         _hasEpochs = await _coordinators.HasEpochsAsync().ConfigureAwait(false);
-        Continue(await _coordinators.InitAsync(ProducerIdentity.None).ConfigureAwait(false));
+        await ContinueAsync(await _coordinators.InitAsync(ProducerIdentity.None).ConfigureAwait(false)).ConfigureAwait(false);
         ProducerLog.GotProducerId(_logger, _identity.Id, _identity.Epoch);
     }
 
@@ -191,6 +191,7 @@ internal sealed class TransactionManager
 
         lock (_gate)
         {
+            ThrowIfFatal();
             _failure = null;
         }
     }
@@ -208,8 +209,29 @@ internal sealed class TransactionManager
             {
                 // No addition succeeded, so the coordinator has nothing to abort. The new epoch fences any that is still on its way.
             }
+            catch (TransactionException e) when (!commit && !e.IsFatal)
+            {
+                // An error that is not fatal tells the application to abort, which it would repeat forever.
+                throw new TransactionException(e.Code, $"The transaction cannot be aborted: {e.Message}", isFatal: true, e);
+            }
         }
 
+        try
+        {
+            await PrepareNextAsync(next, commit).ConfigureAwait(false);
+        }
+        catch (KafkaException e)
+        {
+            // The transaction has ended. If its commit reported this failure, the application would write the records again.
+            lock (_gate)
+            {
+                _failure = new TransactionException(e.Code, $"No further transaction can begin: {e.Message}", isFatal: true, e);
+            }
+        }
+    }
+
+    private async Task PrepareNextAsync(ProducerIdentity next, bool commit)
+    {
         // Without an epoch bump for each transaction, an abort may leave a gap in the sequence numbers. A new epoch is also needed after the cluster's feature
         // was upgraded.
         bool hadEpochs = _hasEpochs;
@@ -219,7 +241,7 @@ internal sealed class TransactionManager
             next = await _coordinators.InitAsync(next).ConfigureAwait(false);
         }
 
-        Continue(next);
+        await ContinueAsync(next).ConfigureAwait(false);
     }
 
     private bool IsAborting()
@@ -248,10 +270,10 @@ internal sealed class TransactionManager
         }
     }
 
-    private void Continue(ProducerIdentity identity)
+    private Task ContinueAsync(ProducerIdentity identity)
     {
         _identity = identity;
-        _loop.OnTransactionReady(identity, announces: !_hasEpochs);
+        return _loop.OnTransactionReadyAsync(identity, announces: !_hasEpochs);
     }
 
     private async Task AnnounceAsync(IReadOnlyList<TopicPartition> partitions)
@@ -293,6 +315,10 @@ internal sealed class TransactionManager
         {
             Fail(failure);
             throw;
+        }
+        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
+        {
+            throw RecordAccumulator.Closed();
         }
     }
 
@@ -361,7 +387,7 @@ internal sealed class TransactionManager
                 _phase = from;
             }
 
-            if (failure is OperationCanceledException)
+            if (failure is OperationCanceledException or ObjectDisposedException)
             {
                 throw RecordAccumulator.Closed();
             }
