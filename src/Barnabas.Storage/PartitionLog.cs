@@ -117,6 +117,8 @@ public sealed class PartitionLog
         }
     }
 
+    internal bool HasTimedWork => _state.HasTimedWork;
+
     /// <summary>Lets the log move to another directory.</summary>
     internal LogRelocation Relocation { get; }
 

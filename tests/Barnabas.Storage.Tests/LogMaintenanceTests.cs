@@ -206,6 +206,76 @@ public sealed class LogMaintenanceTests : IDisposable
         Assert.Equal(1, manager.Get(new TopicPartition("t", 0))!.Epochs.EpochOf(2));
     }
 
+    [Fact]
+    public void Checkpoint_is_written_only_if_an_offset_has_changed_or_its_file_is_gone()
+    {
+        using LogManager manager = Open();
+        string path = _root.Combine("replication-offset-checkpoint");
+        int writes = 0;
+        _disk.Using = used => writes += used == path + ".tmp" ? 1 : 0;
+        Fill(manager, 0, LogConfig.Default);
+        manager.CheckpointHighWatermarks();
+
+        writes = 0;
+        manager.CheckpointHighWatermarks();
+        Assert.Equal(0, writes);
+
+        Fill(manager, 0, LogConfig.Default);
+        manager.CheckpointHighWatermarks();
+        Assert.Equal("0\n1\nt 0 6\n", File.ReadAllText(path));
+
+        File.Delete(path);
+        manager.CheckpointHighWatermarks();
+        Assert.Equal("0\n1\nt 0 6\n", File.ReadAllText(path));
+    }
+
+    [Fact]
+    public void Unchanged_checkpoint_still_notices_a_broken_disk()
+    {
+        using LogManager manager = Open();
+        manager.CheckpointHighWatermarks();
+
+        _disk.Broken = true;
+        manager.CheckpointHighWatermarks();
+
+        Assert.False(manager.Directories[0].IsOnline);
+    }
+
+    [Fact]
+    public void Quiet_logs_cost_a_tick_no_memory()
+    {
+        using LogManager manager = Open();
+        Fill(manager, 0, LogConfig.Default);
+        long withOne = AllocatedByTick();
+
+        Enumerable.Range(1, 50).ToList().ForEach(partition => Fill(manager, partition, LogConfig.Default, batches: 0));
+
+        Assert.InRange(AllocatedByTick(), 0, withOne + 100);
+
+        long AllocatedByTick()
+        {
+            Tick(manager, 1000);
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            Tick(manager, 1000);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    [Fact]
+    public void Flush_interval_takes_effect_on_a_manager_that_had_nothing_to_do()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Fill(manager, 0, LogConfig.Default);
+        Tick(manager, 1000);
+
+        log.UpdateConfig(new LogConfig { FlushMs = 3000 });
+        Tick(manager, 1000);
+        Assert.Equal(0, log.RecoveryPoint);
+        Tick(manager, 1000);
+
+        Assert.Equal(3, log.RecoveryPoint);
+    }
+
     private static PartitionLog Fill(LogManager manager, int partition, LogConfig config, int batches = 3)
     {
         PartitionLog log = manager.GetOrCreate(new TopicPartition("t", partition), TopicId, config);

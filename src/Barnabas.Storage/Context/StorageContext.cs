@@ -80,6 +80,9 @@ public sealed record StorageContext
     /// <summary>Called with a partition and its log directory when a truncation has lowered an offset that the checkpoints may have.</summary>
     internal Action<TopicPartition, string> OnOffsetsLowered { get; init; } = static (_, _) => { };
 
+    /// <summary>Called when a log gets work that is due at a certain time: a file to delete, or a <c>flush.ms</c>.</summary>
+    internal Action OnTimedWork { get; init; } = static () => { };
+
     internal BatchOpener Batches { get; } = new();
 
     internal WritePace Pace { get; }

@@ -26,7 +26,12 @@ public sealed class LogDirectory
     private const string LockFile = ".lock";
 
     private readonly StorageContext _context;
-    private readonly Dictionary<string, HashSet<TopicPartition>> _named = [];
+
+    /// <summary>The entries of each checkpoint, as last read or written.</summary>
+    private readonly Dictionary<string, Dictionary<TopicPartition, long>> _entries = [];
+
+    /// <summary>The checkpoints whose last write succeeded. One that was only read may not be durable yet.</summary>
+    private readonly HashSet<string> _written = [];
     private IDisposable? _lock;
     private int _offline;
     private int _logCount;
@@ -110,7 +115,7 @@ public sealed class LogDirectory
         try
         {
             Dictionary<TopicPartition, long> offsets = CheckpointFile.ReadOffsets(_context.Disk, Path.Combine(DirectoryPath, name));
-            _named[name] = [.. offsets.Keys];
+            _entries[name] = new(offsets);
             return offsets;
         }
         catch (InvalidDataException exception)
@@ -120,17 +125,31 @@ public sealed class LogDirectory
         }
     }
 
-    /// <summary>Writes a checkpoint. Must not be called concurrently.</summary>
-    internal void WriteCheckpoint(string name, IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets)
+    /// <summary>Writes a checkpoint, unless it already has these offsets. Must not be called concurrently.</summary>
+    internal void WriteCheckpoint(string name, List<KeyValuePair<TopicPartition, long>> offsets)
     {
-        CheckpointFile.WriteOffsets(_context.Disk, Path.Combine(DirectoryPath, name), offsets);
-        HashSet<TopicPartition> named = _named[name] = _named.GetValueOrDefault(name) ?? [];
-        named.Clear();
-        named.UnionWith(offsets.Select(static pair => pair.Key));
+        string path = Path.Combine(DirectoryPath, name);
+        Dictionary<TopicPartition, long> entries = _entries[name] = _entries.GetValueOrDefault(name) ?? [];
+        if (_written.Remove(name) && entries.Count == offsets.Count && offsets.TrueForAll(IsKnown) && _context.Disk.FileExists(path))
+        {
+            // Checkpoints are how an idle broker notices that a disk has failed or become read-only.
+            using IDiskFile file = _context.Disk.Open(path, create: false);
+            file.Flush();
+        }
+        else
+        {
+            CheckpointFile.WriteOffsets(_context.Disk, path, offsets);
+            entries.Clear();
+            offsets.ForEach(pair => entries[pair.Key] = pair.Value);
+        }
+
+        _written.Add(name);
+
+        bool IsKnown(KeyValuePair<TopicPartition, long> pair) => entries.TryGetValue(pair.Key, out long offset) && offset == pair.Value;
     }
 
     /// <summary>Whether a checkpoint on the disk has an entry for a partition.</summary>
-    internal bool IsNamed(string name, TopicPartition partition) => _named.TryGetValue(name, out HashSet<TopicPartition>? named) && named.Contains(partition);
+    internal bool IsNamed(string name, TopicPartition partition) => _entries.GetValueOrDefault(name)?.ContainsKey(partition) == true;
 
     internal void WriteCleanShutdown(long brokerEpoch) => CleanShutdownFile.Write(_context.Disk, DirectoryPath, brokerEpoch);
 

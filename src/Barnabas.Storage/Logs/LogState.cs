@@ -42,7 +42,7 @@ internal sealed class LogState
         Epochs = loaded.Epochs;
         Producers = loaded.Producers;
         Snapshots = loaded.Snapshots;
-        Deletions = new DeferredDeletions(Context.Disk);
+        Deletions = new DeferredDeletions(Context.Disk, Context.OnTimedWork);
         _config = options.Config;
         _directory = options.Directory;
         _segments = loaded.Segments;
@@ -75,7 +75,14 @@ internal sealed class LogState
     public LogConfig Config
     {
         get => _config;
-        set => _config = value;
+        set
+        {
+            _config = value;
+            if (value.FlushMs != long.MaxValue)
+            {
+                Context.OnTimedWork();
+            }
+        }
     }
 
     public string Directory
@@ -155,6 +162,9 @@ internal sealed class LogState
         get => _closed;
         set => _closed = value;
     }
+
+    /// <summary>Whether the log has files to delete or a <c>flush.ms</c>.</summary>
+    public bool HasTimedWork => Config.FlushMs != long.MaxValue || !Deletions.IsEmpty;
 
     public bool IsWritable => !_failed && !IsClosed;
 

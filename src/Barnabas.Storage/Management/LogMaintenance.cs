@@ -18,7 +18,12 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
     private long _nextStartCheckpoint = context.UptimeAfter(options.InitialTaskDelayMs);
     private long _nextProducerExpiration = context.UptimeAfter(options.InitialTaskDelayMs);
 
-    /// <param name="logs">All logs, including the future logs that are being moved to another directory.</param>
+    private bool _hasTimedWork = true;
+
+    /// <summary>Makes the next run visit the logs. Thread-safe.</summary>
+    public void OnTimedWork() => Volatile.Write(ref _hasTimedWork, true);
+
+    /// <param name="logs">All logs, including the future logs that are being moved to another directory. Enumerated only if some may have work.</param>
     /// <param name="now">Milliseconds since the epoch.</param>
     /// <param name="uptime">The same moment as <see cref="StorageContext.Uptime"/>.</param>
     public void Run(IEnumerable<PartitionLog> logs, long now, long uptime)
@@ -27,7 +32,8 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
         using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
         bool retention = IsDue(ref _nextRetention, options.RetentionCheckIntervalMs, uptime);
         bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime);
-        foreach (PartitionLog log in logs)
+        bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || expiration;
+        foreach (PartitionLog log in mayHaveWork ? logs : [])
         {
             if (retention)
             {
@@ -39,8 +45,12 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
                 Try("The expiry of producers", log, now, static (log, now) => log.ExpireProducers(now));
             }
 
-            Try("A flush", log, uptime, static (log, uptime) => log.FlushIfDueAt(uptime));
-            Try("The deletion of files", log, uptime, static (log, uptime) => log.DeleteFilesDueAt(uptime));
+            if (log.HasTimedWork)
+            {
+                OnTimedWork();
+                Try("A flush", log, uptime, static (log, uptime) => log.FlushIfDueAt(uptime));
+                Try("The deletion of files", log, uptime, static (log, uptime) => log.DeleteFilesDueAt(uptime));
+            }
         }
 
         foreach (LogDirectory directory in manager.Directories.Where(static directory => directory.IsOnline))

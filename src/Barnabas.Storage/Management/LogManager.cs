@@ -33,7 +33,7 @@ public sealed class LogManager : IDisposable
     private LogManager(LogManagerOptions options)
     {
         _options = options;
-        _context = options.Context with { OnDirectoryFailure = OnFailure, OnOffsetsLowered = OnOffsetsLowered };
+        _context = options.Context with { OnDirectoryFailure = OnFailure, OnOffsetsLowered = OnOffsetsLowered, OnTimedWork = () => _upkeep!.OnTimedWork() };
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
         Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
@@ -63,6 +63,9 @@ public sealed class LogManager : IDisposable
     public long PreviousBrokerEpoch => _directories.Select(directory => directory.PreviousBrokerEpoch).Distinct().ToArray() is [var epoch] ? epoch : -1;
 
     private IEnumerable<PartitionLog> AllLogs => Moving.IsEmpty ? _logs.Values : _logs.Values.Concat(Moving.All);
+
+    /// <summary>Unlike <see cref="Logs"/>, this makes no copy, and may miss a log that is added meanwhile.</summary>
+    private IEnumerable<PartitionLog> CurrentLogs => _logs.Select(static entry => entry.Value);
 
     /// <summary>Locks and loads all directories. A directory that fails is offline from the start.</summary>
     /// <exception cref="IOException">Every directory failed, one is in use by another broker, or two contain the same partition.</exception>
@@ -176,7 +179,7 @@ public sealed class LogManager : IDisposable
     public bool CompactNext(CompactionOptions options, CancellationToken cancellation = default)
     {
         long now = _context.Now;
-        IEnumerable<(PartitionLog Log, DirtyRange Dirty)> dirtiest = _logs.Values
+        IEnumerable<(PartitionLog Log, DirtyRange Dirty)> dirtiest = CurrentLogs
             .Select(log => (Log: log, Dirty: log.Dirty(now)))
             .Where(static candidate => candidate.Dirty is not null)
             .Select(static candidate => (candidate.Log, candidate.Dirty!.Value))
@@ -274,7 +277,7 @@ public sealed class LogManager : IDisposable
     {
         _checkpoints.RefreshOutdated();
         ReleaseFailed(_context.Background);
-        _upkeep.Run(AllLogs, now, uptime);
+        _upkeep.Run(Moving.IsEmpty ? CurrentLogs : AllLogs, now, uptime);
     }
 
     private void Load()
@@ -362,6 +365,7 @@ public sealed class LogManager : IDisposable
 
         directory.CountLogs(1);
         _logs[partition] = log;
+        _upkeep.OnTimedWork();
         return log;
     }
 

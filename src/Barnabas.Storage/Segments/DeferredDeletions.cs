@@ -3,25 +3,24 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Storage.Segments;
 
 /// <summary>Files that were renamed to <c>.deleted</c> and are deleted after <c>file.delete.delay.ms</c>. Thread-safe.</summary>
-internal sealed class DeferredDeletions(IDisk disk)
+internal sealed class DeferredDeletions(IDisk disk, Action onAdded)
 {
     private readonly Queue<(long Due, LogSegment? Segment, string? File)> _waiting = [];
 
-    public void Add(LogSegment segment, long due)
+    public bool IsEmpty
     {
-        lock (_waiting)
+        get
         {
-            _waiting.Enqueue((due, segment, null));
+            lock (_waiting)
+            {
+                return _waiting.Count == 0;
+            }
         }
     }
 
-    public void Add(string file, long due)
-    {
-        lock (_waiting)
-        {
-            _waiting.Enqueue((due, null, file));
-        }
-    }
+    public void Add(LogSegment segment, long due) => Add(due, segment, null);
+
+    public void Add(string file, long due) => Add(due, null, file);
 
     /// <summary>Deletes the files that are due, in the order in which they were added, even if the delay has been changed in the meantime.</summary>
     public void Run(long uptime)
@@ -96,5 +95,15 @@ internal sealed class DeferredDeletions(IDisk disk)
                 _waiting.Enqueue((due, segment, file is null ? null : Path.Combine(directory, Path.GetFileName(file))));
             }
         }
+    }
+
+    private void Add(long due, LogSegment? segment, string? file)
+    {
+        lock (_waiting)
+        {
+            _waiting.Enqueue((due, segment, file));
+        }
+
+        onAdded();
     }
 }
