@@ -17,6 +17,7 @@ public static class ScenarioCatalog
         new ProducerRound("producer-round-10", records: 10),
         new ProducerRound("producer-round-1000", records: 1000),
         new ConsumerRound("consumer-round-10", records: 10),
+        new ConsumerRound("consumer-round-10-of-3000-partitions", records: 10, quiet: 2999),
         new ConsumerRound("consumer-round-1000", records: 1000),
     ];
 }

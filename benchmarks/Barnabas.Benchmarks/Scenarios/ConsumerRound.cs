@@ -16,8 +16,9 @@ namespace Barnabas.Benchmarks.Scenarios;
 /// <summary>
 /// One fetch of the consumer without the network: planned, its request encoded, an answer with one batch read, its records given by polls of 500. What it
 /// allocates is the request's and the answer's, and the records that the application keeps, which say where they are from and hold here a number each.
+/// The consumer's <paramref name="quiet"/> partitions have no new records, and must cost nothing.
 /// </summary>
-internal sealed class ConsumerRound(string name, int records) : IScenario
+internal sealed class ConsumerRound(string name, int records, int quiet = 0) : IScenario
 {
     private const string Topic = "topic";
     private const short Version = 12;
@@ -26,6 +27,7 @@ internal sealed class ConsumerRound(string name, int records) : IScenario
     private readonly Assignment _assignment = new();
     private readonly ConsumerOptions _options = new() { BootstrapServers = "localhost:9092" };
     private FetchMachine _machine = null!;
+    private PositionMachine _positions = null!;
     private RecordReader<int, int> _reader = null!;
     private ClusterView _view = ClusterView.Empty;
     private byte[] _answer = [];
@@ -34,18 +36,27 @@ internal sealed class ConsumerRound(string name, int records) : IScenario
 
     public void SetUp()
     {
+        int[] indexes = [.. Enumerable.Range(0, 1 + quiet)];
         _view = new(
             "cluster",
             1,
             ImmutableDictionary<int, BrokerNode>.Empty.Add(1, new(1, "localhost", 9092)),
-            ImmutableDictionary<string, TopicView>.Empty.Add(Topic, new(Topic, Guid.Empty, false, [new(0, 1, 0, [1], [1], [], ErrorCode.None)])),
+            ImmutableDictionary<string, TopicView>.Empty.Add(Topic, new(Topic, Guid.Empty, false, [.. indexes.Select(static i => new PartitionView(i, 1, 0, [1], [1], [], ErrorCode.None))])),
             ImmutableDictionary<Guid, string>.Empty);
         _machine = new(_assignment, _options);
         _reader = new(_assignment, _machine, _options, new Sizes(), new Sizes(), static () => { });
-        _assignment.Replace([s_partition]);
+        _positions = new(_assignment, _options);
+        _assignment.Replace([.. indexes.Select(static i => new TopicPartition(Topic, i))]);
+        foreach (PartitionState state in _assignment.All)
+        {
+            state.Seek(new(0));
+            state.Fetched(new(0), highWatermark: 0, lastStableOffset: 0, logStartOffset: 0);
+        }
+
         using var writer = new MessageWriter();
         new FetchResponse
         {
+            SessionId = 1,
             Responses = [new() { Topic = Topic, Partitions = [new() { HighWatermark = records, Records = new RecordData(Batches.Make(records, recordSize: 100)) }] }],
         }.Encode(writer, Version);
         _answer = writer.WrittenSpan.ToArray();
@@ -54,6 +65,8 @@ internal sealed class ConsumerRound(string name, int records) : IScenario
     public void Run()
     {
         _assignment.Get(s_partition).Seek(new(0));
+        _positions.ToReset(_view, 0);
+        _positions.ToValidate(_view, 0);
         PlannedFetch planned = _machine.Plan(_view, 0)[0];
         using (var writer = new MessageWriter())
         {

@@ -42,6 +42,9 @@ internal sealed class ConsumerLoop(
     private volatile Exception? _failure;
     private string[] _topics = [];
 
+    /// <summary>The <see cref="Assignment.Generation"/> that the topics are from.</summary>
+    private int _generation;
+
     private long Now => options.Time.MonotonicMs;
 
     /// <summary>Call after a change to the partitions, their positions or the room in the buffer. The first call starts the loop.</summary>
@@ -131,7 +134,7 @@ internal sealed class ConsumerLoop(
             reset = Asked(positions.ToReset(view, now));
             validated = Asked(positions.ToValidate(view, now));
             planned = fetches.Plan(view, now);
-            isLeaderless = assignment.All.Any(state => !state.IsInFlight && view.LeaderOf(state.Partition) is null && view.FindTopic(state.Partition.Topic) is null or { Error: ErrorCode.None } or { Error.IsRetriable: true });
+            isLeaderless = assignment.Active.Any(state => !state.IsInFlight && view.LeaderOf(state.Partition) is null && view.FindTopic(state.Partition.Topic) is null or { Error: ErrorCode.None } or { Error.IsRetriable: true });
             waitMs = Math.Min(positions.NextLookMs(now), fetches.NextLookMs(now)) - now;
         }
 
@@ -180,6 +183,12 @@ internal sealed class ConsumerLoop(
         string[] topics;
         lock (assignment.Gate)
         {
+            if (_generation == assignment.Generation)
+            {
+                return;
+            }
+
+            _generation = assignment.Generation;
             topics = [.. assignment.Partitions.Select(static partition => partition.Topic).Distinct().Order(StringComparer.Ordinal)];
         }
 
@@ -222,10 +231,9 @@ internal sealed class ConsumerLoop(
         var outcome = FetchOutcome.None;
         try
         {
-            bool hasIds = planned.Asked.All(static asked => asked.TopicId != Guid.Empty);
             long start = options.Time.GetTimestamp();
             var answer = await cluster.AskDirectlyAsync(
-                planned.Node, ApiKey.Fetch, version => planned.Request(options, version), hasIds ? short.MaxValue : LastFetchVersionWithNames, _closing.Token).ConfigureAwait(false);
+                planned.Node, ApiKey.Fetch, version => planned.Request(options, version), planned.HasTopicIds ? short.MaxValue : LastFetchVersionWithNames, _closing.Token).ConfigureAwait(false);
             metrics.OnFetched(answer.Response, options.Time.GetElapsedTime(start));
             Learn(answer.Response);
             LogRefusals(planned, answer.Response);

@@ -34,6 +34,7 @@ public sealed class FetchMachineTests
         }
 
         world.Settle();
+        Assert.Equal(0, world.ActiveWhenQuiet());
         world.CheckAllRead();
     }
 
@@ -81,9 +82,11 @@ public sealed class FetchMachineTests
         /// <summary>Where the application expects to go on, by partition.</summary>
         private readonly Dictionary<TopicPartition, long> _next = [];
 
+        private bool _keepsSessions;
         private int _open;
         private int _nextSession = 100;
         private long _now = 1000;
+        private ClusterView? _view;
 
         public World(int seed)
         {
@@ -118,6 +121,11 @@ public sealed class FetchMachineTests
         {
             get
             {
+                if (_view is not null)
+                {
+                    return _view;
+                }
+
                 var tracker = new MetadataTracker(1, new Backoff(1, 1, new Random(1)), allowAutoCreation: false);
                 tracker.OnResponse(
                     new()
@@ -131,7 +139,7 @@ public sealed class FetchMachineTests
                         })],
                     },
                     0);
-                return tracker.View;
+                return _view = tracker.View;
             }
         }
 
@@ -165,12 +173,14 @@ public sealed class FetchMachineTests
                     PartitionModel moved = Any();
                     moved.Leader = 3 - moved.Leader;
                     moved.LeaderEpoch++;
+                    _view = null;
                     break;
             }
         }
 
         public void Settle()
         {
+            _keepsSessions = true;
             foreach (PartitionState state in _assignment.All)
             {
                 state.IsPaused = false;
@@ -196,6 +206,19 @@ public sealed class FetchMachineTests
             Assert.Equal(0, _open);
         }
 
+        /// <summary>The partitions that the next round of the consumer's loop would visit, after all have been read and asked for again.</summary>
+        public int ActiveWhenQuiet()
+        {
+            Send();
+            int active = _assignment.Active.Count;
+            while (_underWay.Count > 0)
+            {
+                Deliver(isLost: false);
+            }
+
+            return active;
+        }
+
         /// <summary>One partition gets records, and has as many answers waiting as it may; all others are read to their end. All have one leader.</summary>
         public void ReadAllOf(string topic, int index, int ahead)
         {
@@ -216,7 +239,11 @@ public sealed class FetchMachineTests
         }
 
         /// <summary>What would be asked for now.</summary>
-        public List<TopicPartition> Asked() => [.. _machine.Plan(View, _now).SelectMany(static planned => planned.Asked).Select(static asked => asked.Partition)];
+        public List<TopicPartition> Asked()
+        {
+            Send();
+            return [.. _underWay.SelectMany(fetch => _sessions[fetch.Planned.Node].Asked.Keys)];
+        }
 
         public void PauseOnly(string topic, int index) => _assignment.Get(new(topic, index)).IsPaused = true;
 
@@ -224,6 +251,13 @@ public sealed class FetchMachineTests
 
         private void Send()
         {
+            // In place of the position machine. No log is ever truncated here.
+            _assignment.See(View);
+            foreach (PartitionState state in _assignment.Active)
+            {
+                state.Validated(_partitions[state.Partition].LeaderEpoch);
+            }
+
             foreach (PlannedFetch planned in _machine.Plan(View, _now))
             {
                 _underWay.Add((planned, Answer(planned)));
@@ -242,7 +276,7 @@ public sealed class FetchMachineTests
             {
                 _sessions[planned.Node] = (_nextSession++, 1, []);
             }
-            else if (!_sessions.TryGetValue(planned.Node, out var known) || known.Id != request.SessionId || _random.Next(30) == 0)
+            else if (!_sessions.TryGetValue(planned.Node, out var known) || known.Id != request.SessionId || (!_keepsSessions && _random.Next(30) == 0))
             {
                 _sessions.Remove(planned.Node);
                 response.ErrorCode = ErrorCode.FetchSessionIdNotFound;
@@ -274,7 +308,11 @@ public sealed class FetchMachineTests
             {
                 PartitionModel model = _partitions[partition];
                 var data = model.Leader == planned.Node ? model.Answer(asked) : new() { PartitionIndex = partition.Partition, ErrorCode = ErrorCode.NotLeaderOrFollower };
-                response.Responses.Add(new() { Topic = partition.Topic, Partitions = [data] });
+                bool isNamed = request.Topics.Exists(topic => topic.Topic == partition.Topic && topic.Partitions.Contains(asked));
+                if (isNamed || data.ErrorCode != ErrorCode.None || asked.FetchOffset < model.EndOffset)
+                {
+                    response.Responses.Add(new() { Topic = partition.Topic, Partitions = [data] });
+                }
             }
 
             return Wrap(response);

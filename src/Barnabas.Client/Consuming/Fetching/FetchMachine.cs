@@ -8,22 +8,11 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Client.Consuming.Fetching;
 
 /// <summary>
-/// Decides what to fetch from which broker, and handles the responses. A pure state machine, called under the lock of the <see cref="Assignment"/>. Each broker
-/// has at most one request in flight, and each partition a bounded number of responses in the buffer.
+/// Plans fetches, handles the responses, and buffers their records. A pure state machine, called under the lock of the <see cref="Assignment"/>.
 /// </summary>
 internal sealed class FetchMachine(Assignment assignment, ConsumerOptions options)
 {
-    /// <summary>
-    /// Fetch responses buffered per partition: one that the application is reading and one that is ready, so that it does not wait for the network in between.
-    /// </summary>
-    private const int MaxBufferedFetches = 2;
-
-    private readonly Dictionary<int, FetchSession> _sessions = [];
-    private readonly HashSet<int> _busy = [];
-
-    // Scratch sets of one Plan call: brokers to ask for a partition that should have more records, and brokers with a partition whose buffer is full.
-    private readonly HashSet<int> _withNews = [];
-    private readonly HashSet<int> _withFullBuffers = [];
+    private readonly FetchPlanner _planner = new(assignment, options);
     private readonly LinkedList<FetchedRecords> _buffer = new();
     private readonly PollFailures _failures = new(assignment);
 
@@ -31,58 +20,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     public FetchedRecords.BatchOpener OpenBatch { get; init; } = BatchRecords.Open;
 
     /// <summary>The requests to send now. Each must be reported back by <see cref="OnResponse"/> or <see cref="OnFailure"/>.</summary>
-    public List<PlannedFetch> Plan(ClusterView view, long nowMs)
-    {
-        Dictionary<int, List<RequestedPartition>> byNode = [];
-        _withNews.Clear();
-        _withFullBuffers.Clear();
-        foreach (PartitionState state in assignment.All)
-        {
-            bool isFull = state is { Phase: PositionPhase.Fetching, IsSuspended: false } && state.BufferedFetches >= MostFor(state);
-            if ((isFull || IsFetchable(state, nowMs)) && view.FindPartition(state.Partition) is { LeaderId: >= 0 } partition)
-            {
-                int node = state.PreferredReplica(nowMs) is { } replica && view.Brokers.ContainsKey(replica) ? replica : partition.LeaderId;
-                if (isFull)
-                {
-                    _withFullBuffers.Add(node);
-                }
-                else if (!_busy.Contains(node) && view.Brokers.ContainsKey(node))
-                {
-                    (byNode.TryGetValue(node, out var list) ? list : byNode[node] = []).Add(Ask(state, view, partition));
-                    if (state.EndFor(options.IsolationLevel) is not { } end || state.FetchPosition.Offset < end)
-                    {
-                        _withNews.Add(node);
-                    }
-                }
-            }
-        }
-
-        List<PlannedFetch> planned = [];
-        foreach (var (node, asked) in byNode)
-        {
-            if (_withFullBuffers.Contains(node) && !_withNews.Contains(node))
-            {
-                // The broker would hold this request until something is produced, and meanwhile the partitions with full buffers would run dry. So wait until
-                // one of those has room, and fetch all of them together.
-                continue;
-            }
-
-            _busy.Add(node);
-            foreach (RequestedPartition partition in asked)
-            {
-                assignment.Get(partition.Partition).IsInFlight = true;
-            }
-
-            if (!_sessions.TryGetValue(node, out FetchSession? session))
-            {
-                _sessions[node] = session = new();
-            }
-
-            planned.Add(session.Next(node, asked));
-        }
-
-        return planned;
-    }
+    public List<PlannedFetch> Plan(ClusterView view, long nowMs) => _planner.Plan(view, nowMs);
 
     /// <summary>Handles a fetch response, and takes ownership of it.</summary>
     public FetchOutcome OnResponse(PlannedFetch planned, BrokerAnswer<FetchResponse> response, ClusterView view, long nowMs)
@@ -90,20 +28,19 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         var answer = new SharedFetchResponse(response);
         try
         {
-            Return(planned);
-            if (!_sessions[planned.Node].OnResponse(answer.Response))
+            FetchSession session = _planner.SessionWith(planned.Node);
+            if (!session.OnResponse(answer.Response))
             {
                 return answer.Response.ErrorCode.Facts.RefreshesMetadata ? FetchOutcome.RefreshMetadata : FetchOutcome.None;
             }
 
             var outcome = FetchOutcome.None;
-            var asked = planned.Asked.ToDictionary(static partition => partition.Partition);
             foreach (var topic in answer.Response.Responses)
             {
                 string? name = topic.Topic.Length > 0 ? topic.Topic : view.NameOf(topic.TopicId);
                 foreach (var data in topic.Partitions)
                 {
-                    if (name is not null && asked.TryGetValue(new(name, data.PartitionIndex), out RequestedPartition question))
+                    if (name is not null && session.Asked.TryGetValue(new(name, data.PartitionIndex), out RequestedPartition question))
                     {
                         outcome |= Take(answer, question, data, view, nowMs);
                     }
@@ -121,15 +58,16 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// <summary>The request failed. The next poll throws the reason, unless it is retriable.</summary>
     public FetchOutcome OnFailure(PlannedFetch planned, KafkaException? reason, long nowMs)
     {
-        Return(planned);
-        _sessions[planned.Node].OnFailure();
+        FetchSession session = _planner.SessionWith(planned.Node);
+        session.OnFailure();
         bool passes = reason?.IsRetriable != false;
-        foreach (RequestedPartition asked in planned.Asked)
+        foreach (RequestedPartition asked in session.Asked.Values)
         {
             if (Current(asked) is { } state)
             {
                 state.NotBeforeMs = nowMs + (passes ? options.RetryBackoffMs : options.RetryBackoffMaxMs);
                 state.PreferLeader();
+                assignment.Activate(state);
             }
         }
 
@@ -197,36 +135,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// <summary>
     /// When the first back-off of a failed partition ends; all other partitions wait for a response, for room in the buffer, or for a leader.
     /// </summary>
-    public long NextLookMs(long nowMs) => assignment.All
-        .Where(state => Wants(state) && state.NotBeforeMs > nowMs)
-        .Select(static state => state.NotBeforeMs).DefaultIfEmpty(long.MaxValue).Min();
-
-    private static int MostFor(PartitionState state) => state.EndsWithBuffer ? 1 : MaxBufferedFetches;
-
-    private static bool Wants(PartitionState state) => state is { Phase: PositionPhase.Fetching, IsSuspended: false, IsInFlight: false } && state.BufferedFetches < MostFor(state);
-
-    private static bool IsFetchable(PartitionState state, long nowMs) => Wants(state) && state.NotBeforeMs <= nowMs;
-
-    private RequestedPartition Ask(PartitionState state, ClusterView view, PartitionView partition) => new(
-        state.Partition,
-        view.FindTopic(state.Partition.Topic)!.Id,
-        state.FetchPosition.Offset,
-        state.FetchPosition.LeaderEpoch ?? -1,
-        partition.LeaderEpoch,
-        options.MaxPartitionFetchBytes,
-        state.Version);
-
-    private void Return(PlannedFetch planned)
-    {
-        _busy.Remove(planned.Node);
-        foreach (RequestedPartition asked in planned.Asked)
-        {
-            if (Current(asked) is { } state)
-            {
-                state.IsInFlight = false;
-            }
-        }
-    }
+    public long NextLookMs(long nowMs) => _planner.NextLookMs(nowMs);
 
     /// <summary>The state of a requested partition; null if it has moved on since the request.</summary>
     private PartitionState? Current(RequestedPartition asked) =>
@@ -239,6 +148,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
             return FetchOutcome.None;
         }
 
+        assignment.Activate(state);
         if (data.ErrorCode != ErrorCode.None)
         {
             return Refused(state, asked, data.ErrorCode, view, nowMs);
@@ -272,7 +182,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
 
             state.BufferedFetches++;
             _buffer.AddLast(some.Records);
-            assignment.MoveToEnd(asked.Partition);
+            assignment.MoveToEnd(state);
             return FetchOutcome.WakePoll;
         }
         catch (InvalidRecordsException e)

@@ -1,3 +1,4 @@
+using Barnabas.Client.Consuming.Positions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
@@ -7,38 +8,63 @@ namespace Barnabas.Client.Consuming.Fetching;
 /// The client's half of a fetch session with one broker (KIP-227): the first request names every partition, later ones only what has changed. Owned by the
 /// consumer's loop; one request at a time.
 /// </summary>
-internal sealed class FetchSession
+internal sealed class FetchSession(int node, Assignment assignment)
 {
     private const int NoSession = 0;
     private const int InitialEpoch = 0;
 
-    private Dictionary<TopicPartition, RequestedPartition> _known = [];
+    private readonly Dictionary<TopicPartition, RequestedPartition> _known = [];
+    private int _withoutTopicId;
     private int _id = NoSession;
     private int _epoch = InitialEpoch;
 
-    /// <summary>The next request, for exactly these partitions.</summary>
-    public PlannedFetch Next(int node, IReadOnlyList<RequestedPartition> asked)
+    public SessionMembers Members { get; } = new();
+
+    /// <summary>All partitions that the last request covers.</summary>
+    public IReadOnlyDictionary<TopicPartition, RequestedPartition> Asked => _known;
+
+    /// <summary>The next request, for the <see cref="Members"/>.</summary>
+    /// <param name="changed">The members that are new, or whose request may be different from the last one.</param>
+    public PlannedFetch Next(IEnumerable<RequestedPartition> changed)
     {
-        bool isFull = _epoch == InitialEpoch;
-        var next = asked.ToDictionary(static partition => partition.Partition);
         List<RequestedPartition> named = [];
         List<RequestedPartition> forgotten = [];
-        foreach (RequestedPartition partition in asked)
+        foreach (TopicPartition left in Members.Left)
         {
-            if (isFull || !_known.TryGetValue(partition.Partition, out RequestedPartition before) || !partition.IsSameRequest(before))
+            if (Remove(left) is { } before)
             {
-                named.Add(partition);
+                forgotten.Add(before);
             }
         }
 
-        if (!isFull)
+        Members.Left.Clear();
+        foreach (RequestedPartition partition in changed)
         {
+            RequestedPartition? before = Remove(partition.Partition);
+            _known.Add(partition.Partition, partition);
+            _withoutTopicId += partition.TopicId == Guid.Empty ? 1 : 0;
+            if (before is null || !partition.IsSameRequest(before.Value))
+            {
+                named.Add(partition);
+            }
+
             // A topic with the same name but another id is a different topic, so the broker has to forget the old one.
-            forgotten.AddRange(_known.Values.Where(before => !next.TryGetValue(before.Partition, out RequestedPartition now) || now.TopicId != before.TopicId));
+            if (before is { } old && old.TopicId != partition.TopicId)
+            {
+                forgotten.Add(old);
+            }
         }
 
-        _known = next;
-        return new(node, asked, named, forgotten, _id, _epoch);
+        if (_epoch == InitialEpoch)
+        {
+            named.Clear();
+            named.AddRange(_known.Values);
+            forgotten.Clear();
+        }
+
+        named.Sort((one, other) => assignment.Get(one.Partition).Turn.CompareTo(assignment.Get(other.Partition).Turn));
+        Members.IsInFlight = true;
+        return new(node, named, forgotten, _withoutTopicId == 0, _id, _epoch);
     }
 
     /// <summary>
@@ -46,6 +72,7 @@ internal sealed class FetchSession
     /// </summary>
     public bool OnResponse(FetchResponse response)
     {
+        Members.IsInFlight = false;
         if (response.ErrorCode != ErrorCode.None)
         {
             Restart();
@@ -71,7 +98,22 @@ internal sealed class FetchSession
     }
 
     /// <summary>The request was lost, so it is unknown what the broker's session contains: the next request names every partition.</summary>
-    public void OnFailure() => _epoch = InitialEpoch;
+    public void OnFailure()
+    {
+        Members.IsInFlight = false;
+        _epoch = InitialEpoch;
+    }
+
+    private RequestedPartition? Remove(TopicPartition partition)
+    {
+        if (!_known.Remove(partition, out RequestedPartition before))
+        {
+            return null;
+        }
+
+        _withoutTopicId -= before.TopicId == Guid.Empty ? 1 : 0;
+        return before;
+    }
 
     private void Restart()
     {

@@ -4,16 +4,16 @@ namespace Barnabas.Client.Consuming.Fetching;
 
 /// <summary>One fetch request to one broker. Immutable.</summary>
 /// <param name="Node">Id of the broker.</param>
-/// <param name="Asked">All partitions that the response may have records of.</param>
 /// <param name="Named">The partitions that the request names; the broker's session knows the others.</param>
 /// <param name="Forgotten">The partitions that the broker has to drop from the session.</param>
+/// <param name="HasTopicIds">Whether all partitions of the session have a topic id.</param>
 /// <param name="SessionId">0 if there is no session yet.</param>
 /// <param name="SessionEpoch">0 for the first request.</param>
 internal sealed record PlannedFetch(
     int Node,
-    IReadOnlyList<RequestedPartition> Asked,
     IReadOnlyList<RequestedPartition> Named,
     IReadOnlyList<RequestedPartition> Forgotten,
+    bool HasTopicIds,
     int SessionId,
     int SessionEpoch)
 {

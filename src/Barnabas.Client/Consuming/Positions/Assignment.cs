@@ -1,17 +1,31 @@
+using Barnabas.Client.Clusters;
+
 namespace Barnabas.Client.Consuming.Positions;
 
 /// <summary>
-/// The partitions that a consumer reads, in the order in which the next fetch lists them. Changed by the application's thread during its calls, and by the
-/// consumer's loop. Thread-safe only while the caller holds <see cref="Gate"/>.
+/// The partitions that a consumer reads. Changed by the application's thread during its calls, and by the consumer's loop. Thread-safe only while the caller
+/// holds <see cref="Gate"/>.
 /// </summary>
 internal sealed class Assignment
 {
     private readonly OrderedDictionary<TopicPartition, PartitionState> _partitions = [];
+    private readonly List<PartitionState> _active = [];
+    private ClusterView? _view;
     private int _lastVersion;
+    private long _lastTurn;
 
     public Lock Gate { get; } = new();
 
     public IEnumerable<PartitionState> All => _partitions.Values;
+
+    /// <summary>
+    /// The partitions that may need a request. The others are paused, or have been read to their end and wait in a fetch session. The consumer's loop visits only
+    /// these, so its cost does not grow with the number of quiet partitions.
+    /// </summary>
+    public IReadOnlyList<PartitionState> Active => _active;
+
+    /// <summary>Increases with each <see cref="Replace"/>.</summary>
+    public int Generation { get; private set; }
 
     public IReadOnlyCollection<TopicPartition> Partitions => _partitions.Keys;
 
@@ -41,22 +55,63 @@ internal sealed class Assignment
             state!.Retire();
         }
 
+        Generation++;
+        _active.RemoveAll(state => !wanted.Contains(state.Partition));
+
         foreach (TopicPartition partition in partitions)
         {
             if (!_partitions.ContainsKey(partition))
             {
-                _partitions.Add(partition, new(partition, () => ++_lastVersion));
+                var state = new PartitionState(partition, this);
+                _partitions.Add(partition, state);
+                MoveToEnd(state);
+                Activate(state);
             }
         }
     }
 
-    /// <summary>Moves a partition to the end of the order, so that every partition gets its turn.</summary>
-    public void MoveToEnd(TopicPartition partition)
+    /// <summary>Moves a partition to the end of the order of a fetch, so that every partition gets its turn.</summary>
+    public void MoveToEnd(PartitionState state) => state.Turn = ++_lastTurn;
+
+    /// <summary>Returns a number that no partition state of this consumer has had as its version.</summary>
+    public int NextVersion() => ++_lastVersion;
+
+    public void Activate(PartitionState state)
     {
-        if (_partitions.Remove(partition, out PartitionState? state))
+        if (!state.IsActive && Find(state.Partition) == state)
         {
-            _partitions.Add(partition, state);
+            state.IsActive = true;
+            _active.Add(state);
         }
+    }
+
+    public void ActivateAll()
+    {
+        foreach (PartitionState state in _partitions.Values)
+        {
+            Activate(state);
+        }
+    }
+
+    /// <summary>Activates all partitions if the metadata is new.</summary>
+    public void See(ClusterView view)
+    {
+        if (!ReferenceEquals(view, _view))
+        {
+            _view = view;
+            ActivateAll();
+        }
+    }
+
+    /// <summary>Removes partitions from <see cref="Active"/> until their state or the metadata changes.</summary>
+    public void Deactivate(Predicate<PartitionState> isQuiet)
+    {
+        foreach (PartitionState state in _active)
+        {
+            state.IsActive = !isQuiet(state);
+        }
+
+        _active.RemoveAll(static state => !state.IsActive);
     }
 
     private Dictionary<TopicPartition, OffsetAndMetadata> Offsets(Func<PartitionState, Position> positionOf)

@@ -1,14 +1,13 @@
 namespace Barnabas.Client.Consuming.Positions;
 
 /// <summary>
-/// Everything that a consumer knows about one assigned partition. Guarded by the lock of its <see cref="Assignment"/>. <paramref name="nextVersion"/> returns a
-/// number that no partition state of this consumer has had before.
+/// Everything that a consumer knows about one assigned partition. Guarded by the lock of its <see cref="Assignment"/>. Every change that may call for a
+/// request makes the partition <see cref="Assignment.Active"/>.
 /// </summary>
-internal sealed class PartitionState(TopicPartition partition, Func<int> nextVersion)
+internal sealed class PartitionState(TopicPartition partition, Assignment assignment)
 {
     private const int NoReplica = -1;
 
-    private long _preferredUntilMs;
     private Position? _done;
 
     /// <summary>Id of the topic that the position belongs to; empty if unknown.</summary>
@@ -37,12 +36,46 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
     /// Changes whenever the position is set again, or the partition is revoked and assigned again. Responses to requests from an earlier version are ignored,
     /// and records fetched under one are not returned to the application.
     /// </summary>
-    public int Version { get; private set; } = nextVersion();
+    public int Version { get; private set; } = assignment.NextVersion();
 
-    public bool IsPaused { get; set; }
+    /// <summary>The place in the order of a fetch: lower numbers come first.</summary>
+    public long Turn { get; set; }
+
+    /// <summary>Whether the partition is in <see cref="Assignment.Active"/>. Set by the assignment.</summary>
+    public bool IsActive { get; set; }
+
+    public bool IsPaused
+    {
+        get;
+        set
+        {
+            field = value;
+            assignment.Activate(this);
+        }
+    }
+
+    /// <summary>The fetch session that asks for this partition; null if none does.</summary>
+    public SessionMembers? Session
+    {
+        get;
+        set
+        {
+            field?.Remove(Partition);
+            field = value;
+            field?.Add(Partition);
+        }
+    }
 
     /// <summary>The subscription has dropped the topic, but the group has not revoked the partition yet.</summary>
-    public bool IsUnsubscribed { get; set; }
+    public bool IsUnsubscribed
+    {
+        get;
+        set
+        {
+            field = value;
+            assignment.Activate(this);
+        }
+    }
 
     /// <summary>Nothing is fetched, and nothing in the buffer is returned to the application.</summary>
     public bool IsSuspended => IsPaused || IsUnsubscribed;
@@ -60,10 +93,21 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
     public bool EndsWithBuffer { get; set; }
 
     /// <summary>Number of fetch responses in the buffer that still have records for the application.</summary>
-    public int BufferedFetches { get; set; }
+    public int BufferedFetches
+    {
+        get;
+        set
+        {
+            field = value;
+            assignment.Activate(this);
+        }
+    }
 
     /// <summary>A fetch or a position lookup is in flight.</summary>
-    public bool IsInFlight { get; set; }
+    public bool IsInFlight => IsLookingUp || Session is { IsInFlight: true };
+
+    /// <summary>A position lookup is in flight.</summary>
+    public bool IsLookingUp { get; set; }
 
     /// <summary>End of the back-off, in milliseconds of the consumer's monotonic clock: no request is sent for the partition before then.</summary>
     public long NotBeforeMs { get; set; }
@@ -91,12 +135,15 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
     private int _preferredReplica = NoReplica;
 
     /// <summary>The replica that the leader advised reading from (KIP-392); null to read from the leader itself.</summary>
-    public int? PreferredReplica(long nowMs) => _preferredReplica != NoReplica && nowMs < _preferredUntilMs ? _preferredReplica : null;
+    public int? PreferredReplica(long nowMs) => _preferredReplica != NoReplica && nowMs < PreferredUntilMs ? _preferredReplica : null;
+
+    /// <summary>When the advice of <see cref="PreferredReplica"/> expires.</summary>
+    public long PreferredUntilMs { get; private set; }
 
     public void Prefer(int replica, long untilMs)
     {
         _preferredReplica = replica;
-        _preferredUntilMs = untilMs;
+        PreferredUntilMs = untilMs;
     }
 
     /// <returns>Whether a replica was preferred, even if that has expired: a fetch may have been sent to it before.</returns>
@@ -110,7 +157,7 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
     /// <summary>Moves to a position. Everything fetched or requested before is discarded.</summary>
     public void Seek(Position position)
     {
-        Version = nextVersion();
+        Version = assignment.NextVersion();
         Position = position;
         FetchPosition = position;
         Phase = PositionPhase.Fetching;
@@ -122,7 +169,7 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
     /// <summary>Moves to an offset that a broker has to look up. Everything fetched or requested before is discarded.</summary>
     public void Reset(AutoOffsetReset place)
     {
-        Version = nextVersion();
+        Version = assignment.NextVersion();
         ResetTo = place;
         Phase = PositionPhase.Resetting;
         Restart();
@@ -138,7 +185,11 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
     }
 
     /// <summary>The partition is no longer assigned. The new version invalidates this state for any code that still holds it.</summary>
-    public void Retire() => Version = nextVersion();
+    public void Retire()
+    {
+        Version = assignment.NextVersion();
+        Session = null;
+    }
 
     /// <summary>A fetch response brought records up to <paramref name="to"/>. A negative offset means that the response did not have it.</summary>
     public void Fetched(Position to, long highWatermark, long lastStableOffset, long logStartOffset)
@@ -183,6 +234,10 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
         }
     }
 
+    /// <summary>Whether the position is known to be valid in this topic and under this leader.</summary>
+    public bool IsCheckedAgainst(Guid topicId, int leaderEpoch) =>
+        Phase == PositionPhase.Fetching && leaderEpoch <= CheckedLeaderEpoch && (topicId == Guid.Empty || topicId == _topicId);
+
     /// <summary>The leader of this epoch has confirmed that its log contains the position.</summary>
     public void Validated(int leaderEpoch)
     {
@@ -198,9 +253,11 @@ internal sealed class PartitionState(TopicPartition partition, Func<int> nextVer
         _topicId = Guid.Empty;
         _done = null;
         EndsWithBuffer = false;
-        IsInFlight = false;
+        IsLookingUp = false;
+        Session = null;
         NotBeforeMs = 0;
         BufferedFetches = 0;
         PreferLeader();
+        assignment.Activate(this);
     }
 }

@@ -32,7 +32,8 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
     /// </summary>
     public IEnumerable<IGrouping<int, PartitionState>> ToReset(ClusterView view, long nowMs)
     {
-        foreach (PartitionState state in assignment.All)
+        assignment.See(view);
+        foreach (PartitionState state in assignment.Active)
         {
             if (view.FindTopic(state.Partition.Topic) is { } topic && state.IsInAnotherTopic(topic.Id))
             {
@@ -46,7 +47,8 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
     /// <summary>Partitions whose leader has changed since their position was validated, grouped by the id of the new leader.</summary>
     public IEnumerable<IGrouping<int, PartitionState>> ToValidate(ClusterView view, long nowMs)
     {
-        foreach (PartitionState state in assignment.All)
+        assignment.See(view);
+        foreach (PartitionState state in assignment.Active)
         {
             if (view.FindPartition(state.Partition) is { } partition)
             {
@@ -58,7 +60,7 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
     }
 
     /// <summary>When the first back-off of a failed partition ends; all other partitions wait for a response or a leader.</summary>
-    public long NextLookMs(long nowMs) => assignment.All
+    public long NextLookMs(long nowMs) => assignment.Active
         .Where(state => state.Phase != PositionPhase.Fetching && !state.IsInFlight && state.NotBeforeMs > nowMs)
         .Select(static state => state.NotBeforeMs).DefaultIfEmpty(long.MaxValue).Min();
 
@@ -169,7 +171,7 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
     {
         foreach (PartitionState state in states)
         {
-            state.IsInFlight = true;
+            state.IsLookingUp = true;
         }
 
         return states;
@@ -190,14 +192,14 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
     }
 
     private List<PartitionState> Due(PositionPhase phase, long nowMs) =>
-        [.. assignment.All.Where(state => state.Phase == phase && !state.IsInFlight && !(state.IsHeldBack && phase != PositionPhase.Validating) && state.NotBeforeMs <= nowMs)];
+        [.. assignment.Active.Where(state => state.Phase == phase && !state.IsInFlight && !(state.IsHeldBack && phase != PositionPhase.Validating) && state.NotBeforeMs <= nowMs)];
 
     private List<PartitionState> Ended(IReadOnlyList<(PartitionState State, int Version)> asked)
     {
         List<PartitionState> current = [.. asked.Where(question => assignment.Find(question.State.Partition) == question.State && question.State.Version == question.Version).Select(static question => question.State)];
         foreach (PartitionState state in current)
         {
-            state.IsInFlight = false;
+            state.IsLookingUp = false;
         }
 
         return current;

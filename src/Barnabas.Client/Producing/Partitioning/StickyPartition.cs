@@ -26,6 +26,12 @@ internal sealed class StickyPartition(BatchTarget target, Random random)
         set => _load = value;
     }
 
+    /// <summary>Whether a record has ever gone to the sticky partition. If all have keys, no weights are needed.</summary>
+    public bool IsUsed => Volatile.Read(ref _state) != NoneYet;
+
+    /// <summary>When the weights may be computed again. Owned by the producer's loop.</summary>
+    public long NextLoadMs { get; set; } = long.MinValue;
+
     public int Current(TopicView topic)
     {
         long state = Volatile.Read(ref _state);

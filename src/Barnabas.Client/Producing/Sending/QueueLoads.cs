@@ -8,23 +8,27 @@ namespace Barnabas.Client.Producing.Sending;
 /// <summary>
 /// Passes the lengths of the queues to the choice of partitions, and excludes brokers that accept no batches (KIP-794). Owned by the sender's machine.
 /// </summary>
-internal sealed class QueueLoads(SenderSettings settings, RecordAccumulator accumulator)
+internal sealed class QueueLoads(SenderSettings settings)
 {
-    private long _lastMs = long.MinValue;
+    /// <summary>A topic's weights are computed less often the more partitions it has, so that the cost per second is bounded.</summary>
+    private const int PartitionsPerMs = 100;
 
-    public void Update(long nowMs, ClusterView view, Dictionary<int, BrokerSender> brokers)
+    /// <summary>Updates the weights of the topics that have unfinished batches and use their sticky partition.</summary>
+    public void Update(long nowMs, ClusterView view, List<PartitionSender> busy, Dictionary<int, BrokerSender> brokers)
     {
-        if (!settings.IsAdaptive || nowMs == _lastMs)
+        if (!settings.IsAdaptive)
         {
             return;
         }
 
-        _lastMs = nowMs;
-        foreach (TopicQueues queues in accumulator.Topics)
+        foreach (PartitionSender partition in busy)
         {
-            if (queues.Find(view) is { Partitions.Length: > 1 } topic)
+            TopicQueues queues = partition.Queue.Topic;
+            StickyPartition sticky = queues.Sticky;
+            if (sticky.IsUsed && nowMs >= sticky.NextLoadMs && queues.Find(view) is { Partitions.Length: > 1 } topic)
             {
-                queues.Sticky.Load = LoadOf(queues, topic, nowMs, brokers);
+                sticky.NextLoadMs = nowMs + 1 + (topic.Partitions.Length / PartitionsPerMs);
+                sticky.Load = LoadOf(queues, topic, nowMs, brokers);
             }
         }
     }

@@ -31,7 +31,7 @@ internal sealed class SenderMachine
         _backoff = backoff;
         _identity = new(backoff);
         _outcomes = new(settings, accumulator, backoff);
-        _loads = new(settings, accumulator);
+        _loads = new(settings);
     }
 
     /// <summary>Whether the producer is closing, so that no batch lingers.</summary>
@@ -73,7 +73,7 @@ internal sealed class SenderMachine
         }
 
         _silence.Check(nowMs, _brokers.Values, actions);
-        _loads.Update(nowMs, view, _brokers);
+        _loads.Update(nowMs, view, _partitions, _brokers);
         Unlist();
     }
 

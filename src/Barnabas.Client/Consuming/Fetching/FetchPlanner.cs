@@ -1,0 +1,153 @@
+using Barnabas.Client.Clusters;
+using Barnabas.Client.Consuming.Positions;
+
+namespace Barnabas.Client.Consuming.Fetching;
+
+/// <summary>
+/// Decides what to fetch from which broker. It visits only the <see cref="Assignment.Active"/> partitions; the others stay in their fetch sessions as they are.
+/// Each broker has at most one request in flight, and each partition a bounded number of responses in the buffer. Part of the <see cref="FetchMachine"/>.
+/// </summary>
+internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions options)
+{
+    /// <summary>
+    /// Fetch responses buffered per partition: one that the application is reading and one that is ready, so that it does not wait for the network in between.
+    /// </summary>
+    private const int MaxBufferedFetches = 2;
+
+    private readonly Dictionary<int, BrokerPlan> _brokers = [];
+
+    /// <summary>When the first advice to read from a follower expires.</summary>
+    private long _firstExpiryMs = long.MaxValue;
+
+    public FetchSession SessionWith(int node) => _brokers[node].Session;
+
+    public List<PlannedFetch> Plan(ClusterView view, long nowMs)
+    {
+        assignment.See(view);
+        if (nowMs >= _firstExpiryMs)
+        {
+            _firstExpiryMs = long.MaxValue;
+            assignment.ActivateAll();
+        }
+
+        foreach (PartitionState state in assignment.Active)
+        {
+            Place(state, view, nowMs);
+        }
+
+        List<PlannedFetch> planned = [];
+        foreach (BrokerPlan broker in _brokers.Values)
+        {
+            // Without new records the broker would hold the request, and meanwhile the partitions with full buffers would run dry. So wait until one of those
+            // has room, and fetch all of them together.
+            bool waits = broker.HasFullBuffers && !broker.HasNewRecords;
+            SessionMembers members = broker.Session.Members;
+            if (!waits && !members.IsInFlight && members.Count + broker.Wanted.Count > 0)
+            {
+                broker.Wanted.ForEach(state => state.Session = members);
+                planned.Add(broker.Session.Next(broker.Wanted.Select(state => Ask(state, view))));
+            }
+
+            broker.Wanted.Clear();
+            (broker.HasNewRecords, broker.HasFullBuffers) = (false, false);
+        }
+
+        assignment.Deactivate(state => IsQuiet(state, view, planned));
+        return planned;
+    }
+
+    /// <inheritdoc cref="FetchMachine.NextLookMs"/>
+    public long NextLookMs(long nowMs) => assignment.Active
+        .Where(state => Wants(state) && state.NotBeforeMs > nowMs)
+        .Select(static state => state.NotBeforeMs).DefaultIfEmpty(long.MaxValue).Min();
+
+    private static bool IsFull(PartitionState state) => state.BufferedFetches >= (state.EndsWithBuffer ? 1 : MaxBufferedFetches);
+
+    private static bool Wants(PartitionState state) => state is { Phase: PositionPhase.Fetching, IsSuspended: false, IsInFlight: false } && !IsFull(state);
+
+    /// <summary>Adds a partition to the next fetch from its broker if it can be fetched now. Otherwise it leaves its session.</summary>
+    private void Place(PartitionState state, ClusterView view, long nowMs)
+    {
+        if (state.Session is { IsInFlight: true })
+        {
+            return;
+        }
+
+        state.Session = null;
+        if (state is not { Phase: PositionPhase.Fetching, IsSuspended: false } || NodeOf(state, view, nowMs) is not { } node)
+        {
+            return;
+        }
+
+        if (!_brokers.TryGetValue(node, out BrokerPlan? broker))
+        {
+            _brokers[node] = broker = new(new(node, assignment));
+        }
+
+        broker.HasFullBuffers |= IsFull(state);
+        if (Wants(state) && state.NotBeforeMs <= nowMs)
+        {
+            broker.Wanted.Add(state);
+            broker.HasNewRecords |= !IsAtEnd(state);
+        }
+    }
+
+    private int? NodeOf(PartitionState state, ClusterView view, long nowMs)
+    {
+        if (view.FindPartition(state.Partition) is not { LeaderId: >= 0 } partition)
+        {
+            return null;
+        }
+
+        if (state.PreferredReplica(nowMs) is { } replica && view.Brokers.ContainsKey(replica))
+        {
+            _firstExpiryMs = Math.Min(_firstExpiryMs, state.PreferredUntilMs);
+            return replica;
+        }
+
+        return view.Brokers.ContainsKey(partition.LeaderId) ? partition.LeaderId : null;
+    }
+
+    private bool IsAtEnd(PartitionState state) => state.FetchPosition.Offset >= state.EndFor(options.IsolationLevel);
+
+    /// <summary>Whether a partition needs no attention until it changes, the metadata changes, or a response mentions it.</summary>
+    private bool IsQuiet(PartitionState state, ClusterView view, List<PlannedFetch> planned) =>
+        (state.IsSuspended ? state.Session is null : IsAtEnd(state) && IsIn(planned, state))
+        && view.FindTopic(state.Partition.Topic) is { } topic
+        && topic.Find(state.Partition.Partition) is { } partition
+        && view.Brokers.ContainsKey(partition.LeaderId)
+        && state.IsCheckedAgainst(topic.Id, partition.LeaderEpoch);
+
+    /// <summary>A request that was already in flight may have been made before the partition's last change.</summary>
+    private bool IsIn(List<PlannedFetch> planned, PartitionState state)
+    {
+        foreach (PlannedFetch fetch in planned)
+        {
+            if (state.Session == SessionWith(fetch.Node).Members)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private RequestedPartition Ask(PartitionState state, ClusterView view) => new(
+        state.Partition,
+        view.FindTopic(state.Partition.Topic)!.Id,
+        state.FetchPosition.Offset,
+        state.FetchPosition.LeaderEpoch ?? -1,
+        view.FindPartition(state.Partition)!.LeaderEpoch,
+        options.MaxPartitionFetchBytes,
+        state.Version);
+
+    /// <summary>A broker's session, and what one call of <see cref="Plan"/> has found out about its active partitions.</summary>
+    private sealed record BrokerPlan(FetchSession Session)
+    {
+        public List<PartitionState> Wanted { get; } = [];
+
+        public bool HasNewRecords { get; set; }
+
+        public bool HasFullBuffers { get; set; }
+    }
+}
