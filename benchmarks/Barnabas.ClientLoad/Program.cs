@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client.Consuming;
 using Barnabas.ClientLoad;
+using Barnabas.ClientLoad.Service;
 using Barnabas.Protocol.Records;
 
 const string ClientId = "barnabas-client-load";
@@ -63,4 +64,32 @@ transact.SetAction(async (parsed, _) =>
     Console.WriteLine(await load.RunAsync(parsed.GetValue(producers), TimeSpan.FromSeconds(parsed.GetValue(warmUpSeconds)), TimeSpan.FromSeconds(parsed.GetValue(seconds))));
     return 0;
 });
-return await new RootCommand("Measures the client; librdkafka/ and java/ have the same loads for the others.") { produce, consume, latency, transact }.Parse(args).InvokeAsync();
+
+var pids = new Option<int[]>("--pid") { Description = "Process ids of the nodes.", Required = true, AllowMultipleArgumentsPerToken = true };
+var created = new Option<int>("--partitions") { Description = "How many are created.", DefaultValueFactory = _ => 3000 };
+var busy = new Option<int>("--busy") { Description = "How many of them get records.", DefaultValueFactory = _ => 300 };
+var service = new Command("service", "Measures a new cluster of three nodes with many quiet partitions.") { bootstrap, pids, created, busy, rate, seconds, warmUpSeconds };
+service.Validators.Add(result =>
+{
+    const int Size = ServiceOptions.TopicPartitions;
+    if (result.Children.All(static child => !child.Errors.Any()) && (result.GetValue(created), result.GetValue(busy)) is var (all, some)
+        && (some < Size || some > all || some % Size != 0 || all % Size != 0))
+    {
+        result.AddError($"--partitions and --busy must be positive multiples of {Size}, and --busy must not be the larger.");
+    }
+});
+service.SetAction(async (parsed, _) =>
+{
+    var load = new ServiceLoad(new(
+        parsed.GetValue(bootstrap)!,
+        parsed.GetValue(pids)!,
+        parsed.GetValue(created),
+        parsed.GetValue(busy),
+        parsed.GetValue(rate),
+        TimeSpan.FromSeconds(parsed.GetValue(warmUpSeconds)),
+        TimeSpan.FromSeconds(parsed.GetValue(seconds))));
+    Console.WriteLine(await load.RunAsync());
+    return 0;
+});
+var root = new RootCommand("Puts loads on a cluster with our client; librdkafka/ and java/ have most of them for other clients.") { produce, consume, latency, transact, service };
+return await root.Parse(args).InvokeAsync();
