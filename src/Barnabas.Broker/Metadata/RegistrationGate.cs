@@ -6,8 +6,8 @@ namespace Barnabas.Broker.Metadata;
 /// <summary>
 /// Passes the metadata on to a broker's partitions, and everything built on them, only while it describes this process. The metadata on a restarted broker's
 /// disk is stale: it may name the broker as the leader of a partition that others lead by now. The registration ends every leadership of the earlier
-/// incarnation, so the gate opens with it. It closes for good when another process takes the id, because the roles after that are the successor's. Runs on the
-/// metadata loop.
+/// incarnation that must not continue, so the gate opens with it. It closes for good when another process takes the id, because the roles after that are the
+/// successor's. Runs on the metadata loop.
 /// </summary>
 /// <param name="own">Must have seen each change before the gate does.</param>
 /// <param name="waits">False for a dedicated controller, which has no broker to register.</param>

@@ -39,7 +39,7 @@ public sealed class Controller
     {
         var assignment = new ReplicaAssignment(options.MaxReplicationFactor, random);
         var rules = new PartitionRules(options);
-        var leadership = new PartitionLeadership(rules);
+        var leadership = new PartitionLeadership(options, rules);
         _sessions = new BrokerSessions(options.BrokerSessionTimeoutMs);
         _configs = new ConfigControl(validator);
         _topics = new TopicControl(options, _configs, validator, assignment, random);

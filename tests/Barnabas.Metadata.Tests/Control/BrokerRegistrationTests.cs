@@ -44,7 +44,7 @@ public sealed class BrokerRegistrationTests
     [Fact]
     public void Shutdown_and_restart_write_what_Kafka_writes()
     {
-        var controller = new TestController(isCombined: true);
+        var controller = new TestController();
         controller.Create("t");
         int mark = controller.Log.Count;
         Assert.False(controller.Heartbeat(1, wantShutDown: true).ShouldShutDown);

@@ -45,7 +45,11 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
         BrokerState next = Next(image, broker, current, request);
         switch (next)
         {
-            case BrokerState.Fenced or BrokerState.ShutdownNow when !broker.Fenced:
+            case BrokerState.ShutdownNow when !broker.Fenced:
+                leadership.RemoveStoppingBroker(image, broker.Id, records);
+                records.Add(Fencing(broker));
+                break;
+            case BrokerState.Fenced when !broker.Fenced:
                 AddFence(image, broker, records);
                 break;
             case BrokerState.Unfenced when broker.Fenced:
@@ -110,6 +114,9 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
 
     private static VersionedRecord Change(BrokerRegistrationChangeRecord record, short version) => new(record, version);
 
+    private static VersionedRecord Fencing(BrokerRegistration broker) =>
+        Change(new BrokerRegistrationChangeRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = Fence }, 0);
+
     private static bool LeadsAny(MetadataImage image, int brokerId) =>
         image.Topics.ById.Values.Any(t => t.Partitions.Any(p => p.Leader == brokerId));
 
@@ -156,7 +163,7 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
             case BrokerState.Unfenced when request.WantFence:
                 return request.WantShutDown ? BrokerState.ShutdownNow : BrokerState.Fenced;
             case BrokerState.Unfenced when request.WantShutDown:
-                return LeadsAny(image, broker.Id) ? BrokerState.ControlledShutdown : BrokerState.ShutdownNow;
+                return !leadership.IsSingleNode(image, broker.Id) && LeadsAny(image, broker.Id) ? BrokerState.ControlledShutdown : BrokerState.ShutdownNow;
             case BrokerState.ControlledShutdown:
                 return LeadsAny(image, broker.Id) || LowestActiveOffset(image) < sessions.ControlledShutdownOffset(broker.Id)
                     ? BrokerState.ControlledShutdown
@@ -181,6 +188,6 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
     private void AddFence(MetadataImage image, BrokerRegistration broker, List<VersionedRecord> records)
     {
         leadership.RemoveBroker(image, broker.Id, records);
-        records.Add(Change(new BrokerRegistrationChangeRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = Fence }, 0));
+        records.Add(Fencing(broker));
     }
 }

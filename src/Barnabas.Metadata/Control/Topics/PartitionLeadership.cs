@@ -6,11 +6,26 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Metadata.Control.Topics;
 
 /// <summary>Updates leaders and ISRs when brokers and their directories come and go. Stateless: the image is the state.</summary>
-internal sealed class PartitionLeadership(PartitionRules rules)
+internal sealed class PartitionLeadership(ControllerOptions options, PartitionRules rules)
 {
     /// <summary>Removes a departing broker from its ISRs and moves leadership of its partitions to other brokers.</summary>
     public void RemoveBroker(MetadataImage image, int brokerId, List<VersionedRecord> records) =>
         Remove(image, brokerId, static (partition, broker) => partition.Isr.Contains(broker), isUnclean: false, records);
+
+    /// <summary>Like <see cref="RemoveBroker"/>, for a broker that is shutting down. A single node keeps its leaderships.</summary>
+    public void RemoveStoppingBroker(MetadataImage image, int brokerId, List<VersionedRecord> records)
+    {
+        bool isSingle = IsSingleNode(image, brokerId);
+        Remove(image, brokerId, (partition, broker) => partition.Isr.Contains(broker) && !(isSingle && LeadsAlone(partition, broker)), isUnclean: false, records);
+    }
+
+    /// <summary>
+    /// Whether the broker and this controller, in one process, are the whole cluster. Nobody can take over from it or look at the metadata while it is down, so
+    /// after a clean shutdown it continues in the same leader epochs. Otherwise each restart would add two records per partition to the metadata log.
+    /// </summary>
+    public bool IsSingleNode(MetadataImage image, int brokerId) =>
+        options.IsCombined && brokerId == options.NodeId && !image.Features.UsesZooKeeper
+        && image.Cluster.Brokers.Count == 1 && image.Cluster.Controllers.Count <= 1 && options.QuorumNodeIds.Count <= 1;
 
     /// <summary>Elects leaders for leaderless partitions, now that the broker may lead.</summary>
     public void AddBroker(MetadataImage image, int brokerId, List<VersionedRecord> records) => ChangeAll(
@@ -27,13 +42,16 @@ internal sealed class PartitionLeadership(PartitionRules rules)
     /// </summary>
     public void RemoveRestartedBroker(MetadataImage image, int brokerId, bool wasCleanShutdown, List<Guid> directories, List<VersionedRecord> records)
     {
-        Remove(image, brokerId, (partition, broker) => partition.Isr.Contains(broker) && !MayLackRecords(partition), isUnclean: false, records);
+        bool resumes = wasCleanShutdown && IsSingleNode(image, brokerId);
+        Remove(image, brokerId, (partition, broker) => partition.Isr.Contains(broker) && !MayLackRecords(partition) && !Keeps(partition), isUnclean: false, records);
         Remove(
             image,
             brokerId,
             (partition, broker) => (partition.Isr.Contains(broker) || partition.EligibleLeaderReplicas.Contains(broker)) && MayLackRecords(partition),
             isUnclean: true,
             records);
+
+        bool Keeps(PartitionRegistration partition) => resumes && LeadsAlone(partition, brokerId) && !IsGone(partition.DirectoryOf(brokerId));
 
         bool MayLackRecords(PartitionRegistration partition) => image.Features.IsElrEnabled && (!wasCleanShutdown || IsGone(partition.DirectoryOf(brokerId)));
 
@@ -47,6 +65,8 @@ internal sealed class PartitionLeadership(PartitionRules rules)
         (partition, broker) => partition.Replicas.IndexOf(broker) is var index and >= 0 && directories.Contains(partition.Directories[index]),
         isUnclean: false,
         records);
+
+    private static bool LeadsAlone(PartitionRegistration partition, int brokerId) => partition.Leader == brokerId && partition.Replicas.Length == 1;
 
     private void Remove(
         MetadataImage image, int brokerId, Func<PartitionRegistration, int, bool> concerns, bool isUnclean, List<VersionedRecord> records) => ChangeAll(
