@@ -69,11 +69,17 @@ internal sealed class MetadataTopicCatalog : ITopicCatalog
         return (catalog, new(catalog, changed, deleted));
     }
 
-    /// <summary>Returns the topics that may have changed: those in the delta, or all topics if a broker's rack has changed.</summary>
-    private static IEnumerable<TopicImage> Touched(MetadataChange change) =>
+    /// <summary>Returns the topics that may have changed: those that are new or have other replicas, or all topics if a broker's rack has changed.</summary>
+    private IEnumerable<TopicImage> Touched(MetadataChange change) =>
         HasRackChange(change) ? change.Image.Topics.ById.Values
-        : change.Delta.Topics is { } topics ? topics.ChangedTopics.Keys.Select(id => change.Image.Topics.Find(id)!)
+        : change.Delta.Topics is { } topics ? topics.ChangedTopics.Values.Where(MayDiffer).Select(topic => change.Image.Topics.Find(topic.Id)!)
         : [];
+
+    /// <summary>Most changes are of leaders and ISRs, and must not cost a visit to every partition of their topic.</summary>
+    private bool MayDiffer(TopicDelta topic) =>
+        topic.Image is not { } before
+        || Find(topic.Id)?.PartitionCount != before.Partitions.Length
+        || topic.PartitionChanges.Any(changed => before.Partition(changed.Key)?.Replicas.SequenceEqual(changed.Value.Replicas) != true);
 
     private static bool HasRackChange(MetadataChange change) =>
         change.Delta.Cluster?.ChangedBrokers.Any(changed => changed.Value?.Rack != change.Delta.Image.Cluster.Broker(changed.Key)?.Rack) == true;
