@@ -104,8 +104,8 @@ internal sealed partial class BrokerMembership : IDisposable
         return _unfenced.Task;
     }
 
-    /// <summary>Sends the next heartbeat at once, because the controller has to know that a log directory has failed.</summary>
-    public void ReportLostDirectory() => Post(static () => { });
+    /// <summary>Sends the next heartbeat at once, because the controller is waiting for something in it, such as a failed log directory.</summary>
+    public void SendHeartbeat() => Post(static () => { });
 
     /// <summary>Performs a controlled shutdown: hands over leadership of as many partitions as possible.</summary>
     /// <exception cref="ControllerUnavailableException">The handover is incomplete.</exception>

@@ -89,6 +89,8 @@ internal sealed class QuorumMetadata : INodeMetadata
             Loop.Subscribe(Migration);
         }
 
+        // Posted, so that the heartbeat follows after all subscribers have applied the change.
+        Loop.Subscribe(new ShutdownWatch(identity.NodeId, () => Loop.Post(() => _membership?.SendHeartbeat())));
         Applied = new MetadataWaitList(options.Threads, options.Time);
         IQuorumPeer peer = _member.Quorum;
         LocalController = new LocalController(Loop)
@@ -192,7 +194,7 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     public Task PublishAgainAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions) => Loop.PublishAgainAsync(partitions);
 
-    public void ReportLostDirectory() => _membership?.ReportLostDirectory();
+    public void ReportLostDirectory() => _membership?.SendHeartbeat();
 
     public async Task LeaveAsync()
     {

@@ -214,11 +214,20 @@ internal sealed partial class PartitionPublisher(
             fetchers.Unfollow(partition);
             partition.Lead(assigned);
         }
+        else if (!assigned.Isr.Contains(context.BrokerId) && IsShuttingDown(image))
+        {
+            // It cannot join the ISR again, and its fetches would only slow the new leaders down while they take over.
+            fetchers.Unfollow(partition);
+            partition.Follow(assigned);
+        }
         else if (partition.Follow(assigned))
         {
             fetchers.Follow(partition, image.Cluster);
         }
     }
+
+    /// <summary>In KRaft mode, a controlled shutdown is never taken back.</summary>
+    private bool IsShuttingDown(MetadataImage image) => !image.Features.UsesZooKeeper && image.Cluster.Broker(context.BrokerId) is { InControlledShutdown: true };
 
     /// <summary>Opens the log of a partition. Returns null if it is not available: the partition is then offline, and clients get an error for it.</summary>
     /// <exception cref="IOException">The disk has failed or is full, or another topic has the directory.</exception>

@@ -63,7 +63,7 @@ public sealed class BrokerMembershipTests
         await JoinAsync();
         Guid lost = Guid.NewGuid();
         _lost.Add(lost);
-        _membership.ReportLostDirectory();
+        _membership.SendHeartbeat();
         Assert.Equal([lost], (await _controller.AnswerAsync<BrokerHeartbeatRequest>(new BrokerHeartbeatResponse { IsFenced = false })).OfflineLogDirs);
         await _time.PassAsync();
         Assert.Equal([lost], (await _controller.AnswerAsync<BrokerHeartbeatRequest>(new BrokerHeartbeatResponse { IsFenced = false })).OfflineLogDirs);
