@@ -322,13 +322,13 @@ internal sealed class TransactionManager
         }
     }
 
-    /// <summary>Records why the transaction cannot commit. A fatal error stays fatal.</summary>
+    /// <summary>Records why the transaction cannot commit: the first failure, unless a fatal one follows.</summary>
     private void Fail(KafkaException failure)
     {
         lock (_gate)
         {
-            // Records that an abort discards are expected to fail.
-            if (_phase != TransactionPhase.Aborting && _failure is not { IsFatal: true })
+            // Records that an abort discards are expected to fail. So are those after a refused one, whose failure must not hide the refusal.
+            if (_phase != TransactionPhase.Aborting && (_failure is null || (failure.IsFatal && !_failure.IsFatal)))
             {
                 _failure = failure;
             }
