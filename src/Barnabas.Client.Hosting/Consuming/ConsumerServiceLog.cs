@@ -18,4 +18,43 @@ internal static partial class ConsumerServiceLog
 
     [LoggerMessage(5, LogLevel.Warning, "The transaction of {Count} records was aborted; they are handled again. Consecutive failures: {Attempt}.")]
     public static partial void Aborted(ILogger logger, Exception failure, int count, int attempt);
+
+    [LoggerMessage(6, LogLevel.Warning, "The consumer cannot {Action}, and will retry. Consecutive failures: {Attempt}.")]
+    public static partial void WillRetry(ILogger logger, Exception failure, string action, int attempt);
+
+    [LoggerMessage(7, LogLevel.Warning, "Skipped {Count} records, as the handler asked: {Offsets}.")]
+    public static partial void Skipped(ILogger logger, int count, string offsets);
+
+    [LoggerMessage(8, LogLevel.Warning, "Handling {Count} records took {Ms} ms, but max.poll.interval.ms is {LimitMs}. They will be delivered again.")]
+    public static partial void TooSlow(ILogger logger, int count, long ms, int limitMs);
+
+    [LoggerMessage(9, LogLevel.Warning, "Attempt {Attempt} to handle {Partition}@{Offset} failed. It is retried in {Pause}.")]
+    public static partial void RecordRetried(ILogger logger, Exception failure, int attempt, TopicPartition partition, long offset, TimeSpan pause);
+
+    [LoggerMessage(EventId = 10, Message = "Attempt {Attempt} to handle {Partition}@{Offset} failed. The record was moved to {Topic}.")]
+    public static partial void RecordMoved(ILogger logger, LogLevel level, Exception failure, int attempt, TopicPartition partition, long offset, string topic);
+
+    [LoggerMessage(11, LogLevel.Error, "Attempt {Attempt} to handle {Partition}@{Offset} failed. The consumer stops; set DeadLetters to go on instead.")]
+    public static partial void RecordFailed(ILogger logger, Exception failure, int attempt, TopicPartition partition, long offset);
+
+    [LoggerMessage(12, LogLevel.Warning, "The handlers of {Partitions} are cancelled. Their records will be delivered again.")]
+    public static partial void Cancelling(ILogger logger, string partitions);
+
+    [LoggerMessage(13, LogLevel.Information, "The consumer of {Topics} is {State}.")]
+    public static partial void PauseChanged(ILogger logger, string topics, string state);
+
+    [LoggerMessage(14, LogLevel.Information, "Replaying the records since {From:O}: {Offsets}.")]
+    public static partial void Replaying(ILogger logger, DateTimeOffset from, string offsets);
+
+    [LoggerMessage(15, LogLevel.Information, "Created the topic {Topic}.")]
+    public static partial void TopicCreated(ILogger logger, string topic);
+
+    [LoggerMessage(16, LogLevel.Debug, "Handling {Partition}@{Offset} was interrupted. The record will be delivered again.")]
+    public static partial void Interrupted(ILogger logger, Exception failure, TopicPartition partition, long offset);
+
+    [LoggerMessage(17, LogLevel.Warning, "The open transaction was not aborted. The brokers abort it when it times out, or when the service starts again.")]
+    public static partial void LeftOpen(ILogger logger, Exception failure);
+
+    [LoggerMessage(18, LogLevel.Warning, "The host waits no longer for the consumer of {Topics}. Unfinished records will be delivered again.")]
+    public static partial void OutOfTime(ILogger logger, Exception failure, string topics);
 }

@@ -29,31 +29,47 @@ public sealed record ConsumerServiceOptions
     /// <summary>The pause after the first failure. It doubles with every consecutive one.</summary>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest pause. Keep it well below <c>max.poll.interval.ms</c>, or the consumer drops out of its group.</summary>
+    /// <summary>The longest pause.</summary>
     public TimeSpan RetryPauseMax { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Names the service in the log and in health checks, and is the service key of its <see cref="ConsumerServiceControl"/>.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>How many records are handled at a time. <see cref="Ordering"/> says which stay in order. Only for handlers of single records.</summary>
+    public int Concurrency { get; init; } = 1;
+
+    /// <summary>Which records stay in order if <see cref="Concurrency"/> is more than 1.</summary>
+    public RecordOrdering Ordering { get; init; }
+
+    /// <summary>
+    /// How often a record that has failed is retried in place, after <see cref="RetryPause"/>. The records that have to follow it wait. Only for handlers of
+    /// single records.
+    /// </summary>
+    public int Retries { get; init; }
+
+    /// <summary>
+    /// One retry topic for each delay, named <c>{topic}.{group}.retry-1</c> and so on. A record that still fails after its <see cref="Retries"/> moves to the
+    /// next of them, and is handled again after the delay. Later records of its key overtake it. Needs <see cref="DeadLetters"/>.
+    /// </summary>
+    public IReadOnlyList<TimeSpan> RetryTopicDelays { get; init; } = [];
+
+    /// <summary>
+    /// Whether a record that still fails after all retries moves to the topic <c>{topic}.{group}.dead-letter</c>. Otherwise it stops the service. Only for
+    /// handlers of single records.
+    /// </summary>
+    public bool DeadLetters { get; init; }
+
+    /// <summary>
+    /// Whether a failure is worth retrying, in place or through a retry topic; if null, every failure is. A record that cannot be deserialized fails with a
+    /// <see cref="RecordDeserializationException"/>. Only for handlers of single records.
+    /// </summary>
+    public Func<Exception, bool>? RetryIf { get; init; }
 
     /// <summary>A readable description of the subscription.</summary>
     internal string Subscription => Pattern is null ? string.Join(", ", Topics) : $"topics like {Pattern}";
 
-    /// <exception cref="ClientConfigurationException">There are neither topics nor a pattern, or both.</exception>
-    internal void Check()
-    {
-        if ((Pattern is null) == (Topics.Count == 0))
-        {
-            throw new ClientConfigurationException($"A hosted consumer needs either {nameof(Topics)} or a {nameof(Pattern)} to subscribe to.");
-        }
-    }
+    internal bool IsWorthRetrying(Exception failure) => RetryIf?.Invoke(failure) ?? true;
 
-    internal void Subscribe<TKey, TValue>(IKafkaConsumer<TKey, TValue> consumer, IConsumerRebalanceListener? listener)
-    {
-        if (Pattern is null)
-        {
-            consumer.Subscribe(Topics, listener);
-            return;
-        }
-
-        consumer.Subscribe(Pattern, listener);
-    }
-
-    internal TimeSpan PauseAfter(int failures) => TimeSpan.FromTicks((long)Math.Min(RetryPauseMax.Ticks, RetryPause.Ticks * Math.Pow(2, failures - 1)));
+    internal TimeSpan PauseAfter(int failures) =>
+        TimeSpan.FromTicks((long)Math.Min(RetryPauseMax.Ticks, RetryPause.Ticks * Math.Pow(2, Math.Min(failures - 1, 62))));
 }

@@ -9,12 +9,19 @@ namespace Barnabas.Client.Hosting.Consuming;
 /// </summary>
 public interface IRecordHandler<TKey, TValue>
 {
-    /// <summary>Processes the records of one poll. They come from one or more partitions, and are in order within each.</summary>
-    /// <param name="records">Between one and <c>max.poll.records</c> records. They must be processed within <c>max.poll.interval.ms</c>.</param>
-    /// <param name="cancellation">Cancelled when the host's shutdown timeout expires, not when the shutdown begins, so that the batch can be finished.</param>
+    /// <summary>Processes a batch of records. They come from one or more partitions, and are in order within each.</summary>
+    /// <param name="records">
+    /// Between one and <c>max.poll.records</c> records. The first batches are small, and those of a slow handler stay small enough to be committed in time.
+    /// </param>
+    /// <param name="cancellation">
+    /// Cancelled when the host's shutdown timeout expires, not when the shutdown begins, so that the batch can be finished. Also cancelled shortly before the
+    /// transaction of several records would time out; they are then delivered again in smaller batches.
+    /// </param>
     Task HandleAsync(ConsumerRecords<TKey, TValue> records, CancellationToken cancellation);
 
-    /// <summary>Decides what to do after <see cref="HandleAsync"/> has thrown. The default is to stop.</summary>
+    /// <summary>
+    /// Decides what to do after <see cref="HandleAsync"/> has thrown, or a record that it sent in a transaction was refused. The default is to stop.
+    /// </summary>
     /// <param name="records">The whole batch.</param>
     /// <param name="failure">The exception.</param>
     /// <param name="attempt">Number of consecutive failures, starting at 1.</param>

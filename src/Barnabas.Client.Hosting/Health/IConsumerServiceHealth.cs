@@ -11,9 +11,6 @@ internal interface IConsumerServiceHealth
     /// </summary>
     bool IsRunning { get; }
 
-    /// <summary>Number of consecutive failures since the last success; 0 if all is well.</summary>
-    int Failures { get; }
-
-    /// <summary>The last failure; null if the consumer has recovered from it, or never failed.</summary>
-    Exception? LastFailure { get; }
+    /// <summary>What keeps the consumer from making progress, or has stopped it; null if all is well.</summary>
+    Trouble? Trouble { get; }
 }

@@ -6,7 +6,7 @@ using Barnabas.Client.Telemetry;
 namespace Barnabas.Client.Hosting.Telemetry;
 
 /// <summary>
-/// Records a span and a duration for each batch that a handler processes, by OpenTelemetry's conventions. Owned by the service, whose loop calls it.
+/// Records a span and a duration for each batch or record that a handler processes, by OpenTelemetry's conventions. Thread-safe.
 /// </summary>
 internal sealed class ProcessTelemetry : IDisposable
 {
@@ -24,10 +24,13 @@ internal sealed class ProcessTelemetry : IDisposable
         _duration = _meter.CreateHistogram<double>("messaging.process.duration", "s", "How long handlers take to process a batch.");
     }
 
+    /// <summary>Whether anybody listens to the spans or the durations.</summary>
+    public bool IsEnabled => _source.HasListeners() || _duration.Enabled;
+
     /// <summary>Runs the handler within a span. The handler's exceptions are passed on.</summary>
     public async Task RunAsync<TKey, TValue>(ConsumerRecords<TKey, TValue> records, Func<Task> handle)
     {
-        if (!_source.HasListeners() && !_duration.Enabled)
+        if (!IsEnabled)
         {
             await handle().ConfigureAwait(false);
             return;

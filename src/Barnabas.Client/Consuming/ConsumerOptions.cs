@@ -91,6 +91,11 @@ public record ConsumerOptions : ClientOptions
     /// <summary><c>default.api.timeout.ms</c>: timeout for calls that have no timeout parameter.</summary>
     public int DefaultApiTimeoutMs { get; init; } = 60_000;
 
+    /// <summary>Topics that ignore <see cref="AutoOffsetReset"/>, because none of their records may be skipped: a hosted consumer's retry topics.</summary>
+    internal IReadOnlyCollection<string> EarliestTopics { get; init; } = [];
+
+    internal AutoOffsetReset ResetOf(TopicPartition partition) => EarliestTopics.Contains(partition.Topic) ? AutoOffsetReset.Earliest : AutoOffsetReset;
+
     /// <summary>
     /// Creates options from Kafka's properties, by their dotted names. Logs a warning that names the keys that are unknown or have no effect here.
     /// </summary>

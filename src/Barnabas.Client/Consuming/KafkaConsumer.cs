@@ -86,7 +86,16 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     public ConsumerGroupMetadata GroupMetadata => _group.Metadata;
 
+    /// <summary>For a hosted consumer's health check, which reads the metadata.</summary>
+    internal ClusterClient Cluster => _cluster;
+
+    /// <summary>Whether the consumer has joined its group, and has not dropped out since.</summary>
+    internal bool IsMember => !Member.IsOutside;
+
     private MemberIdentity Member => _group.Identity;
+
+    /// <summary>The positions that are known, without waiting for the others. The caller owns the result.</summary>
+    internal Dictionary<TopicPartition, OffsetAndMetadata> Positions() => _assignment.Positions();
 
     public void Subscribe(IReadOnlyCollection<string> topics, IConsumerRebalanceListener? listener = null) => Subscribe(() => _group.Subscribe(Named(topics, static topic => topic), listener));
 

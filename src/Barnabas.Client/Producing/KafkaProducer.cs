@@ -151,6 +151,8 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         return (await _appender.FindTopicAsync(topic, cancellation).ConfigureAwait(false)).Partitions;
     }
 
+    int ITransactionalProducer.TransactionTimeoutMs => _options.TransactionTimeoutMs;
+
     public Task InitTransactionsAsync(CancellationToken cancellation = default) => RequireTransactions().InitAsync(cancellation);
 
     public ProducerTransaction BeginTransaction()

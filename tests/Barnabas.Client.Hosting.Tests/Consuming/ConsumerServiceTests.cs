@@ -84,7 +84,7 @@ public sealed class ConsumerServiceTests(Cluster cluster)
     }
 
     [Fact]
-    public async Task A_failure_that_nobody_answers_for_stops_the_host_and_commits_nothing()
+    public async Task A_failure_that_nobody_answers_for_stops_the_host_and_commits_none_of_its_records()
     {
         string topic = await cluster.NewTopicAsync();
         string group = cluster.NewName("group");
@@ -95,7 +95,7 @@ public sealed class ConsumerServiceTests(Cluster cluster)
         await SendAsync(topic, "bad");
 
         await host.WaitForShutdownAsync().WaitAsync(Cluster.Bound);
-        Assert.Null(await CommittedAsync(topic, group));
+        Assert.Equal(0, await CommittedAsync(topic, group));
     }
 
     [Fact]

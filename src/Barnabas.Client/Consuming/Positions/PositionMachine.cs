@@ -135,14 +135,14 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
             {
                 state.Validated(view.FindPartition(state.Partition)?.LeaderEpoch ?? state.CheckedLeaderEpoch);
             }
-            else if (options.AutoOffsetReset.IsNone)
+            else if (options.ResetOf(state.Partition).IsNone)
             {
                 Report(state, new NoOffsetException(new Dictionary<TopicPartition, long?> { [state.Partition] = state.FetchPosition.Offset }), nowMs);
             }
             else if (end.LeaderEpoch is null)
             {
                 // The leader has neither this epoch nor an earlier one, so the logs have no common offset to go back to.
-                state.Reset(options.AutoOffsetReset);
+                state.Reset(options.ResetOf(state.Partition));
             }
             else
             {
@@ -207,27 +207,24 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
 
     private void ResetByPolicy(List<PartitionState> states, long nowMs)
     {
-        if (states.Count == 0)
-        {
-            return;
-        }
-
-        if (!options.AutoOffsetReset.IsNone)
-        {
-            foreach (PartitionState state in states)
-            {
-                state.Reset(options.AutoOffsetReset);
-            }
-
-            return;
-        }
-
+        List<PartitionState> stuck = [];
         foreach (PartitionState state in states)
         {
-            state.NotBeforeMs = nowMs + options.RetryBackoffMaxMs;
+            if (options.ResetOf(state.Partition) is { IsNone: false } place)
+            {
+                state.Reset(place);
+            }
+            else
+            {
+                state.NotBeforeMs = nowMs + options.RetryBackoffMaxMs;
+                stuck.Add(state);
+            }
         }
 
-        _failures.Add(states[0], new NoOffsetException(states.ToDictionary(static state => state.Partition, static _ => (long?)null)));
+        if (stuck.Count > 0)
+        {
+            _failures.Add(stuck[0], new NoOffsetException(stuck.ToDictionary(static state => state.Partition, static _ => (long?)null)));
+        }
     }
 
     /// <summary>
@@ -236,13 +233,13 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
     /// </summary>
     private void LeaveOldTopic(PartitionState state, long nowMs)
     {
-        if (options.AutoOffsetReset.IsNone)
+        if (options.ResetOf(state.Partition).IsNone)
         {
             Report(state, new NoOffsetException(new Dictionary<TopicPartition, long?> { [state.Partition] = state.FetchPosition.Offset }), nowMs);
         }
         else
         {
-            state.Reset(options.AutoOffsetReset);
+            state.Reset(options.ResetOf(state.Partition));
         }
     }
 

@@ -9,6 +9,9 @@ namespace Barnabas.Client.Producing.Transactions;
 /// </summary>
 public interface ITransactionalProducer
 {
+    /// <summary><c>transaction.timeout.ms</c>, which a hosted consumer keeps its batches within. Other implementations are taken to have the default.</summary>
+    internal int TransactionTimeoutMs => new ProducerOptions().TransactionTimeoutMs;
+
     /// <summary>
     /// Call it once, before the first transaction. Completes or aborts any transaction that an earlier producer with the same <c>transactional.id</c> has left
     /// open, and fences that producer.

@@ -1,0 +1,237 @@
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Hosting.Health;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Barnabas.Client.Hosting.Consuming.Batches;
+
+/// <summary>
+/// Passes the records of a poll to a handler in one or more batches, and commits each. The handler runs between two polls, so no partition is revoked while it
+/// runs.
+/// </summary>
+/// <remarks><c>remedy</c> tells the operator how the code could get past an unreadable record.</remarks>
+internal sealed class BatchDispatcher<TKey, TValue>(
+    KafkaConsumer<TKey, TValue> consumer,
+    ServiceCommits<TKey, TValue> commits,
+    ServiceTransactions? transactions,
+    Func<IServiceProvider, IRecordHandler<TKey, TValue>> handlerOf,
+    string? remedy,
+    ServiceContext context) : IDispatcher<TKey, TValue>
+{
+    private const long NotHandling = long.MinValue;
+
+    /// <summary>The part of a transaction's timeout that its handler may use. The rest is for the abort.</summary>
+    private const double TransactionShare = 0.8;
+
+    private readonly BatchSizer _sizer = new(
+        context.Consumer.MaxPollRecords, transactions?.Timeout is { } timeout && timeout < context.MaxPollInterval ? timeout : context.MaxPollInterval);
+
+    /// <summary>The records that have not been handled, in the order of the polls.</summary>
+    private ConsumerRecords<TKey, TValue> _backlog = ConsumerRecords<TKey, TValue>.Empty;
+
+    /// <summary>This many records at the start of the backlog go to the handler one by one, to find the one that fails.</summary>
+    private int _suspects;
+    private int _attempts;
+    private int _aborts;
+    private long _failedAt;
+    private TimeSpan _pause;
+    private long _handlingSince = NotHandling;
+    private volatile Trouble? _trouble;
+
+    public Trouble? Trouble => Volatile.Read(ref _handlingSince) is not NotHandling and var since && context.Time.GetElapsedTime(since) > context.MaxPollInterval
+        ? new("has spent more than max.poll.interval.ms on a batch")
+        : _trouble;
+
+    private TimeSpan PauseLeft => _pause == TimeSpan.Zero ? TimeSpan.Zero : _pause - context.Time.GetElapsedTime(_failedAt);
+
+    public Task StartAsync(CancellationToken stopping) => transactions?.StartAsync(stopping) ?? Task.CompletedTask;
+
+    public bool Accepts(TopicPartition partition) => _backlog.Count == 0 && _pause == TimeSpan.Zero;
+
+    public void Add(ConsumerRecords<TKey, TValue> records) => _backlog = _backlog.Count == 0 ? records : records.Count == 0 ? _backlog : new([.. _backlog, .. records]);
+
+    public void HoldBack(Dictionary<TopicPartition, OffsetAndMetadata> positions) => HoldBack(positions, finished: 0);
+
+    public Task DrainAsync(IReadOnlyCollection<TopicPartition> partitions, DrainReason reason, Action onProgress) => Task.CompletedTask;
+
+    public void Forget(IReadOnlyCollection<TopicPartition> partitions)
+    {
+        HashSet<TopicPartition> gone = [.. partitions];
+        _suspects = _backlog.Take(_suspects).Count(record => !gone.Contains(record.TopicPartition));
+        _backlog = new(_backlog.Where(record => !gone.Contains(record.TopicPartition)));
+    }
+
+    public async Task<TimeSpan> DispatchAsync(CancellationToken stopping)
+    {
+        if (PauseLeft is { Ticks: > 0 } left)
+        {
+            return left < PollTimes.Idle ? left : PollTimes.Idle;
+        }
+
+        _pause = TimeSpan.Zero;
+        if (_backlog.Count > 0 && !context.Control.IsPaused)
+        {
+            stopping.ThrowIfCancellationRequested();
+            int count = _suspects > 0 ? 1 : _sizer.Size;
+            await HandleAsync(count >= _backlog.Count ? _backlog : new(_backlog.Take(count))).ConfigureAwait(false);
+            return TimeSpan.Zero;
+        }
+
+        if (_trouble is not null && _backlog.Count == 0 && context.Time.GetElapsedTime(_failedAt) > context.MaxPollInterval + context.Service.RetryPauseMax)
+        {
+            // The records that failed have not come again, so another member has them.
+            OnSucceeded();
+        }
+
+        return PollTimes.Idle;
+    }
+
+    public async Task OnUnreadableAsync(RecordDeserializationException unreadable)
+    {
+        ConsumerServiceLog.Unreadable(context.Logger, unreadable, OnFailed(ref _attempts, unreadable));
+        AsyncServiceScope scope = context.Scopes.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            switch (await handlerOf(scope.ServiceProvider).OnUnreadableAsync(unreadable, _attempts, context.Abort).ConfigureAwait(false))
+            {
+                case AfterFailure.Retry:
+                    PauseAfter(_attempts);
+                    break;
+                case AfterFailure.Skip or AfterFailure.SkipFailingRecord:
+                    ConsumerServiceLog.Skipped(context.Logger, 1, $"{unreadable.TopicPartition}@{unreadable.Offset}");
+                    consumer.Seek(unreadable.TopicPartition, unreadable.Offset + 1);
+                    OnSucceeded();
+                    break;
+                default:
+                    throw context.StopAt(unreadable, remedy);
+            }
+        }
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private async Task HandleAsync(ConsumerRecords<TKey, TValue> batch)
+    {
+        AsyncServiceScope scope = context.Scopes.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            IRecordHandler<TKey, TValue> handler = handlerOf(scope.ServiceProvider);
+            // A transaction that times out fences its producer. A single record is left to finish, because there is no smaller batch to try.
+            using CancellationTokenSource? late = transactions is not null && batch.Count > 1 ? new(transactions.Timeout * TransactionShare, context.Time) : null;
+            using CancellationTokenRegistration abort = late is null ? default : context.Abort.Register(late.Cancel);
+            try
+            {
+                await RunAsync(handler, batch, late?.Token ?? context.Abort).ConfigureAwait(false);
+            }
+            catch (Exception failure) when (!context.Abort.IsCancellationRequested && transactions is not { CanBegin: false })
+            {
+                bool isLate = late is { IsCancellationRequested: true };
+                if (isLate || (transactions is not null && TransientFailures.Includes(failure)))
+                {
+                    OnAborted(batch, failure, isLate);
+                    return;
+                }
+
+                ConsumerServiceLog.Failed(context.Logger, failure, batch.Count, OnFailed(ref _attempts, failure));
+                if (!Follow(await handler.OnFailureAsync(batch, failure, _attempts, context.Abort).ConfigureAwait(false), batch))
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    private async Task RunAsync(IRecordHandler<TKey, TValue> handler, ConsumerRecords<TKey, TValue> batch, CancellationToken cancellation)
+    {
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = consumer.Positions();
+        HoldBack(offsets, batch.Count);
+        TimeSpan elapsed = TimeSpan.Zero;
+        await context.Telemetry.RunAsync(batch, () => commits.CompleteAsync(TimeHandlerAsync, offsets, context.Abort)).ConfigureAwait(false);
+        Remove(batch.Count);
+        if (elapsed > context.MaxPollInterval)
+        {
+            // The consumer has left its group, so the commit will be refused.
+            ConsumerServiceLog.TooSlow(context.Logger, batch.Count, (long)elapsed.TotalMilliseconds, context.Consumer.MaxPollIntervalMs);
+            (_trouble, _failedAt) = (new("has spent more than max.poll.interval.ms on a batch"), context.Time.GetTimestamp());
+        }
+
+        Volatile.Write(ref _handlingSince, NotHandling);
+
+        async Task TimeHandlerAsync()
+        {
+            long start = context.Time.GetTimestamp();
+            Volatile.Write(ref _handlingSince, start);
+            await handler.HandleAsync(batch, cancellation).ConfigureAwait(false);
+            elapsed = context.Time.GetElapsedTime(start);
+            _sizer.OnHandled(batch.Count, elapsed);
+        }
+    }
+
+    /// <summary>Not the fault of the records: a broker has stopped, the group has rebalanced, or the batch was too large. Nothing of it was written.</summary>
+    private void OnAborted(ConsumerRecords<TKey, TValue> batch, Exception failure, bool isLate)
+    {
+        if (isLate)
+        {
+            _sizer.Restart();
+            failure = new KafkaTimeoutException($"The batch came close to transaction.timeout.ms, which is {transactions!.Timeout.TotalMilliseconds}.", failure);
+        }
+
+        ConsumerServiceLog.Aborted(context.Logger, failure, batch.Count, OnFailed(ref _aborts, failure));
+        PauseAfter(_aborts);
+    }
+
+    /// <summary>Carries out the handler's answer to a failure. Returns false if the service has to stop.</summary>
+    private bool Follow(AfterFailure answer, ConsumerRecords<TKey, TValue> batch)
+    {
+        switch (answer)
+        {
+            case AfterFailure.Retry:
+                PauseAfter(_attempts);
+                return true;
+            case AfterFailure.SkipFailingRecord when batch.Count > 1:
+                (_suspects, _attempts) = (batch.Count, 0);
+                return true;
+            case AfterFailure.Skip or AfterFailure.SkipFailingRecord:
+                IEnumerable<string> ranges = batch.GroupBy(static record => record.TopicPartition)
+                    .Select(static records => $"{records.Key}@{records.First().Offset}{(records.Count() > 1 ? $"..{records.Last().Offset}" : "")}");
+                ConsumerServiceLog.Skipped(context.Logger, batch.Count, string.Join(", ", ranges));
+                Remove(batch.Count);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    /// <summary>Moves the positions back to the records that remain once the first ones of the backlog are finished.</summary>
+    private void HoldBack(Dictionary<TopicPartition, OffsetAndMetadata> positions, int finished)
+    {
+        for (int i = finished; i < _backlog.Count; i++)
+        {
+            ConsumerRecord<TKey, TValue> record = _backlog[i];
+            if (positions.TryGetValue(record.TopicPartition, out OffsetAndMetadata? position) && record.Offset < position.Offset)
+            {
+                positions[record.TopicPartition] = new(record.Offset, "", record.LeaderEpoch);
+            }
+        }
+    }
+
+    private void Remove(int count)
+    {
+        _backlog = count == _backlog.Count ? ConsumerRecords<TKey, TValue>.Empty : new(_backlog.Skip(count));
+        _suspects = Math.Max(0, _suspects - count);
+        OnSucceeded();
+    }
+
+    private int OnFailed(ref int failures, Exception failure)
+    {
+        failures++;
+        (_trouble, _failedAt) = (new($"has failed {_attempts + _aborts} times in a row", failure), context.Time.GetTimestamp());
+        Volatile.Write(ref _handlingSince, NotHandling);
+        return failures;
+    }
+
+    private void OnSucceeded() => (_attempts, _aborts, _trouble) = (0, 0, null);
+
+    private void PauseAfter(int failures) => (_pause, _failedAt) = (context.Service.PauseAfter(failures), context.Time.GetTimestamp());
+}

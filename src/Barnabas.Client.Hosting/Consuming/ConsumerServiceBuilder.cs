@@ -1,0 +1,51 @@
+using System.Diagnostics.CodeAnalysis;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Hosting.Consuming.Handling;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace Barnabas.Client.Hosting.Consuming;
+
+/// <summary>
+/// Adds the handlers of a hosted consumer. A record goes to the first handler whose type its value has, as an exception goes to the first matching
+/// <c>catch</c>. A record without a handler is a failure.
+/// </summary>
+public sealed class ConsumerServiceBuilder<TKey, TValue>
+{
+    private readonly IServiceCollection _services;
+    private readonly HandlerTable<TKey, TValue> _handlers;
+
+    internal ConsumerServiceBuilder(IServiceCollection services, HandlerTable<TKey, TValue> handlers)
+    {
+        _services = services;
+        _handlers = handlers;
+    }
+
+    /// <summary>Adds a handler for all values, null included. It is registered as a scoped service unless it is registered already.</summary>
+    public ConsumerServiceBuilder<TKey, TValue> Handle<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
+        where THandler : class, ISingleRecordHandler<TKey, TValue> => Handle<TValue, THandler>();
+
+    /// <summary>Adds a handler for the values of a derived type. It is registered as a scoped service unless it is registered already.</summary>
+    public ConsumerServiceBuilder<TKey, TValue> Handle<TDerived, [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
+        where TDerived : TValue
+        where THandler : class, ISingleRecordHandler<TKey, TDerived>
+    {
+        _services.TryAddScoped<THandler>();
+        return Handle<TDerived>(static (record, services, cancellation) => services.GetRequiredService<THandler>().HandleAsync(record, cancellation));
+    }
+
+    /// <summary>Adds a handler for all values, null included.</summary>
+    /// <param name="handler">Like <see cref="ISingleRecordHandler{TKey, TValue}.HandleAsync"/>, and also gets the services of the record's scope.</param>
+    public ConsumerServiceBuilder<TKey, TValue> Handle(Func<ConsumerRecord<TKey, TValue>, IServiceProvider, CancellationToken, Task> handler) =>
+        Handle<TValue>(handler);
+
+    /// <summary>Adds a handler for the values of a derived type.</summary>
+    /// <param name="handler">Like <see cref="ISingleRecordHandler{TKey, TValue}.HandleAsync"/>, and also gets the services of the record's scope.</param>
+    public ConsumerServiceBuilder<TKey, TValue> Handle<TDerived>(Func<ConsumerRecord<TKey, TDerived>, IServiceProvider, CancellationToken, Task> handler)
+        where TDerived : TValue
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        _handlers.Add(handler);
+        return this;
+    }
+}

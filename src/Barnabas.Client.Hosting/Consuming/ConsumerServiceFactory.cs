@@ -1,0 +1,96 @@
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.Batches;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
+using Barnabas.Client.Hosting.Consuming.Handling;
+using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Hosting.Consuming.Scheduling;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Client.Hosting.Consuming;
+
+/// <summary>Puts a hosted consumer together. The options are resolved and checked when the host starts it.</summary>
+internal sealed class ConsumerServiceFactory(IServiceProvider services, ConsumerServiceOptions service, Func<ConsumerOptions> consumerOptions)
+{
+    public IHostedService ForBatches<THandler, TKey, TValue>()
+        where THandler : class, IRecordHandler<TKey, TValue>
+    {
+        string name = service.Name ?? typeof(THandler).Name;
+        return new ConsumerService<TKey, TValue>($"{name} of {service.Subscription}", abort =>
+        {
+            ConsumerOptions options = Resolve();
+            ConsumerServiceRules.CheckForBatches(service);
+            string remedy = $"return {nameof(AfterFailure)}.{nameof(AfterFailure.Skip)} from "
+                + $"{typeof(THandler).Name}.{nameof(IRecordHandler<,>.OnUnreadableAsync)}";
+            return BatchLoop<TKey, TValue>(Context(name, options, abort), static scope => scope.GetRequiredService<THandler>(), remedy);
+        });
+    }
+
+    public IHostedService ForSingleRecords<TKey, TValue>(HandlerTable<TKey, TValue> handlers)
+    {
+        string name = service.Name ?? "Consumer";
+        ServiceContext Prepare(CancellationToken abort)
+        {
+            ConsumerOptions options = Resolve();
+            ConsumerServiceRules.CheckForSingleRecords(service, options);
+            handlers.Check();
+            return Context(name, options, abort);
+        }
+
+        if (service.TransactionalProducer is null)
+        {
+            return new ConsumerService<byte[]?, byte[]?>($"{name} of {service.Subscription}", abort => RecordLoop(Prepare(abort), handlers));
+        }
+
+        // A transaction for each record would be slow, so the records of a batch share one.
+        return new ConsumerService<TKey, TValue>($"{name} of {service.Subscription}", abort =>
+        {
+            ServiceContext context = Prepare(abort);
+            var handler = new RecordByRecordHandler<TKey, TValue>(handlers, context);
+            return BatchLoop<TKey, TValue>(context, _ => handler, remedy: null);
+        });
+    }
+
+    private PollLoop<TKey, TValue> BatchLoop<TKey, TValue>(ServiceContext context, Func<IServiceProvider, IRecordHandler<TKey, TValue>> handler, string? remedy)
+    {
+        ServiceTransactions? transactions = service.TransactionalProducer is { } producer ? new(producer(services), context) : null;
+        IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
+        var consumer = new KafkaConsumer<TKey, TValue>(context.Consumer);
+        var commits = new ServiceCommits<TKey, TValue>(consumer, transactions, context);
+        return new(consumer, new BatchDispatcher<TKey, TValue>(consumer, commits, transactions, handler, remedy, context), commits, [], listener, context);
+    }
+
+    private PollLoop<byte[]?, byte[]?> RecordLoop<TKey, TValue>(ServiceContext context, HandlerTable<TKey, TValue> handlers)
+    {
+        var topics = new FailureTopics(service, context.Consumer.GroupId!);
+        var deserializer = new RecordDeserializer<TKey, TValue>(context.Consumer);
+        IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
+        // Dead letters need the original bytes, so records are deserialized after the poll.
+        var consumer = new KafkaConsumer<byte[]?, byte[]?>(context.Consumer with { KeyDeserializer = null, ValueDeserializer = null, EarliestTopics = topics.Read });
+        var commits = new ServiceCommits<byte[]?, byte[]?>(consumer, transactions: null, context);
+        var processor = new RecordProcessor<TKey, TValue>(handlers, deserializer, topics, service.DeadLetters ? new(topics, context) : null, context);
+        return new(consumer, new RecordDispatcher(processor, topics, context), commits, topics.Read, listener, context);
+    }
+
+    private ConsumerOptions Resolve()
+    {
+        // The service commits offsets itself, once their records are processed or skipped.
+        ConsumerOptions options = consumerOptions() with { EnableAutoCommit = false };
+        ConsumerServiceRules.Check(service, options);
+        return service.TransactionalProducer is null ? options : options with { IsolationLevel = IsolationLevel.ReadCommitted };
+    }
+
+    private ServiceContext Context(string name, ConsumerOptions options, CancellationToken abort)
+    {
+        ILogger logger = services.GetRequiredService<ILoggerFactory>().CreateLogger($"Barnabas.Client.Hosting.Consuming.{name}");
+        return new(service, options, Control(), services.GetRequiredService<IServiceScopeFactory>(), logger, abort);
+    }
+
+    private ConsumerServiceControl Control() => service.Name is null ? new() : services.GetKeyedServices<ConsumerServiceControl>(service.Name).ToArray() switch
+    {
+        [var only] => only,
+        _ => throw new ClientConfigurationException($"Several hosted consumers have the Name {service.Name}. Give each a name of its own."),
+    };
+}

@@ -1,0 +1,106 @@
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Producing;
+using Barnabas.Client.Records;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
+
+namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
+
+/// <summary>Creates the retry and dead-letter topics and writes to them, with the consumer's connection settings. Thread-safe.</summary>
+internal sealed class FailureWriter(FailureTopics topics, ServiceContext context) : IAsyncDisposable
+{
+    /// <summary>The topic's <c>max.message.bytes</c> should decide what is too large, not the producer.</summary>
+    private const int LargestRecord = 100 * 1024 * 1024;
+
+    // The original may have fitted into its topic only because it was compressed.
+    private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(Connect(
+        new ProducerOptions { LingerMs = 0, CompressionType = CompressionCodec.Lz4, MaxRequestSize = LargestRecord, BufferMemory = LargestRecord },
+        context.Consumer));
+
+    public async Task CreateTopicsAsync(CancellationToken cancellation)
+    {
+        var admin = new AdminClient(Connect(new AdminOptions(), context.Consumer));
+        await using (admin.ConfigureAwait(false))
+        {
+            await context.RetryAsync("create its retry and dead-letter topics", () => CreateMissingAsync(admin, cancellation), cancellation).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Completes when the brokers have the record, so that the original may be committed.</summary>
+    /// <exception cref="KafkaException">The topic refuses the record.</exception>
+    public async Task WriteAsync(
+        string topic, ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts, CancellationToken leaving, CancellationToken cancellation)
+    {
+        Headers headers = FailureHeaders.Of(
+            original, failure, attempts, context.Time.GetUtcNow(), context.Consumer.GroupId!, topics.RedriveTopicOf(original.Topic));
+        // The timestamp is new, because retention would soon delete a record with an old one.
+        var record = new ProducerRecord<byte[]?, byte[]?>(topic, null, null, original.Key, original.Value, headers);
+        try
+        {
+            await context.RetryAsync($"write to {topic}", () => _producer.SendAsync(record, cancellation), leaving).ConfigureAwait(false);
+        }
+        catch (KafkaException refusal)
+        {
+            throw new KafkaException(
+                refusal.Code,
+                $"{original.TopicPartition}@{original.Offset} has failed and cannot be moved to {topic}, so the consumer stops: {refusal.Message} "
+                + "Change the topic's settings, such as max.message.bytes, so that it accepts the record and its headers.",
+                new AggregateException(refusal, failure.Exception));
+        }
+    }
+
+    /// <summary>Records that are still unsent belong to cancelled deliveries, which were not committed.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _producer.CloseAsync(TimeSpan.Zero).ConfigureAwait(false);
+        await _producer.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Lists the topics first, because a client that may not create topics is refused even if they exist.</summary>
+    private async Task CreateMissingAsync(AdminClient admin, CancellationToken cancellation)
+    {
+        var existing = await admin.ListTopicsAsync(cancellation: cancellation).ConfigureAwait(false);
+        NewTopic[] missing = [.. topics.All.Except(existing.Select(static topic => topic.Name)).Select(static name => new NewTopic(name))];
+        if (missing.Length == 0)
+        {
+            return;
+        }
+
+        foreach (var (name, outcome) in await admin.CreateTopicsAsync(missing, cancellation: cancellation).ConfigureAwait(false))
+        {
+            if (outcome.Error is null)
+            {
+                ConsumerServiceLog.TopicCreated(context.Logger, name);
+            }
+            else if (outcome.Error.Code != ErrorCode.TopicAlreadyExists)
+            {
+                throw outcome.Error.Told($"The topic {name} cannot be created: {outcome.Error.Message} Create these topics: {string.Join(", ", topics.All)}.");
+            }
+        }
+    }
+
+    private static TOptions Connect<TOptions>(TOptions options, ClientOptions like)
+        where TOptions : ClientOptions
+    {
+        return (TOptions)((ClientOptions)options with
+        {
+            BootstrapServers = like.BootstrapServers,
+            ClientId = like.ClientId,
+            SecurityProtocol = like.SecurityProtocol,
+            Tls = like.Tls,
+            Sasl = like.Sasl,
+            SocketConnectionSetupTimeoutMs = like.SocketConnectionSetupTimeoutMs,
+            SocketConnectionSetupTimeoutMaxMs = like.SocketConnectionSetupTimeoutMaxMs,
+            ConnectionsMaxIdleMs = like.ConnectionsMaxIdleMs,
+            MetadataMaxAgeMs = like.MetadataMaxAgeMs,
+            MetadataRecoveryStrategy = like.MetadataRecoveryStrategy,
+            Time = like.Time,
+            Logging = like.Logging,
+            Dialer = like.Dialer,
+        });
+    }
+}

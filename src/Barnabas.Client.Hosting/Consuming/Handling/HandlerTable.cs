@@ -1,0 +1,69 @@
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Barnabas.Client.Hosting.Consuming.Handling;
+
+/// <summary>The handlers of single records, by the type of the value. Filled during registration, and thread-safe afterwards.</summary>
+internal sealed class HandlerTable<TKey, TValue>
+{
+    private readonly List<Row> _rows = [];
+
+    public void Add<TDerived>(Func<ConsumerRecord<TKey, TDerived>, IServiceProvider, CancellationToken, Task> handler)
+        where TDerived : TValue
+    {
+        _rows.Add(handler is Func<ConsumerRecord<TKey, TValue>, IServiceProvider, CancellationToken, Task> forAll
+            ? new(typeof(TValue), static _ => true, forAll)
+            : new(
+                typeof(TDerived),
+                static value => value is TDerived,
+                (record, services, cancellation) => handler(record.With(record.Key, (TDerived)record.Value!, record.Headers), services, cancellation)));
+    }
+
+    /// <exception cref="ClientConfigurationException">There is no handler, or one that can never be called.</exception>
+    public void Check()
+    {
+        if (_rows.Count == 0)
+        {
+            throw new ClientConfigurationException("The hosted consumer has no handler. Call Handle on the result of AddKafkaConsumerService.");
+        }
+
+        foreach (var (index, row) in _rows.Index())
+        {
+            if (_rows.Take(index).FirstOrDefault(earlier => earlier.Type.IsAssignableFrom(row.Type)) is { } hiding)
+            {
+                throw new ClientConfigurationException(
+                    $"The handler for {row.Type.Name} would never be called, because an earlier one takes every {hiding.Type.Name}. "
+                    + "A record goes to one handler only: add those for derived types first.");
+            }
+        }
+    }
+
+    /// <summary>Runs the record's handler in a scope of its own.</summary>
+    /// <exception cref="InvalidOperationException">No handler takes the record's value.</exception>
+    public async Task HandleAsync(ConsumerRecord<TKey, TValue> record, IServiceScopeFactory scopes, CancellationToken cancellation)
+    {
+        Row row = Find(record.Value);
+        AsyncServiceScope scope = scopes.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            await row.Handle(record, scope.ServiceProvider, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private Row Find(TValue value)
+    {
+        foreach (Row row in _rows)
+        {
+            if (row.Takes(value))
+            {
+                return row;
+            }
+        }
+
+        throw new InvalidOperationException(
+            $"There is no handler for {value?.GetType().Name ?? "a null value"}. To ignore such records, add a last handler for {typeof(TValue).Name}.");
+    }
+
+    private sealed record Row(Type Type, Func<TValue, bool> Takes, Func<ConsumerRecord<TKey, TValue>, IServiceProvider, CancellationToken, Task> Handle);
+}

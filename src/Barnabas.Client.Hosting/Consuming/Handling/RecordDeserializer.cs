@@ -1,0 +1,40 @@
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Records;
+using Barnabas.Client.Records.Serialization;
+using Barnabas.Client.Serialization;
+
+namespace Barnabas.Client.Hosting.Consuming.Handling;
+
+/// <summary>Deserializes records that were polled as bytes, with the deserializers of the consumer's options. Thread-safe.</summary>
+/// <exception cref="ClientConfigurationException">A deserializer is missing, or is for another type.</exception>
+internal sealed class RecordDeserializer<TKey, TValue>(ConsumerOptions options)
+{
+    private readonly IDeserializer<TKey> _keys = BuiltInSerialization.Resolve<TKey>("key.deserializer", options.KeyDeserializer);
+    private readonly IDeserializer<TValue> _values = BuiltInSerialization.Resolve<TValue>("value.deserializer", options.ValueDeserializer);
+
+    /// <exception cref="RecordDeserializationException">A deserializer has thrown.</exception>
+    public async ValueTask<ConsumerRecord<TKey, TValue>> DeserializeAsync(ConsumerRecord<byte[]?, byte[]?> record)
+    {
+        // A deserializer may change the headers, but the next attempt and the dead letter need them as they were.
+        Headers? headers = record.Headers.Count == 0 ? null : new(record.Headers);
+        RecordPart part = RecordPart.Key;
+        try
+        {
+            TKey key = await ReadAsync(options.KeyDeserializer, _keys, record.Key, new(record.Topic, part, headers)).ConfigureAwait(false);
+            part = RecordPart.Value;
+            TValue value = await ReadAsync(options.ValueDeserializer, _values, record.Value, new(record.Topic, part, headers)).ConfigureAwait(false);
+            return record.With(key, value, headers ?? record.Headers);
+        }
+        catch (Exception failure)
+        {
+            throw new RecordDeserializationException(record.TopicPartition, record.Offset, part == RecordPart.Key ? "key" : "value", failure);
+        }
+    }
+
+    /// <summary>Awaits an asynchronous deserializer, for which the resolved one would block.</summary>
+    private static ValueTask<T> ReadAsync<T>(IDeserializer? configured, IDeserializer<T> resolved, byte[]? bytes, SerializationContext context) =>
+        configured is IAsyncDeserializer<T> waiting and not IDeserializer<T>
+            ? waiting.DeserializeAsync(bytes, bytes is null, context)
+            : new(resolved.Deserialize(bytes, bytes is null, context));
+}

@@ -1,0 +1,88 @@
+using System.Runtime.ExceptionServices;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
+using Barnabas.Client.Hosting.Consuming.Polling;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Client.Hosting.Consuming.Handling;
+
+/// <summary>
+/// Takes one record through deserialization, its handler and its retries in place. If it still fails, it moves to the next retry topic or to the dead letters.
+/// Thread-safe.
+/// </summary>
+internal sealed class RecordProcessor<TKey, TValue>(
+    HandlerTable<TKey, TValue> handlers, RecordDeserializer<TKey, TValue> deserializer, FailureTopics topics, FailureWriter? writer, ServiceContext context)
+    : IRecordProcessor
+{
+    public Task StartAsync(CancellationToken stopping) => writer?.CreateTopicsAsync(stopping) ?? Task.CompletedTask;
+
+    public async Task<bool> ProcessAsync(Delivery delivery)
+    {
+        ConsumerRecord<byte[]?, byte[]?> original = topics.Original(delivery.Record);
+        try
+        {
+            for (int attempt = 1; await AttemptAsync(original, delivery.Cancellation).ConfigureAwait(false) is { } failure; attempt++)
+            {
+                bool isWorthRetrying = context.Service.IsWorthRetrying(failure.Exception);
+                int attempts = topics.EarlierAttempts(delivery.Record) + attempt;
+                if (!isWorthRetrying || attempt > context.Service.Retries)
+                {
+                    await MoveAsync(delivery, original, failure, attempts, isWorthRetrying).ConfigureAwait(false);
+                    break;
+                }
+
+                TimeSpan pause = context.Service.PauseAfter(attempt);
+                ConsumerServiceLog.RecordRetried(context.Logger, failure.Exception, attempts, original.TopicPartition, original.Offset, pause);
+                delivery.Retrying = new($"has failed {attempt} times in a row at {original.TopicPartition}@{original.Offset}", failure.Exception);
+                await Task.Delay(pause, context.Time, delivery.Leaving).ConfigureAwait(false);
+            }
+
+            return true;
+        }
+        catch (Exception e) when (delivery.Cancellation.IsCancellationRequested || (e is OperationCanceledException && delivery.Leaving.IsCancellationRequested))
+        {
+            ConsumerServiceLog.Interrupted(context.Logger, e, original.TopicPartition, original.Offset);
+            return false;
+        }
+    }
+
+    public ValueTask DisposeAsync() => writer?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    /// <summary>Returns null on success. The exception of a cancelled handler is passed on, because the record is not to blame for it.</summary>
+    private async Task<RecordFailure?> AttemptAsync(ConsumerRecord<byte[]?, byte[]?> original, CancellationToken cancellation)
+    {
+        ConsumerRecord<TKey, TValue>? record = null;
+        try
+        {
+            record = await deserializer.DeserializeAsync(original).ConfigureAwait(false);
+            await (context.Telemetry.IsEnabled ? HandleInSpanAsync(record, cancellation) : handlers.HandleAsync(record, context.Scopes, cancellation))
+                .ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception failure) when (!cancellation.IsCancellationRequested)
+        {
+            return new(failure, IsUnreadable: record is null);
+        }
+    }
+
+    private Task HandleInSpanAsync(ConsumerRecord<TKey, TValue> record, CancellationToken cancellation) =>
+        context.Telemetry.RunAsync<TKey, TValue>(new([record]), () => handlers.HandleAsync(record, context.Scopes, cancellation));
+
+    private async Task MoveAsync(Delivery delivery, ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts, bool isWorthRetrying)
+    {
+        if (writer is null)
+        {
+            ConsumerServiceLog.RecordFailed(context.Logger, failure.Exception, attempts, original.TopicPartition, original.Offset);
+            ExceptionDispatchInfo.Throw(failure is { IsUnreadable: true, Exception: RecordDeserializationException unreadable }
+                ? context.StopAt(unreadable, $"set {nameof(ConsumerServiceOptions.DeadLetters)}")
+                : failure.Exception);
+        }
+
+        string? retryTopic = isWorthRetrying ? topics.RetryTopicAfter(delivery.Record.Topic) : null;
+        string target = retryTopic ?? topics.DeadLetterTopicOf(original.Topic);
+        await writer.WriteAsync(target, original, failure, attempts, delivery.Leaving, delivery.Cancellation).ConfigureAwait(false);
+        LogLevel level = retryTopic is null ? LogLevel.Error : LogLevel.Warning;
+        ConsumerServiceLog.RecordMoved(context.Logger, level, failure.Exception, attempts, original.TopicPartition, original.Offset, target);
+    }
+}

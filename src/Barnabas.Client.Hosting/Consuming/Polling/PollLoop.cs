@@ -1,0 +1,271 @@
+using Barnabas.Client.Clusters;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Health;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Client.Hosting.Consuming.Polling;
+
+/// <summary>
+/// Owns a hosted consumer's client: polls, gives the records to a dispatcher, and commits what it has finished. The loop keeps polling while the service is
+/// paused, retries or has no room, so it stays in its group. It retries <see cref="TransientFailures"/>; any other exception ends it.
+/// </summary>
+/// <remarks><c>retryTopics</c> are read in addition to the application's topics.</remarks>
+internal sealed class PollLoop<TKey, TValue>(
+    KafkaConsumer<TKey, TValue> consumer,
+    IDispatcher<TKey, TValue> dispatcher,
+    ServiceCommits<TKey, TValue> commits,
+    IReadOnlyCollection<string> retryTopics,
+    IConsumerRebalanceListener? listener,
+    ServiceContext context) : IConsumerRebalanceListener
+{
+    /// <summary>A refused client gets empty polls between its failures, so an empty poll shows recovery only after this time.</summary>
+    private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(3);
+
+    /// <summary>How long joining the group may take before it is reported.</summary>
+    private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(30);
+
+    private readonly string[] _topics = [.. context.Service.Topics, .. retryTopics];
+    private readonly HashSet<TopicPartition> _assigned = [];
+    private readonly HashSet<TopicPartition> _paused = [];
+    private bool _wasPaused;
+    private bool _isClosing;
+    private int _failures;
+    private long _retriedAt;
+    private long _memberAt = context.Time.GetTimestamp();
+    private volatile bool _isKeptOut;
+    private volatile Trouble? _trouble;
+
+    /// <summary>Why the service makes no progress; null if it does, or has nothing to do. Thread-safe.</summary>
+    public Trouble? Trouble => _trouble ?? context.Retrying ?? dispatcher.Trouble ?? commits.Trouble ?? ClusterTrouble()
+        ?? (context.Control.IsPaused ? new("is paused") : null);
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        try
+        {
+            await dispatcher.StartAsync(stopping).ConfigureAwait(false);
+            Subscribe();
+            TimeSpan wait = TimeSpan.Zero;
+            while (true)
+            {
+                stopping.ThrowIfCancellationRequested();
+                wait = await TryPollAsync(wait, stopping).ConfigureAwait(false) ? await dispatcher.DispatchAsync(stopping).ConfigureAwait(false) : TimeSpan.Zero;
+            }
+        }
+        catch (Exception failure) when (context.Abort.IsCancellationRequested)
+        {
+            ConsumerServiceLog.OutOfTime(context.Logger, failure, context.Service.Subscription);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            ConsumerServiceLog.Stopping(context.Logger, context.Service.Subscription);
+        }
+        finally
+        {
+            await CloseAsync(stopping.IsCancellationRequested ? DrainReason.Shutdown : DrainReason.Handover).ConfigureAwait(false);
+        }
+    }
+
+    Task IConsumerRebalanceListener.OnPartitionsAssignedAsync(IReadOnlyCollection<TopicPartition> partitions)
+    {
+        _assigned.UnionWith(partitions);
+        ApplyPauses();
+        return listener?.OnPartitionsAssignedAsync(partitions) ?? Task.CompletedTask;
+    }
+
+    async Task IConsumerRebalanceListener.OnPartitionsRevokedAsync(IReadOnlyCollection<TopicPartition> partitions)
+    {
+        await ReleaseAsync(partitions, DrainReason.Handover).ConfigureAwait(false);
+        await (listener?.OnPartitionsRevokedAsync(partitions) ?? Task.CompletedTask).ConfigureAwait(false);
+    }
+
+    async Task IConsumerRebalanceListener.OnPartitionsLostAsync(IReadOnlyCollection<TopicPartition> partitions)
+    {
+        await ReleaseAsync(partitions, DrainReason.Lost).ConfigureAwait(false);
+        await (listener?.OnPartitionsLostAsync(partitions) ?? Task.CompletedTask).ConfigureAwait(false);
+    }
+
+    private void Subscribe()
+    {
+        if (context.Service.Pattern is { } pattern)
+        {
+            consumer.Subscribe(pattern, this);
+        }
+        else
+        {
+            consumer.Subscribe(_topics, this);
+        }
+    }
+
+    /// <summary>Returns false after a failure. No record may be handled then, because a partition may still lack its first commit.</summary>
+    private async Task<bool> TryPollAsync(TimeSpan wait, CancellationToken stopping)
+    {
+        RecordDeserializationException unreadable;
+        try
+        {
+            await PollAsync(wait, stopping).ConfigureAwait(false);
+            return true;
+        }
+        catch (RecordDeserializationException failure)
+        {
+            unreadable = failure;
+        }
+        catch (KafkaException failure) when (TransientFailures.Includes(failure))
+        {
+            ConsumerServiceLog.WillRetry(context.Logger, failure, "poll or commit", ++_failures);
+            _trouble = new($"has failed {_failures} times in a row", failure);
+            // A rebalance ends only when this member polls, and a member that does not poll drops out.
+            TimeSpan pause = context.Service.PauseAfter(failure is CommitFailedException ? 1 : _failures);
+            await Task.Delay(pause < context.MaxPollInterval / 2 ? pause : context.MaxPollInterval / 2, context.Time, stopping).ConfigureAwait(false);
+            _retriedAt = context.Time.GetTimestamp();
+            return false;
+        }
+
+        await dispatcher.OnUnreadableAsync(unreadable).ConfigureAwait(false);
+        return false;
+    }
+
+    private async Task PollAsync(TimeSpan wait, CancellationToken stopping)
+    {
+        ApplyPauses();
+        ConsumerRecords<TKey, TValue> records = await consumer.PollAsync(wait, stopping).ConfigureAwait(false);
+        dispatcher.Add(records);
+        await commits.CommitIfDueAsync(_assigned.Count, Progress, stopping).ConfigureAwait(false);
+        if (_assigned.Count > 0 && context.Control.Replays.Peek() is { } request)
+        {
+            request.Outcome.TrySetResult(await ReplayAsync(request.From, stopping).ConfigureAwait(false));
+        }
+
+        if (_failures > 0 && (records.Count > 0 || context.Time.GetElapsedTime(_retriedAt) >= RecoveryTime))
+        {
+            (_failures, _trouble) = (0, null);
+        }
+
+        _memberAt = consumer.IsMember ? context.Time.GetTimestamp() : _memberAt;
+        _isKeptOut = context.Time.GetElapsedTime(_memberAt) >= JoinTime;
+    }
+
+    /// <summary>The offset of each partition's first record that has not been handled.</summary>
+    private Dictionary<TopicPartition, OffsetAndMetadata> Progress()
+    {
+        Dictionary<TopicPartition, OffsetAndMetadata> positions = consumer.Positions();
+        dispatcher.HoldBack(positions);
+        return positions;
+    }
+
+    private void ApplyPauses()
+    {
+        bool isPaused = context.Control.IsPaused;
+        if (isPaused != _wasPaused)
+        {
+            _wasPaused = isPaused;
+            ConsumerServiceLog.PauseChanged(context.Logger, context.Service.Subscription, isPaused ? "paused" : "resumed");
+        }
+
+        List<TopicPartition>? pause = null, resume = null;
+        foreach (TopicPartition partition in _assigned)
+        {
+            bool isWanted = !isPaused && dispatcher.Accepts(partition);
+            if (isWanted ? _paused.Remove(partition) : _paused.Add(partition))
+            {
+                (isWanted ? resume ??= [] : pause ??= []).Add(partition);
+            }
+        }
+
+        if (pause is not null)
+        {
+            consumer.Pause(pause);
+        }
+
+        if (resume is not null)
+        {
+            consumer.Resume(resume);
+        }
+    }
+
+    private async Task<IReadOnlyDictionary<TopicPartition, long>> ReplayAsync(DateTimeOffset from, CancellationToken stopping)
+    {
+        TopicPartition[] partitions = [.. _assigned.Where(partition => !retryTopics.Contains(partition.Topic))];
+        Dictionary<TopicPartition, long> offsets = [];
+        foreach (TopicPartition partition in partitions)
+        {
+            offsets[partition] = await consumer.PositionAsync(partition, stopping).ConfigureAwait(false);
+        }
+
+        long timestamp = Math.Max(0, from.ToUnixTimeMilliseconds());
+        var found = await consumer.OffsetsForTimesAsync(partitions.ToDictionary(static partition => partition, _ => timestamp), stopping).ConfigureAwait(false);
+        await dispatcher.DrainAsync(partitions, DrainReason.Handover, () => commits.BeginIfDue(Progress)).ConfigureAwait(false);
+        var unfinished = offsets.ToDictionary(static pair => pair.Key, static pair => new OffsetAndMetadata(pair.Value));
+        dispatcher.HoldBack(unfinished);
+        foreach (TopicPartition partition in partitions)
+        {
+            offsets[partition] = Math.Min(unfinished[partition].Offset, found.GetValueOrDefault(partition)?.Offset ?? long.MaxValue);
+            consumer.Seek(partition, offsets[partition]);
+        }
+
+        dispatcher.Forget(partitions);
+        await commits.CommitAsync(Progress(), stopping).ConfigureAwait(false);
+        ConsumerServiceLog.Replaying(context.Logger, from, string.Join(", ", offsets.Select(static pair => $"{pair.Key}@{pair.Value}")));
+        return offsets;
+    }
+
+    private async Task ReleaseAsync(IReadOnlyCollection<TopicPartition> partitions, DrainReason reason)
+    {
+        if (_isClosing)
+        {
+            return;
+        }
+
+        await dispatcher.DrainAsync(partitions, reason, reason == DrainReason.Lost ? static () => { } : () => commits.BeginIfDue(Progress)).ConfigureAwait(false);
+        if (reason != DrainReason.Lost)
+        {
+            await commits.FlushAsync(Progress(), isClosing: false).ConfigureAwait(false);
+        }
+
+        dispatcher.Forget(partitions);
+        commits.Forget(partitions);
+        _assigned.ExceptWith(partitions);
+        _paused.ExceptWith(partitions);
+    }
+
+    private async Task CloseAsync(DrainReason reason)
+    {
+        _isClosing = true;
+        context.Control.Replays.Close();
+        using (context)
+        {
+            await using (dispatcher.ConfigureAwait(false))
+            {
+                try
+                {
+                    await dispatcher.DrainAsync([.. _assigned], reason, () => commits.BeginIfDue(Progress)).ConfigureAwait(false);
+                    await commits.FlushAsync(Progress(), isClosing: true).ConfigureAwait(false);
+                }
+                finally
+                {
+                    CloseOptions close = context.Abort.IsCancellationRequested ? new() { Timeout = ServiceContext.LastRequestTime } : new();
+                    await consumer.CloseAsync(close).ConfigureAwait(false);
+                }
+            }
+        }
+    }
+
+    /// <summary>Polls return nothing instead of failing while brokers or topics are missing, so the metadata has to tell.</summary>
+    private Trouble? ClusterTrouble()
+    {
+        if (consumer.Cluster.LastMetadataError is { } error)
+        {
+            return new($"cannot reach the cluster: {error.TrimEnd('.')}");
+        }
+
+        ClusterView view = consumer.Cluster.View;
+        if (Array.Find(_topics, topic => view.FindTopic(topic) is { Error: ErrorCode.UnknownTopicOrPartition }) is { } missing)
+        {
+            return new($"waits for the topic {missing}, which does not exist");
+        }
+
+        TopicPartition[] leaderless = [.. consumer.Assignment.Where(partition => view.FindPartition(partition) is { LeaderId: < 0 })];
+        return leaderless.Length > 0 ? new($"waits for a leader of {leaderless[0]}") : _isKeptOut ? new($"cannot join the group {context.Consumer.GroupId}") : null;
+    }
+}

@@ -1,0 +1,283 @@
+using System.Runtime.ExceptionServices;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
+using Barnabas.Client.Hosting.Consuming.Handling;
+using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Hosting.Health;
+
+namespace Barnabas.Client.Hosting.Consuming.Scheduling;
+
+/// <summary>
+/// Runs handlers of single records on the thread pool, as a <see cref="RecordSchedule{T}"/> allows, while the poll loop goes on. A worker that finishes a record
+/// takes the next one itself. After a failure that nothing absorbs, no more records start, and the poll loop gets the exception.
+/// </summary>
+internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics topics, ServiceContext context) : IDispatcher<byte[]?, byte[]?>
+{
+    /// <summary>A partition holds enough records that all workers find distinct keys among them.</summary>
+    private const int RecordsPerWorker = 16;
+
+    /// <summary>Roughly the bytes of the objects that hold a record.</summary>
+    private const int RecordOverhead = 300;
+
+    /// <summary>While the loop waits for room in one partition it does not poll, which delays the others by this much.</summary>
+    private static readonly TimeSpan RoomWait = TimeSpan.FromMilliseconds(10);
+
+    private static readonly TimeSpan LongestHandover = TimeSpan.FromSeconds(30);
+
+    private readonly bool _isByKey = context.Service is { Concurrency: > 1, Ordering: RecordOrdering.ByKey };
+    private readonly Dictionary<TopicPartition, PartitionWork> _partitions = [];
+    private readonly Lock _gate = new();
+
+    // Guarded by _gate.
+    private readonly RecordSchedule<Delivery> _schedule = new(
+        context.Service.Concurrency,
+        (int)Math.Clamp((long)RecordsPerWorker * context.Service.Concurrency, context.Consumer.MaxPollRecords, int.MaxValue),
+        Math.Max(1, context.Consumer.FetchMaxBytes));
+    private readonly Dictionary<Delivery, long> _runningSince = [];
+    private TaskCompletionSource? _changed;
+    private bool _isDraining;
+    private ExceptionDispatchInfo? _failure;
+
+    private bool _hasNewRecords;
+
+    public Trouble? Trouble
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _runningSince.Select(running => TroubleOf(running.Key, running.Value)).FirstOrDefault(static trouble => trouble is not null);
+            }
+        }
+    }
+
+    public Task StartAsync(CancellationToken stopping) => processor.StartAsync(stopping);
+
+    public bool Accepts(TopicPartition partition)
+    {
+        lock (_gate)
+        {
+            return !_schedule.IsFull(partition) && _partitions.GetValueOrDefault(partition) is not { Waiting.Count: > 0 };
+        }
+    }
+
+    /// <summary>The records reach the schedule in <see cref="DispatchAsync"/>, so no worker takes one before its partition's first commit.</summary>
+    public void Add(ConsumerRecords<byte[]?, byte[]?> records)
+    {
+        _hasNewRecords = records.Count > 0;
+        DateTimeOffset now = context.Time.GetUtcNow();
+        foreach (ConsumerRecord<byte[]?, byte[]?> record in records)
+        {
+            if (!_partitions.TryGetValue(record.TopicPartition, out PartitionWork? work))
+            {
+                _partitions[record.TopicPartition] = work = new();
+            }
+
+            work.Waiting.Enqueue((record, topics.DueTime(record, now)));
+        }
+    }
+
+    /// <summary>The poll reads only bytes, so the record's batch is corrupt, and there is nothing to move to a dead-letter topic.</summary>
+    public Task OnUnreadableAsync(RecordDeserializationException unreadable) => throw context.StopAt(unreadable, remedy: null);
+
+    public async Task<TimeSpan> DispatchAsync(CancellationToken stopping)
+    {
+        Task room;
+        lock (_gate)
+        {
+            _failure?.Throw();
+            ScheduleDueRecords();
+            StartWorkers();
+            if (context.Control.IsPaused || !_partitions.Keys.Any(_schedule.IsFull))
+            {
+                return _schedule.Running > 0 ? PollTimes.Busy : PollTimes.Idle;
+            }
+
+            room = _hasNewRecords ? Task.CompletedTask : NextChange();
+        }
+
+        await room.WaitAsync(RoomWait, context.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return TimeSpan.Zero;
+    }
+
+    public void HoldBack(Dictionary<TopicPartition, OffsetAndMetadata> positions)
+    {
+        lock (_gate)
+        {
+            foreach (var (partition, work) in _partitions)
+            {
+                var first = _schedule.FirstUnfinished(partition)?.Record ?? (work.Waiting.TryPeek(out var delayed) ? delayed.Record : null);
+                if (first is not null && positions.ContainsKey(partition))
+                {
+                    positions[partition] = new(first.Offset, "", first.LeaderEpoch);
+                }
+            }
+        }
+    }
+
+    /// <summary>
+    /// For the first half of the time that a handover may take, records still start if they close a gap, so that the next owner repeats nothing. The second half
+    /// is for those that run. Cancelled handlers are awaited too, because the partition may come back to this consumer.
+    /// </summary>
+    public async Task DrainAsync(IReadOnlyCollection<TopicPartition> partitions, DrainReason reason, Action onProgress)
+    {
+        TopicPartition[] busy = [.. partitions.Where(_partitions.ContainsKey)];
+        TimeSpan limit = context.MaxPollInterval / 2 < LongestHandover ? context.MaxPollInterval / 2 : LongestHandover;
+        long start = context.Time.GetTimestamp();
+        while (true)
+        {
+            TimeSpan elapsed = context.Time.GetElapsedTime(start);
+            bool isAborted = context.Abort.IsCancellationRequested;
+            Task changed;
+            lock (_gate)
+            {
+                bool closesGaps = reason != DrainReason.Lost && elapsed < limit / 2 && !isAborted && MayStart;
+                Array.ForEach(busy, closesGaps ? _schedule.Drain : _schedule.Halt);
+                StartWorkers();
+                busy = Array.FindAll(busy, partition => !_schedule.IsIdle(partition));
+                _isDraining = busy.Length > 0;
+                changed = NextChange();
+            }
+
+            if (busy.Length == 0)
+            {
+                return;
+            }
+
+            Interrupt(busy, cancelsHandlers: isAborted || reason == DrainReason.Lost || (reason == DrainReason.Handover && elapsed >= limit));
+            await changed.WaitAsync(PollTimes.Busy, context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (isAborted)
+            {
+                return;
+            }
+
+            onProgress();
+        }
+    }
+
+    public void Forget(IReadOnlyCollection<TopicPartition> partitions)
+    {
+        lock (_gate)
+        {
+            _schedule.Forget(partitions);
+        }
+
+        foreach (TopicPartition partition in partitions)
+        {
+            _partitions.Remove(partition);
+        }
+    }
+
+    public ValueTask DisposeAsync() => processor.DisposeAsync();
+
+    private bool MayStart => _failure is null && !context.Control.IsPaused;
+
+    private Trouble? TroubleOf(Delivery delivery, long since) => delivery.Retrying ?? (context.Time.GetElapsedTime(since) > context.MaxPollInterval
+        ? new($"has spent more than max.poll.interval.ms on {delivery.Record.TopicPartition}@{delivery.Record.Offset}")
+        : null);
+
+    private Task NextChange() => (_changed ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
+    private void ScheduleDueRecords()
+    {
+        DateTimeOffset now = context.Time.GetUtcNow();
+        foreach (var (partition, work) in _partitions)
+        {
+            while (work.Waiting.TryPeek(out var next) && next.Due <= now)
+            {
+                ConsumerRecord<byte[]?, byte[]?> record = work.Waiting.Dequeue().Record;
+                _schedule.Add(partition, _isByKey ? record.Key : [], SizeOf(record), new(record, work.Leaving.Token, work.Cancellation.Token));
+            }
+        }
+    }
+
+    private static int SizeOf(ConsumerRecord<byte[]?, byte[]?> record)
+    {
+        int size = RecordOverhead + record.SerializedKeySize + record.SerializedValueSize;
+        for (int i = 0; i < record.Headers.Count; i++)
+        {
+            size += record.Headers[i].Key.Length + (record.Headers[i].Value?.Length ?? 0);
+        }
+
+        return size;
+    }
+
+    private void StartWorkers()
+    {
+        while (StartRecord() is { } entry)
+        {
+            _ = Task.Run(() => WorkAsync(entry));
+        }
+    }
+
+    private RecordSchedule<Delivery>.Entry? StartRecord()
+    {
+        if (!MayStart || _schedule.Start() is not { } entry)
+        {
+            return null;
+        }
+
+        _runningSince[entry.Item!] = context.Time.GetTimestamp();
+        return entry;
+    }
+
+    private async Task WorkAsync(RecordSchedule<Delivery>.Entry first)
+    {
+        for (RecordSchedule<Delivery>.Entry? entry = first; entry is not null;)
+        {
+            bool isFinished = false;
+            ExceptionDispatchInfo? failure = null;
+            try
+            {
+                isFinished = await processor.ProcessAsync(entry.Item!).ConfigureAwait(false);
+            }
+            catch (Exception e)
+            {
+                failure = ExceptionDispatchInfo.Capture(e);
+            }
+
+            entry = End(entry, isFinished, failure);
+        }
+    }
+
+    /// <summary>Records the outcome of a record, and returns the worker's next one.</summary>
+    private RecordSchedule<Delivery>.Entry? End(RecordSchedule<Delivery>.Entry entry, bool isFinished, ExceptionDispatchInfo? failure)
+    {
+        lock (_gate)
+        {
+            _runningSince.Remove(entry.Item!);
+            _failure ??= failure;
+            if (!isFinished)
+            {
+                _schedule.Abandon(entry);
+            }
+
+            if (!isFinished || _schedule.Finish(entry) || _isDraining)
+            {
+                _changed?.SetResult();
+                _changed = null;
+            }
+
+            return StartRecord();
+        }
+    }
+
+    /// <summary>Cancels on the thread pool, because the callbacks of a token are the application's code, which may block or throw.</summary>
+    private void Interrupt(TopicPartition[] partitions, bool cancelsHandlers)
+    {
+        if (cancelsHandlers && !_partitions[partitions[0]].Cancellation.IsCancellationRequested)
+        {
+            ConsumerServiceLog.Cancelling(context.Logger, string.Join(", ", partitions));
+        }
+
+        foreach (PartitionWork work in partitions.Select(partition => _partitions[partition]))
+        {
+            _ = work.Leaving.CancelAsync();
+            if (cancelsHandlers)
+            {
+                _ = work.Cancellation.CancelAsync();
+            }
+        }
+    }
+}
