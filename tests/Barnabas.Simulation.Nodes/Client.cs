@@ -10,7 +10,9 @@ namespace Barnabas.Simulation.Nodes;
 /// <summary>The process of a client, with a link to each node.</summary>
 internal sealed class Client
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    public const int TimeoutMs = 5000;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(TimeoutMs);
 
     private readonly Process _process;
     private readonly SimulatedTime _time;
@@ -28,7 +30,7 @@ internal sealed class Client
             Time = _time,
             Dialer = new Dialer(network, _process, _time),
             Logger = NullLogger.Instance,
-            Connection = new KafkaConnectionOptions { RequestTimeout = Patience, ConnectTimeout = Patience, Threads = _process },
+            Connection = new KafkaConnectionOptions { RequestTimeout = Timeout, ConnectTimeout = Timeout, Threads = _process },
         };
         _links = [.. Enumerable.Range(1, nodes).Select(id => new BrokerLink(new BrokerNode(id, Node.NameOf(id), Node.ClientPort), options, new Random(random.Next())))];
     }
@@ -47,6 +49,8 @@ internal sealed class Client
 
     public void Log(string what) => _process.World.Trace.Line(_process.World.Now, Name, what);
 
+    public int AnyNode() => Random.Next(Nodes);
+
     public bool Chance(int percent) => Random.Next(100) < percent;
 
     /// <summary>Waits up to the given time.</summary>
@@ -56,7 +60,7 @@ internal sealed class Client
     public async Task<TResponse?> AskAsync<TResponse>(int node, ApiKey key, IRequest<TResponse> request, short highestVersion = short.MaxValue)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
-        using CancellationTokenSource over = _time.Limit(Patience);
+        using CancellationTokenSource over = _time.Limit(Timeout);
         try
         {
             // Not disposed, because the response may refer to its bytes.

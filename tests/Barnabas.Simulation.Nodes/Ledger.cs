@@ -1,19 +1,22 @@
 using System.IO.Hashing;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.MetadataRecords;
+using Barnabas.Simulation.Nodes.Records;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 namespace Barnabas.Simulation.Nodes;
 
 /// <summary>What the nodes have promised: to the client, and to each other.</summary>
-internal sealed class Ledger(World world, MetadataHome home)
+internal sealed class Ledger(World world, MetadataHome home, IReadOnlyList<TopicPlan> topics)
 {
     private readonly Dictionary<long, (ulong Hash, string Node)> _images = [];
     private readonly Dictionary<string, long> _appeared = [];
     private readonly List<string> _acknowledged = [];
+    private readonly Dictionary<(string Topic, int Partition, Guid TopicId), PartitionHistory> _histories = [];
     private readonly PartitionLedger _partitions = new(world);
     private readonly SortedDictionary<string, MetadataImage> _latest = new(StringComparer.Ordinal);
 
@@ -24,6 +27,12 @@ internal sealed class Ledger(World world, MetadataHome home)
     public bool HasMigrated { get; private set; }
 
     public int Acknowledged => _acknowledged.Count;
+
+    /// <summary>The topics that get records.</summary>
+    public IReadOnlyList<TopicPlan> Topics => topics;
+
+    public PartitionHistory HistoryOf(TopicPlan topic, int partition, Guid topicId) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_histories, (topic.Name, partition, topicId), out _) ??= new(topic);
 
     /// <summary>A node has answered that a topic exists now.</summary>
     public void OnAcknowledged(string topic)
@@ -79,7 +88,7 @@ internal sealed class Ledger(World world, MetadataHome home)
         _latest.Values.Select(image => image.Topics.Partition(topic, partition)).MaxBy(static found => found?.PartitionEpoch);
 
     /// <summary>Returns an acknowledged topic that a node lacks or that has a replica out of sync; null if there is none.</summary>
-    public string? FindUnsettled() => _acknowledged.Append(RecordWriter.Topic).FirstOrDefault(name => _latest.Values.Any(
+    public string? FindUnsettled() => _acknowledged.Concat(topics.Select(static topic => topic.Name)).FirstOrDefault(name => _latest.Values.Any(
         image => image.Topics.Find(name)?.Partitions.All(static partition => partition.Leader >= 0 && partition.Isr.Length == partition.Replicas.Length) != true));
 
     private ulong HashOf(MetadataImage image)

@@ -7,6 +7,10 @@ internal sealed class Machines
 {
     public const int Count = 3;
 
+    /// <summary>Two clocks stay less than a day apart, after which producers would expire and compaction would remove markers.</summary>
+    private static readonly TimeSpan[] ClockErrors = [TimeSpan.Zero, TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(5), TimeSpan.FromHours(10)];
+
+    private readonly FaultKind[] _faults;
     private readonly World _world;
     private readonly SimulatedNetwork _network;
     private readonly Settings _settings;
@@ -22,6 +26,7 @@ internal sealed class Machines
     public Machines(World world, Ledger ledger, Settings settings, Random random)
     {
         (_world, _settings, _random) = (world, settings, random);
+        _faults = [.. FaultsOf(settings)];
         _network = new SimulatedNetwork(world, new Random(random.Next()), settings);
         _nodes = [.. Enumerable.Range(1, settings.Home == MetadataHome.Migration || settings.HasPlainBroker ? Count + 1 : Count)
             .Select(id => new Node(world, _network, ledger, settings, id, new Random(random.Next())))];
@@ -38,6 +43,22 @@ internal sealed class Machines
         }
 
         Supervise();
+    }
+
+    private enum FaultKind
+    {
+        Stop,
+        Crash,
+        PowerCut,
+        PowerCutWhileWriting,
+        Pause,
+        OneWayCut,
+        TwoWayCut,
+        Isolation,
+        FullDisk,
+        ZooKeeperPowerCut,
+        CutToZooKeeper,
+        CutFromZooKeeper,
     }
 
     public Node this[int id] => _nodes[id - 1];
@@ -79,7 +100,7 @@ internal sealed class Machines
     /// <summary>Checks that each process whose id was taken stops itself. Call it after <see cref="Heal"/>.</summary>
     public void AwaitReplacedProcesses(TimeSpan limit)
     {
-        if (!_world.RunUntil(new TimeSpan(_world.Now) + limit, () => !Array.Exists(_nodes, static node => node.HasReplacedProcess)))
+        if (!_world.RunFor(limit, () => !Array.Exists(_nodes, static node => node.HasReplacedProcess)))
         {
             _world.Fail("A process still runs although another has taken its id.");
         }
@@ -93,6 +114,16 @@ internal sealed class Machines
             Fault();
             PlanFault();
         }
+    });
+
+    private static IEnumerable<FaultKind> FaultsOf(Settings settings) => Enum.GetValues<FaultKind>().Append(FaultKind.PowerCut).Where(kind => kind switch
+    {
+        FaultKind.Stop => true,
+        FaultKind.Crash or FaultKind.PowerCut or FaultKind.PowerCutWhileWriting => settings.Has(Features.Crashes),
+        FaultKind.Pause => settings.Has(Features.Pauses),
+        FaultKind.OneWayCut or FaultKind.TwoWayCut or FaultKind.Isolation => settings.Has(Features.CutLinks),
+        FaultKind.FullDisk => settings.Has(Features.FullDisks),
+        _ => settings.Home != MetadataHome.KRaft && settings.Has(kind == FaultKind.ZooKeeperPowerCut ? Features.Crashes : Features.CutLinks),
     });
 
     /// <summary>Starts each node that does not run and may, soon after it has ended.</summary>
@@ -120,29 +151,34 @@ internal sealed class Machines
             return;
         }
 
-        switch (_random.Next(_zooKeeper is null ? 10 : 13))
+        if (_settings.Has(Features.ClockJumps) && _random.Next(3) == 0)
+        {
+            node.SetClock(ClockErrors[_random.Next(ClockErrors.Length)] * ((2 * _random.NextDouble()) - 1));
+        }
+
+        switch (_faults[_random.Next(_faults.Length)])
         {
             // A full disk may end the process too.
-            case 0 or 1 or 2 or 8 or 9 when !node.MayCrash:
-            case 3:
+            case FaultKind.PowerCut or FaultKind.PowerCutWhileWriting or FaultKind.Crash or FaultKind.FullDisk when !node.MayCrash:
+            case FaultKind.Stop:
                 node.Rest(duration);
                 node.Stop();
                 break;
-            case 0 or 1:
+            case FaultKind.PowerCut:
                 node.Rest(duration);
                 node.Kill();
                 break;
-            case 2:
+            case FaultKind.PowerCutWhileWriting:
                 node.Rest(duration);
                 node.KillWhileWriting();
                 break;
-            case 4:
+            case FaultKind.OneWayCut:
                 Cut(node, other, duration);
                 break;
-            case 5:
+            case FaultKind.Pause:
                 node.Pause(duration);
                 break;
-            case 6:
+            case FaultKind.Isolation:
                 foreach (Node peer in _nodes)
                 {
                     Cut(node, peer, duration);
@@ -150,23 +186,23 @@ internal sealed class Machines
                 }
 
                 break;
-            case 8:
+            case FaultKind.Crash:
                 node.Rest(duration);
                 node.Crash();
                 break;
-            case 9:
+            case FaultKind.FullDisk:
                 Fill(node, 2 * duration);
                 break;
-            case 10:
+            case FaultKind.ZooKeeperPowerCut:
                 _zooKeeper!.Kill(duration);
                 break;
-            case 11:
+            case FaultKind.CutToZooKeeper:
                 Cut(node.Name, ZooKeeperNode.Name, duration);
                 break;
-            case 12:
+            case FaultKind.CutFromZooKeeper:
                 Cut(ZooKeeperNode.Name, node.Name, duration);
                 break;
-            default:
+            case FaultKind.TwoWayCut:
                 Cut(node, other, duration);
                 Cut(other, node, duration);
                 break;

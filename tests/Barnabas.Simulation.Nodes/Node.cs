@@ -32,6 +32,7 @@ internal sealed class Node
     private readonly Ledger _ledger;
     private readonly Settings _settings;
     private readonly NodeConfiguration _configuration;
+    private readonly WallClock _clock;
     private readonly Random _random;
     private readonly int _id;
     private PowerCutDisk _disk;
@@ -50,7 +51,8 @@ internal sealed class Node
     {
         (_world, _network, _ledger, _settings, _id, _random) = (world, network, ledger, settings, id, random);
         _configuration = new(settings, id);
-        var time = new SimulatedTime(new Process(world, id, Name, random));
+        _clock = new(world);
+        var time = new SimulatedTime(new Process(world, id, Name, random), _clock);
         _disk = new PowerCutDisk(time);
         if (settings.Home != MetadataHome.KRaft && _configuration.IsBroker)
         {
@@ -58,7 +60,7 @@ internal sealed class Node
         }
 
         var features = BootstrapRecords.Create(MetadataVersion.Latest)
-            .Where(record => !settings.HasOldTransactions || record.Message is not FeatureLevelRecord { Name: FeatureName.TransactionVersion });
+            .Where(record => !settings.Has(Features.OldTransactions) || record.Message is not FeatureLevelRecord { Name: FeatureName.TransactionVersion });
         new StorageFormatter(new StorageContext(time, random) { Disk = _disk }, random).Format(new()
         {
             LogDirectories = [.. settings.LogDirectories.Prepend(settings.MetadataDirectory).Distinct()],
@@ -124,10 +126,10 @@ internal sealed class Node
     {
         Log("starts");
         var process = _process = new Process(_world, _id, Name, new Random(_random.Next()));
-        var witness = _witness = new Witness(process, _ledger, _settings);
-        var time = new SimulatedTime(process);
+        var time = new SimulatedTime(process, _clock);
         var dialer = new Dialer(_network, process, time);
         var disk = new FillableDisk(_settings.WithRules(_disk, time, _random), () => process == _process ? FullDirectory : null);
+        var witness = _witness = new Witness(process, _ledger, _settings, _clock, disk);
         _isMigrated |= _hasServed && _ledger.HasMigrated && _random.Next(2) == 0;
         var options = new BrokerOptions
         {
@@ -188,6 +190,13 @@ internal sealed class Node
                 }
             });
         }
+    }
+
+    /// <summary>Sets the wall clock so far ahead of the true time.</summary>
+    public void SetClock(TimeSpan error)
+    {
+        Log($"has a clock that is wrong by {error.TotalSeconds:0.000} s");
+        _clock.Set(error);
     }
 
     /// <summary>Freezes the process. Its connections stay open.</summary>

@@ -35,13 +35,20 @@ internal sealed class NodeConfiguration(Settings settings, int id)
             ["log.initial.task.delay.ms"] = "1000",
             ["log.segment.delete.delay.ms"] = "3000",
             ["log.flush.offset.checkpoint.interval.ms"] = "5000",
-            ["log.cleaner.enable"] = $"{settings.Compacts}",
+            ["log.retention.check.interval.ms"] = "1000",
+            ["log.cleaner.enable"] = $"{settings.Has(Features.Compaction)}",
             ["log.cleaner.backoff.ms"] = "2000",
             ["log.cleaner.min.cleanable.ratio"] = "0.2",
         };
-        if (settings.Compacts)
+        if (settings.Has(Features.Compaction))
         {
             properties["log.roll.ms"] = "2000";
+        }
+
+        if (settings.Has(Features.ClockJumps))
+        {
+            // A broker whose clock is behind would rightly refuse records from the future.
+            properties["log.message.timestamp.after.max.ms"] = $"{long.MaxValue}";
         }
 
         if (settings.FlushesEveryRecord)

@@ -1,72 +1,112 @@
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
+using Barnabas.Simulation.Nodes.Records;
 
 namespace Barnabas.Simulation.Nodes;
 
-/// <summary>Moves replicas between brokers and between log directories, often cancels or changes a move at once, and creates and deletes one topic again and again.</summary>
-internal sealed class Operator(Client client, Settings settings)
+/// <summary>Moves replicas and leaders, often cancels or changes a move at once, and changes settings, as far as the run has these features.</summary>
+internal sealed class Operator(Client client, Settings settings, IReadOnlyList<TopicPlan> topics)
 {
-    private const string ShortLived = "short-lived";
     private const int MostChanges = 5;
 
-    private static readonly int TimeoutMs = (int)Client.Patience.TotalMilliseconds;
+    private static readonly TopicPlan ShortLived = new("short-lived");
 
+    private readonly SettingChanger _changer = new(client, settings);
     private bool _isStopped;
+
+    public void Start()
+    {
+        Repeat(Features.BrokerMoves, MoveBetweenBrokersAsync);
+        Repeat(Features.BrokerMoves, ElectPreferredLeadersAsync);
+        Repeat(Features.DirectoryMoves, MoveBetweenDirectoriesAsync);
+        Repeat(Features.SettingChanges, () => _changer.ChangeAsync(AnyTopic()), last: _changer.RemoveThrottlesAsync);
+    }
 
     public void Stop() => _isStopped = true;
 
-    public void MoveBetweenBrokers() => Repeat(async () =>
+    private async Task MoveBetweenBrokersAsync()
     {
         // A move may leave a single replica in sync, and records that it has not flushed are not safe there.
-        string topic = settings.FlushesEveryRecord && client.Chance(70) ? RecordWriter.Topic : ShortLived;
-        int partition = client.Random.Next(RecordWriter.Partitions);
-        await ReassignAsync(topic, partition, AnyBrokers());
+        TopicPlan topic = AnyTopic() is var any && (settings.FlushesEveryRecord || any.IsUnclean) && client.Chance(70) ? any : ShortLived;
+        int partition = client.Random.Next(topic.Partitions);
+        await ReassignAsync(topic.Name, partition, AnyBrokers());
         for (int left = client.Chance(50) ? client.Random.Next(1, MostChanges + 1) : 0; left > 0; left--)
         {
             await client.PauseAsync(2 * settings.Delay);
-            await ReassignAsync(topic, partition, client.Chance(40) ? null : AnyBrokers());
+            await ReassignAsync(topic.Name, partition, client.Chance(40) ? null : AnyBrokers());
         }
 
-        if (client.Chance(60))
+        await ChangeShortLivedAsync();
+    }
+
+    private Task ChangeShortLivedAsync() => client.Random.Next(10) switch
+    {
+        < 5 => client.AskAsync(client.AnyNode(), ApiKey.CreateTopics, new CreateTopicsRequest
         {
-            CreateTopicsRequest creation = new() { TimeoutMs = TimeoutMs, Topics = [new() { Name = ShortLived, NumPartitions = RecordWriter.Partitions, ReplicationFactor = 2 }] };
-            await client.AskAsync(AnyNode(), ApiKey.CreateTopics, creation);
-        }
-        else
+            TimeoutMs = Client.TimeoutMs,
+            Topics = [new() { Name = ShortLived.Name, NumPartitions = ShortLived.Partitions, ReplicationFactor = 2 }],
+        }),
+        < 7 => client.AskAsync(client.AnyNode(), ApiKey.CreatePartitions, new CreatePartitionsRequest
         {
-            await client.AskAsync(AnyNode(), ApiKey.DeleteTopics, new DeleteTopicsRequest { TimeoutMs = TimeoutMs, Topics = [new() { Name = ShortLived }] });
-        }
-    });
+            TimeoutMs = Client.TimeoutMs,
+            Topics = [new() { Name = ShortLived.Name, Count = ShortLived.Partitions + client.Random.Next(1, 3), Assignments = null }],
+        }),
+        _ => client.AskAsync(client.AnyNode(), ApiKey.DeleteTopics, new DeleteTopicsRequest { TimeoutMs = Client.TimeoutMs, Topics = [new() { Name = ShortLived.Name }] }),
+    };
+
+    private async Task ElectPreferredLeadersAsync()
+    {
+        TopicPlan topic = AnyTopic();
+        var request = new ElectLeadersRequest
+        {
+            TimeoutMs = Client.TimeoutMs,
+            TopicPartitions = client.Chance(20) ? null : [new() { Topic = topic.Name, Partitions = [client.Random.Next(topic.Partitions)] }],
+        };
+        await client.AskAsync(client.AnyNode(), ApiKey.ElectLeaders, request);
+    }
 
     /// <summary>A request for the directory that has the replica cancels its move.</summary>
-    public void MoveBetweenDirectories(string[] topics, int partitions) => Repeat(async () =>
+    private async Task MoveBetweenDirectoriesAsync()
     {
-        (int node, string topic, int partition) = (AnyNode(), topics[client.Random.Next(topics.Length)], client.Random.Next(partitions));
+        (int node, TopicPlan topic) = (client.AnyNode(), AnyTopic());
+        int partition = client.Random.Next(topic.Partitions);
         do
         {
-            string directory = settings.LogDirectories[client.Random.Next(settings.LogDirectories.Length)];
-            var request = new AlterReplicaLogDirsRequest { Dirs = [new() { Path = Path.GetFullPath(directory), Topics = [new() { Name = topic, Partitions = [partition] }] }] };
+            string directory = Path.GetFullPath(settings.LogDirectories[client.Random.Next(settings.LogDirectories.Length)]);
+            var request = new AlterReplicaLogDirsRequest { Dirs = [new() { Path = directory, Topics = [new() { Name = topic.Name, Partitions = [partition] }] }] };
             await client.AskAsync(node, ApiKey.AlterReplicaLogDirs, request);
         }
         while (client.Chance(40));
-    });
+    }
 
-    private void Repeat(Func<Task> step) => client.Start(async () =>
+    private void Repeat(Features feature, Func<Task> step, Func<Task>? last = null)
     {
-        while (!_isStopped)
+        if (settings.Has(feature))
         {
-            await step();
-            await client.PauseAsync(TimeSpan.FromSeconds(2));
+            client.Start(async () =>
+            {
+                while (!_isStopped)
+                {
+                    await step();
+                    await client.PauseAsync(TimeSpan.FromSeconds(2));
+                }
+
+                await (last?.Invoke() ?? Task.CompletedTask);
+            });
         }
-    });
+    }
 
     /// <summary>Without <paramref name="brokers"/>, cancels the move that is under way.</summary>
     private async Task ReassignAsync(string topic, int partition, List<int>? brokers) => await client.AskAsync(
-        AnyNode(),
+        client.AnyNode(),
         ApiKey.AlterPartitionReassignments,
-        new AlterPartitionReassignmentsRequest { TimeoutMs = TimeoutMs, Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, Replicas = brokers }] }] });
+        new AlterPartitionReassignmentsRequest
+        {
+            TimeoutMs = Client.TimeoutMs,
+            Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, Replicas = brokers }] }],
+        });
 
-    private int AnyNode() => client.Random.Next(client.Nodes);
+    private TopicPlan AnyTopic() => topics[client.Random.Next(topics.Count)];
 
     private List<int> AnyBrokers()
     {

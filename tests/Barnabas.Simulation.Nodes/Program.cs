@@ -6,6 +6,7 @@ using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 // Runs seeds and prints the hash of each run with its outcome. --trace also prints what the nodes log; --sabotage builds a mistake into them.
 // With "transactions" the clients run transactions. Otherwise --windows gives the disks the rules of Windows.
+// --with and --without take features, separated by commas, and override what the seeds draw.
 string Value(string option, string otherwise) => Array.IndexOf(args, option) is >= 0 and var at && at + 1 < args.Length ? args[at + 1] : otherwise;
 
 int first = int.Parse(Value("--first", "1"), CultureInfo.InvariantCulture);
@@ -13,13 +14,14 @@ int seeds = int.Parse(Value("--seeds", "50"), CultureInfo.InvariantCulture);
 string mistake = Value("--sabotage", nameof(Mistake.None));
 var home = args.Contains("zookeeper") ? MetadataHome.ZooKeeper : args.Contains("migration") ? MetadataHome.Migration : MetadataHome.KRaft;
 TextWriter? log = args.Contains("--trace") ? Console.Out : null;
+var draw = new FeatureDraw(Enum.Parse<Features>(Value("--with", "None"), ignoreCase: true), Enum.Parse<Features>(Value("--without", "None"), ignoreCase: true));
 var watch = Stopwatch.StartNew();
 int failed = 0;
 for (int seed = first; seed < first + seeds; seed++)
 {
     Outcome outcome = args.Contains("transactions")
-        ? TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake, ignoreCase: true), log)
-        : SimulatedCluster.Run(seed, Enum.Parse<NodeMistake>(mistake, ignoreCase: true), log, home, args.Contains("--windows"));
+        ? TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake, ignoreCase: true), log, draw)
+        : SimulatedCluster.Run(seed, Enum.Parse<NodeMistake>(mistake, ignoreCase: true), log, home, args.Contains("--windows"), draw);
     failed += outcome.Failure is null ? 0 : 1;
     Console.WriteLine(outcome);
 }

@@ -1,4 +1,6 @@
 using Barnabas.Broker.Requests;
+using Barnabas.Simulation.Nodes.Groups;
+using Barnabas.Simulation.Nodes.Transactions;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tests.Support;
@@ -12,29 +14,23 @@ namespace Barnabas.Simulation.Nodes;
 /// <param name="BytesBetweenSnapshots">How often the nodes write snapshots.</param>
 internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan BetweenFaults, long BytesBetweenSnapshots)
 {
-    public static Settings Of(Random random, MetadataHome home = MetadataHome.KRaft) => new(
+    public static Settings Of(Random random, Features features, MetadataHome home = MetadataHome.KRaft) => new(
         TimeSpan.FromMilliseconds(0.2 + (10 * random.NextDouble() * random.NextDouble())),
         random.Next(10),
         TimeSpan.FromSeconds(0.5 + (5 * random.NextDouble())),
         random.Next(2) == 0 ? 2_000 : 20 << 20)
     {
         Home = home,
-        Disks = random.Next(1, 3),
-        MetadataDirectory = random.Next(2) == 0 && home == MetadataHome.KRaft ? "/metadata" : "/disk1",
-        Compacts = random.Next(2) == 0,
-        OnlyCrashingNode = random.Next(3) == 0 && home == MetadataHome.KRaft ? random.Next(1, Machines.Count + 1) : null,
-        HasPlainBroker = random.Next(4) == 0 && home == MetadataHome.KRaft,
+        Features = features,
+        OnlyCrashingNode = features.HasFlag(Features.UnflushedRecords) ? random.Next(1, Machines.Count + 1) : null,
+        Properties = PropertiesOf(random, features),
     };
 
     public MetadataHome Home { get; init; }
 
-    /// <summary>The number of log directories of each broker, each on a disk of its own.</summary>
-    public int Disks { get; init; }
+    public Features Features { get; init; }
 
-    public string MetadataDirectory { get; init; } = "";
-
-    /// <summary>Whether the log cleaner runs, on short segments.</summary>
-    public bool Compacts { get; init; }
+    public string MetadataDirectory => Has(Features.SeparateMetadataDisk) ? "/metadata" : "/disk1";
 
     /// <summary>
     /// If set, records are not flushed, and all other nodes stop only cleanly: with min.insync.replicas=2, Kafka promises to survive the unclean shutdown of one replica
@@ -48,17 +44,14 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
     /// Whether the last broker is no controller, and a fourth node votes in its place. Only such a broker may be replaced while it runs, because no quorum survives two
     /// voters with one identity.
     /// </summary>
-    public bool HasPlainBroker { get; init; }
+    public bool HasPlainBroker => Has(Features.DuplicateProcesses);
 
     public NodeMistake Mistake { get; init; }
-
-    /// <summary>Whether the cluster has transaction.version 0, like one that was upgraded from Kafka 3.</summary>
-    public bool HasOldTransactions { get; init; }
 
     /// <summary>Whether the disks have the rules of Windows, and a virus scanner.</summary>
     internal bool IsOnWindows { get; init; }
 
-    internal string[] LogDirectories => [.. Enumerable.Range(1, Disks).Select(static disk => $"/disk{disk}")];
+    internal string[] LogDirectories => Has(Features.SeveralDirectories) ? ["/disk1", "/disk2"] : ["/disk1"];
 
     /// <summary>Further keys of each node's configuration.</summary>
     internal Dictionary<string, string> Properties { get; init; } = [];
@@ -66,8 +59,40 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
     /// <summary>Replaces the handlers of a node's process.</summary>
     internal Func<Process, IApiHandler, IApiHandler> Decorate { get; init; } = static (_, handler) => handler;
 
+    public bool Has(Features feature) => (Features & feature) != 0;
+
     internal IDisk WithRules(IDisk disk, TimeProvider time, Random random) =>
         IsOnWindows ? new WindowsDisk(disk) { Scanner = new(random.Next()), Time = time } : disk;
 
     internal bool Forgets(string path) => Mistake == NodeMistake.ForgetfulDisks && path.EndsWith(".log", StringComparison.Ordinal);
+
+    private static Dictionary<string, string> PropertiesOf(Random random, Features features)
+    {
+        Dictionary<string, string> properties = new()
+        {
+            ["replica.lag.time.max.ms"] = $"{random.Next(3000, 30_000)}",
+            ["min.insync.replicas"] = (features & CoordinatorClients.Needing) != 0 ? "2" : "1",
+            ["offsets.topic.num.partitions"] = $"{Routes.Partitions}",
+            ["offsets.topic.replication.factor"] = $"{Machines.Count}",
+            ["transaction.state.log.num.partitions"] = $"{Routes.Partitions}",
+            ["transaction.state.log.replication.factor"] = $"{Machines.Count}",
+            ["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "500",
+            ["group.min.session.timeout.ms"] = $"{Member.SessionMs}",
+            ["group.initial.rebalance.delay.ms"] = $"{random.Next(2) * 500}",
+            ["group.consumer.heartbeat.interval.ms"] = $"{Member.HeartbeatMs}",
+            ["group.consumer.min.heartbeat.interval.ms"] = $"{Member.HeartbeatMs}",
+            ["group.consumer.session.timeout.ms"] = $"{Member.SessionMs}",
+            ["group.consumer.min.session.timeout.ms"] = $"{Member.SessionMs}",
+            ["group.consumer.assignment.interval.ms"] = $"{random.Next(2) * 1000}",
+        };
+        if (features.HasFlag(Features.ShortTimeouts))
+        {
+            properties["broker.heartbeat.interval.ms"] = "300";
+            properties["broker.session.timeout.ms"] = $"{random.Next(1000, 4000)}";
+            properties["replica.lag.time.max.ms"] = $"{random.Next(1500, 8000)}";
+            properties["leader.imbalance.check.interval.seconds"] = $"{random.Next(1, 4)}";
+        }
+
+        return properties;
+    }
 }

@@ -1,4 +1,6 @@
 using Barnabas.Metadata.Images;
+using Barnabas.Simulation.Nodes.Records;
+using Barnabas.Simulation.Nodes.Transactions;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 namespace Barnabas.Simulation.Nodes;
@@ -19,41 +21,25 @@ internal sealed class SimulatedCluster
     private readonly Ledger _ledger;
     private readonly Machines _machines;
     private readonly TopicCreator[] _clients;
-    private readonly RecordWriter _writer;
+    private readonly RecordWriter[] _writers;
+    private readonly CoordinatorClients? _coordinated;
     private readonly Operator _operator;
+    private readonly Settings _settings;
 
-    private SimulatedCluster(int seed, NodeMistake mistake, TextWriter? log, MetadataHome home, bool onWindows)
+    private SimulatedCluster(int seed, NodeMistake mistake, TextWriter? log, MetadataHome home, bool onWindows, FeatureDraw draw)
     {
         var random = new Random(seed);
-        var settings = Settings.Of(random, home) with { Mistake = mistake, Properties = new() { ["replica.lag.time.max.ms"] = $"{random.Next(3000, 30_000)}" } };
-        if (onWindows)
-        {
-            // Moves and compaction rename the most.
-            settings = settings with { IsOnWindows = true, Disks = 2, Compacts = true };
-        }
-
-        if (mistake != NodeMistake.None)
-        {
-            // A broker with one directory has nothing to report to the controller, and one forgetful disk alone loses nothing.
-            settings = settings with { Disks = mistake == NodeMistake.AssumesReplicaStays ? 2 : 1, OnlyCrashingNode = null };
-        }
-
+        _settings = Settings.Of(random, FeaturesOf(seed, mistake, home, onWindows, draw), home) with { Mistake = mistake, IsOnWindows = onWindows };
         _world = new World(new Trace(log));
-        _world.Trace.Line(0, "world", $"seed {seed}, {settings}");
-        _ledger = new Ledger(_world, home);
-        _machines = new Machines(_world, _ledger, settings, random);
+        TopicPlan[] written = [.. TopicPlan.OfWriters(_settings, random)];
+        TopicPlan[] topics = [.. written, .. _settings.Has(CoordinatorClients.Needing) ? TopicPlan.OfCoordinators(_settings) : []];
+        _world.Trace.Line(0, "world", $"seed {seed}, {_settings}, {string.Join<TopicPlan>(", ", written)}");
+        _ledger = new Ledger(_world, home, topics);
+        _machines = new Machines(_world, _ledger, _settings, random);
         _clients = [.. Enumerable.Range(1, Clients).Select(_ => new TopicCreator(_machines.NewClient(), _ledger))];
-        _writer = new RecordWriter(_world, _machines.NewClient(), settings.Compacts);
-        _operator = new Operator(_machines.NewClient(), settings);
-        if (home != MetadataHome.KRaft || settings.Disks > 1)
-        {
-            _operator.MoveBetweenBrokers();
-        }
-
-        if (settings.Disks > 1)
-        {
-            _operator.MoveBetweenDirectories([RecordWriter.Topic], RecordWriter.Partitions);
-        }
+        _writers = [.. written.Select(topic => new RecordWriter(_world, _machines.NewClient(), topic, _ledger))];
+        _coordinated = _settings.Has(CoordinatorClients.Needing) ? new(_world, _machines, _settings) : null;
+        _operator = new Operator(_machines.NewClient(), _settings, topics);
     }
 
     /// <summary>Runs a seed.</summary>
@@ -62,17 +48,37 @@ internal sealed class SimulatedCluster
     /// <param name="log">Gets what the nodes log.</param>
     /// <param name="home">Where the metadata is.</param>
     /// <param name="onWindows">Gives the disks the rules of Windows.</param>
+    /// <param name="draw">Overrides the features of the seed.</param>
     public static Outcome Run(
-        int seed, NodeMistake mistake = NodeMistake.None, TextWriter? log = null, MetadataHome home = MetadataHome.KRaft, bool onWindows = false) =>
-        World.OnOwnThread(() => new SimulatedCluster(seed, mistake, log, home, onWindows).Run(seed, mistake));
+        int seed,
+        NodeMistake mistake = NodeMistake.None,
+        TextWriter? log = null,
+        MetadataHome home = MetadataHome.KRaft,
+        bool onWindows = false,
+        FeatureDraw draw = default) =>
+        World.OnOwnThread(() => new SimulatedCluster(seed, mistake, log, home, onWindows, draw).Run(seed, mistake));
+
+    private static Features FeaturesOf(int seed, NodeMistake mistake, MetadataHome home, bool onWindows, FeatureDraw draw) => mistake switch
+    {
+        // A broker with one directory has nothing to report to the controller.
+        NodeMistake.AssumesReplicaStays => Features.SeveralDirectories | Features.DirectoryMoves | Features.BrokerMoves,
+        NodeMistake.ForgetfulDisks => Features.Crashes | Features.CutLinks,
+
+        // Moves and compaction rename the most.
+        _ when onWindows => (draw with { With = draw.With | Features.SeveralDirectories | Features.DirectoryMoves | Features.Compaction }).Of(seed, home),
+        _ => draw.Of(seed, home),
+    };
 
     private Outcome Run(int seed, NodeMistake mistake)
     {
+        Array.ForEach(_writers, static writer => writer.Start());
+        _coordinated?.Start();
+        _operator.Start();
         if (mistake == NodeMistake.AssumesReplicaStays)
         {
             // The moves alone have to show it, and cost a fraction of a whole run.
             Array.ForEach(_clients, static client => client.Stop());
-            _world.RunUntil(Chaos);
+            _world.RunFor(Chaos);
         }
         else
         {
@@ -80,18 +86,20 @@ internal sealed class SimulatedCluster
             if (mistake == NodeMistake.ForgetfulDisks)
             {
                 // The other nodes can often make up for what one of them has forgotten.
-                _world.RunUntil(Chaos / 3);
+                _world.RunFor(Chaos / 3);
                 _machines.KillAll();
             }
 
-            _world.RunUntil(Chaos);
+            _world.RunFor(Chaos);
             Recover();
             Settle();
+            _coordinated?.Finish(Recovery);
             FillDiskOfLeader();
             ReadBack();
         }
 
-        return new Outcome(seed, _world.Trace.Hash, $"{_ledger.Acknowledged} topics {_writer.Acknowledged} records", _world.Failure);
+        string work = $"{_ledger.Acknowledged} topics {_writers.Sum(static writer => writer.Acknowledged)} records{(_coordinated is null ? "" : $", {_coordinated.Work}")}";
+        return new Outcome(seed, _world.Trace.Hash, work, _settings.Features, _world.Failure ?? _coordinated?.Failure);
     }
 
     private void Recover()
@@ -99,7 +107,7 @@ internal sealed class SimulatedCluster
         _machines.Heal();
         int dead = _machines.KillOne();
         int[] before = Progress();
-        if (!_world.RunUntil(Chaos + Recovery, () => Progress().Index().All(node => node.Index == dead || node.Item > before[node.Index])))
+        if (!_world.RunFor(Recovery, () => Progress().Index().All(node => node.Index == dead || node.Item > before[node.Index])))
         {
             _world.Fail($"Without any more trouble, a majority has not created a topic through each of its nodes within {Recovery.TotalSeconds} s.");
         }
@@ -110,12 +118,13 @@ internal sealed class SimulatedCluster
     {
         _machines.Heal();
         _operator.Stop();
+        Array.ForEach(_writers, static writer => writer.MustKeepTopic = true);
         Array.ForEach(_clients, static client => client.Stop());
         _machines.AwaitReplacedProcesses(Recovery);
 
         // What the clients had begun comes first.
-        RunFor(TimeSpan.FromSeconds(2));
-        if (!Poll(Recovery, () => _ledger.FindUnsettled() is null))
+        _world.RunFor(TimeSpan.FromSeconds(2));
+        if (!_world.Poll(Recovery, () => _ledger.FindUnsettled() is null))
         {
             _world.Fail($"Topic {_ledger.FindUnsettled()} was acknowledged, but a node lacks it, or its replicas do not get in sync.");
         }
@@ -124,21 +133,21 @@ internal sealed class SimulatedCluster
     /// <summary>No other fault happens meanwhile, so that nothing excuses a leader that keeps its partition.</summary>
     private void FillDiskOfLeader()
     {
-        PartitionRegistration Partition() => _ledger.Find(RecordWriter.Topic, 0)!;
-        if (_world.Failure is not null || Partition() is not { Leader: > 0 and var id, Isr.Length: > 1 } before)
+        PartitionRegistration Partition() => _ledger.Find(TopicPlan.Lasting, 0)!;
+        if (_world.Failure is not null || !_settings.Has(Features.FullDisks) || Partition() is not { Leader: > 0 and var id, Isr.Length: > 1 } before)
         {
             return;
         }
 
         Node leader = _machines[id];
-        leader.FullDirectory = leader.DirectoryOf(RecordWriter.Topic, 0);
-        if (leader.FullDirectory is not null && !Poll(Handover, () => Partition().Leader != id || leader.DirectoryOf(RecordWriter.Topic, 0) is { } now && now != leader.FullDirectory))
+        leader.FullDirectory = leader.DirectoryOf(TopicPlan.Lasting, 0);
+        if (leader.FullDirectory is not null && !_world.Poll(Handover, () => Partition().Leader != id || leader.DirectoryOf(TopicPlan.Lasting, 0) is { } now && now != leader.FullDirectory))
         {
             _world.Fail($"{leader.Name} still leads {Handover.TotalSeconds} s after its disk has filled up, although another replica is in sync.");
         }
 
-        int written = _writer.AcknowledgedIn(0);
-        if (before.Isr.Length == Machines.Count && !Poll(Recovery, () => _writer.AcknowledgedIn(0) > written))
+        int written = _writers[0].AcknowledgedIn(0);
+        if (before.Isr.Length == Machines.Count && !_world.Poll(Recovery, () => _writers[0].AcknowledgedIn(0) > written))
         {
             _world.Fail($"Two replicas have room, but no record is acknowledged while the disk of {leader.Name} is full.");
         }
@@ -148,27 +157,11 @@ internal sealed class SimulatedCluster
 
     private void ReadBack()
     {
-        _writer.MustRead = true;
-        if (!RunFor(Recovery, () => _writer.HasRead))
+        Array.ForEach(_writers, static writer => writer.MustRead = true);
+        if (!_world.RunFor(Recovery, () => Array.TrueForAll(_writers, static writer => writer.HasRead)))
         {
-            _world.Fail($"Not all of the {_writer.Acknowledged} acknowledged records can be read.");
+            _world.Fail($"Not all acknowledged records of {_writers.First(static writer => !writer.HasRead).Topic.Name} can be read.");
         }
-    }
-
-    private bool RunFor(TimeSpan time, Func<bool>? condition = null) => _world.RunUntil(new TimeSpan(_world.Now) + time, condition);
-
-    /// <summary>For conditions that cost too much to check after each event.</summary>
-    private bool Poll(TimeSpan limit, Func<bool> condition)
-    {
-        for (long end = _world.Now + limit.Ticks; _world.Failure is null && !condition(); RunFor(TimeSpan.FromMilliseconds(250)))
-        {
-            if (_world.Now >= end)
-            {
-                return false;
-            }
-        }
-
-        return true;
     }
 
     private int[] Progress() => [.. Enumerable.Range(0, Machines.Count).Select(node => _clients.Sum(client => client.Acknowledged.ElementAtOrDefault(node)))];

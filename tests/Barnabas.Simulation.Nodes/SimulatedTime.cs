@@ -1,15 +1,15 @@
 namespace Barnabas.Simulation.Nodes;
 
 /// <summary>The clock of a process. Its timers are events of the world.</summary>
-internal sealed class SimulatedTime(Process process) : TimeProvider
+internal sealed class SimulatedTime(Process process, WallClock? clock = null) : TimeProvider
 {
-    private static readonly DateTimeOffset Beginning = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private readonly WallClock _clock = clock ?? new(process.World);
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override long GetTimestamp() => process.World.Now;
 
-    public override DateTimeOffset GetUtcNow() => Beginning + new TimeSpan(process.World.Now);
+    public override DateTimeOffset GetUtcNow() => _clock.Now;
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {

@@ -30,12 +30,12 @@ internal sealed class TopicCreator
         while (!_isStopped)
         {
             await _client.PauseAsync(TimeSpan.FromSeconds(1));
-            int node = _client.Random.Next(_client.Nodes);
+            int node = _client.AnyNode();
             string topic = $"{_client.Name}-{_topics++}";
             var request = new CreateTopicsRequest
             {
                 Topics = [new() { Name = topic, NumPartitions = 1 + _client.Random.Next(3), ReplicationFactor = (short)(1 + _client.Random.Next(_client.Nodes)) }],
-                TimeoutMs = (int)Client.Patience.TotalMilliseconds,
+                TimeoutMs = Client.TimeoutMs,
             };
             if (await _client.AskAsync(node, ApiKey.CreateTopics, request) is { Topics: [{ ErrorCode: ErrorCode.None }] })
             {

@@ -1,17 +1,15 @@
 using Barnabas.Broker;
 using Barnabas.Broker.Metadata;
-using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
-using Barnabas.Simulation.Nodes.Transactions;
+using Barnabas.Simulation.Nodes.Disks;
+using Barnabas.Simulation.Nodes.Records;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 namespace Barnabas.Simulation.Nodes;
 
 /// <summary>Watches one process of a node: passes its metadata on to the ledger, and checks its replicas of the topics that get records.</summary>
-internal sealed class Witness(Process process, Ledger ledger, Settings settings) : IMetadataPublisher
+internal sealed class Witness(Process process, Ledger ledger, Settings settings, WallClock clock, FillableDisk disk) : IMetadataPublisher
 {
-    private static readonly string[] Topics = [RecordWriter.Topic, Routes.Topic, TopicName.ConsumerOffsets, TopicName.TransactionState];
-
     private ReplicaCheck[] _checks = [];
     private bool _mayHaveNewReplicas = true;
 
@@ -37,8 +35,13 @@ internal sealed class Witness(Process process, Ledger ledger, Settings settings)
         if (_mayHaveNewReplicas)
         {
             _mayHaveNewReplicas = false;
-            _checks = [.. Topics.SelectMany(topic => broker.Partitions.FindTopic(topic, Guid.Empty)?.Hosted ?? [])
-                .Select(partition => Array.Find(_checks, check => check.Partition == partition) ?? new(partition, process))];
+            _checks =
+            [
+                .. from topic in ledger.Topics
+                   from partition in broker.Partitions.FindTopic(topic.Name, Guid.Empty)?.Hosted ?? []
+                   select Array.Find(_checks, check => check.Partition == partition)
+                       ?? new(partition, topic, ledger.HistoryOf(topic, partition.Id.Partition, partition.TopicId), process, clock, new(process, disk)),
+            ];
         }
 
         foreach (ReplicaCheck check in _checks)

@@ -58,8 +58,24 @@ internal sealed class World(Trace trace)
         _events.Enqueue((process, @event), (Now + Math.Max(0, delay.Ticks), _planned++));
     }
 
+    public bool RunFor(TimeSpan time, Func<bool>? condition = null) => RunUntil(new TimeSpan(Now) + time, condition);
+
+    /// <summary>Like <see cref="RunFor"/>, for conditions that cost too much to check after each event.</summary>
+    public bool Poll(TimeSpan limit, Func<bool> condition)
+    {
+        for (long end = Now + limit.Ticks; Failure is null && !condition(); RunFor(TimeSpan.FromMilliseconds(250)))
+        {
+            if (Now >= end)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     /// <summary>Runs everything up to a time, or until a condition is met or a promise broken. Returns false if the time was up first.</summary>
-    public bool RunUntil(TimeSpan time, Func<bool>? condition = null)
+    private bool RunUntil(TimeSpan time, Func<bool>? condition = null)
     {
         while (Failure is null && condition?.Invoke() != true)
         {

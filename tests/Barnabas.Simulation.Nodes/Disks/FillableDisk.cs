@@ -16,6 +16,8 @@ internal sealed class FillableDisk(IDisk disk, Func<string?> fullDirectory) : ID
 
     private readonly HashSet<string> _refusing = [];
 
+    public bool HasRefusedAny => _refusing.Count > 0;
+
     /// <summary>Whether the process has been refused space in a directory.</summary>
     public bool HasRefused(string directory) => _refusing.Contains(directory);
 
@@ -60,7 +62,7 @@ internal sealed class FillableDisk(IDisk disk, Func<string?> fullDirectory) : ID
 
     public void SyncDirectory(string path) => disk.SyncDirectory(path);
 
-    private bool IsFull(string path) => fullDirectory() is { } full && path.StartsWith(Path.GetFullPath(full), StringComparison.Ordinal);
+    public bool IsFull(string path) => fullDirectory() is { } full && path.StartsWith(Path.GetFullPath(full), StringComparison.Ordinal);
 
     private IOException Refuse()
     {

@@ -6,138 +6,122 @@ using Barnabas.Simulation.Nodes.Transactions;
 namespace Barnabas.Simulation.Nodes.Groups;
 
 /// <summary>
-/// A member of a consumer group (KIP-848) that works beside its heartbeats, so that it may have lost a partition by the time it commits. It leaves, outlasts its session,
-/// and joins again with the same id. It commits plainly, and in the transactions of its <paramref name="producer"/>.
+/// A member of a group that works beside its heartbeats, so that it may have lost a partition by the time it commits. It commits plainly, and in transactions if it has
+/// a <paramref name="producer"/>.
 /// </summary>
-internal sealed class Member(string id, Client client, Routes routes, Func<Producer> producer, OffsetLedger ledger)
+internal abstract class Member(string name, Client client, Routes routes, Func<Producer>? producer, OffsetLedger ledger)
 {
-    public const string Group = "workers";
     public const int HeartbeatMs = 400;
     public const int SessionMs = 2000;
 
-    private const int JoinEpoch = 0;
-    private const int LeaveEpoch = -1;
     private const short LastCommitVersionWithNames = 9;
     private const short LastFetchVersionWithOneGroup = 7;
 
-    private int _epoch = JoinEpoch;
-    private Guid _topicId;
-    private List<int> _partitions = [];
     private Producer? _producer;
+    private bool _isCalm;
     private bool _isStopped;
 
-    private int Coordinator => routes.GroupCoordinatorOf(Group);
+    /// <summary>The member epoch, or the generation of a classic group.</summary>
+    public int Epoch { get; protected set; }
+
+    public List<int> Partitions { get; protected set; } = [];
+
+    protected string Name { get; } = name;
+
+    protected string MemberId { get; set; } = name;
+
+    protected Client Client => client;
+
+    protected OffsetLedger Ledger => ledger;
+
+    protected int Coordinator => routes.GroupCoordinatorOf(ledger.Group);
 
     public void Start()
     {
-        client.Start(BeatAsync);
+        client.Start(async () =>
+        {
+            while (!_isStopped)
+            {
+                await BeatAsync();
+            }
+        });
         client.Start(WorkAsync);
     }
 
+    /// <summary>From now on the member stays in its group.</summary>
+    public void Calm() => _isCalm = true;
+
     public void Stop() => _isStopped = true;
 
-    private async Task BeatAsync()
-    {
-        while (!_isStopped)
-        {
-            bool leaves = _epoch != JoinEpoch && client.Chance(8);
-            if (leaves)
-            {
-                _partitions = [];
-            }
+    public override string ToString() => $"{Name} has [{string.Join(',', Partitions)}] in epoch {Epoch}";
 
-            await HeartbeatAsync(leaves ? LeaveEpoch : _epoch);
-            await client.PauseAsync(TimeSpan.FromMilliseconds(leaves || client.Chance(4) ? 2 * SessionMs : 2 * HeartbeatMs));
-        }
-    }
+    /// <summary>Takes one step of the group's protocol.</summary>
+    protected abstract Task BeatAsync();
 
-    private async Task HeartbeatAsync(int epoch)
-    {
-        var response = await client.AskAsync(Coordinator, ApiKey.ConsumerGroupHeartbeat, new ConsumerGroupHeartbeatRequest
-        {
-            GroupId = Group,
-            MemberId = id,
-            MemberEpoch = epoch,
-            RebalanceTimeoutMs = SessionMs,
-            SubscribedTopicNames = [Routes.Topic],
-            TopicPartitions = _partitions.Count == 0 ? [] : [new() { TopicId = _topicId, Partitions = _partitions }],
-        });
-        if (epoch == LeaveEpoch || response?.ErrorCode is ErrorCode.FencedMemberEpoch or ErrorCode.UnknownMemberId)
-        {
-            (_epoch, _partitions) = (JoinEpoch, []);
-        }
-        else if (response?.ErrorCode == ErrorCode.None)
-        {
-            _epoch = response.MemberEpoch;
-            if (response.Assignment is { } assignment)
-            {
-                (_topicId, _partitions) = assignment.TopicPartitions is [var topic] ? (topic.TopicId, topic.Partitions) : (_topicId, []);
-            }
+    protected bool Misbehaves(int percent) => !_isCalm && client.Chance(percent);
 
-            ledger.OnAssigned(id, _epoch, _partitions);
-        }
-
-        client.Log($"{id} sent epoch {epoch}: {response?.ErrorCode}; has partitions [{string.Join(',', _partitions)}] in epoch {_epoch}");
-    }
+    /// <summary>Waits for the next heartbeat, and sometimes for longer than the session.</summary>
+    protected Task RestAsync(bool isAway) => client.PauseAsync(TimeSpan.FromMilliseconds(isAway || Misbehaves(4) ? 2 * SessionMs : 2 * HeartbeatMs));
 
     private async Task WorkAsync()
     {
         while (!_isStopped)
         {
-            (int epoch, List<int> partitions) = (_epoch, _partitions);
+            (string id, int epoch, List<int> partitions) = (MemberId, Epoch, Partitions);
             await client.PauseAsync(TimeSpan.FromMilliseconds(client.Chance(40) ? 2 * SessionMs : HeartbeatMs));
             if (partitions.Count > 0)
             {
                 int partition = partitions[client.Random.Next(partitions.Count)];
-                await (client.Chance(40) ? CommitAsync(epoch, partition) : CommitInTransactionAsync(epoch, partition));
+                await (producer is null || client.Chance(40) ? CommitAsync(id, epoch, partition) : CommitInTransactionAsync(id, epoch, partition));
                 await FetchAsync(partition);
             }
         }
     }
 
-    private async Task CommitAsync(int epoch, int partition)
+    private async Task CommitAsync(string id, int epoch, int partition)
     {
-        long offset = ledger.NewCommit(id, epoch, partition);
+        long offset = ledger.NewCommit(Name, epoch, partition);
         var request = new OffsetCommitRequest
         {
-            GroupId = Group,
+            GroupId = ledger.Group,
             MemberId = id,
             GenerationIdOrMemberEpoch = epoch,
             Topics = [new() { Name = Routes.Topic, Partitions = [new() { PartitionIndex = partition, CommittedOffset = offset }] }],
         };
         var error = (await client.AskAsync(Coordinator, ApiKey.OffsetCommit, request, LastCommitVersionWithNames))?.Topics[0].Partitions[0].ErrorCode;
-        client.Log($"{id} commits {offset} for partition {partition} in epoch {epoch}: {error}");
+        client.Log($"{Name} commits {offset} for partition {partition} in epoch {epoch}: {error}");
         if (error == ErrorCode.None)
         {
-            ledger.OnAccepted(offset);
+            ledger.OnAccepted(offset, isVisible: true);
         }
     }
 
-    private async Task CommitInTransactionAsync(int epoch, int partition)
+    private async Task CommitInTransactionAsync(string id, int epoch, int partition)
     {
-        _producer ??= producer();
+        _producer ??= producer!();
         if (_producer.NeedsEpoch && !await _producer.InitAsync())
         {
             _producer = null;
             return;
         }
 
-        long offset = ledger.NewCommit(id, epoch, partition);
-        client.Log($"{id} commits {offset} for partition {partition} in epoch {epoch}, in a transaction");
+        long offset = ledger.NewCommit(Name, epoch, partition);
+        client.Log($"{Name} commits {offset} for partition {partition} in epoch {epoch}, in a transaction");
 
         // After a refusal the producer asks for a new epoch, which aborts the transaction.
-        if (await _producer.SendOffsetAsync(Group, partition, offset, id, epoch) && await _producer.EndAsync(commit: true))
+        if (await _producer.SendOffsetAsync(ledger.Group, partition, offset, id, epoch) && await _producer.EndAsync(commit: true))
         {
-            ledger.OnAccepted(offset);
+            ledger.OnAccepted(offset, isVisible: false);
         }
     }
 
     private async Task FetchAsync(int partition)
     {
-        var request = new OffsetFetchRequest { GroupId = Group, Topics = [new() { Name = Routes.Topic, PartitionIndexes = [partition] }] };
+        long visible = ledger.LatestVisible(partition);
+        var request = new OffsetFetchRequest { GroupId = ledger.Group, Topics = [new() { Name = Routes.Topic, PartitionIndexes = [partition] }] };
         if (await client.AskAsync(Coordinator, ApiKey.OffsetFetch, request, LastFetchVersionWithOneGroup) is { Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } fetched] }] })
         {
-            ledger.OnFetched(fetched.CommittedOffset);
+            ledger.OnFetched(fetched.CommittedOffset, visible);
         }
     }
 }

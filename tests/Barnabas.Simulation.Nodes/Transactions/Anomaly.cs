@@ -24,11 +24,17 @@ internal enum Anomaly
     /// <summary>A transaction was committed although its producer never asked for that.</summary>
     LateEnd,
 
-    /// <summary>A group's stable offset is older than that of an acknowledged commit.</summary>
+    /// <summary>A group's offset is older than that of an acknowledged commit.</summary>
     StaleOffset,
 
     /// <summary>A member has committed an offset for a partition that it had lost to another.</summary>
     OverwrittenOffset,
+
+    /// <summary>Two members of a group got the same partition in the same epoch.</summary>
+    SharedPartition,
+
+    /// <summary>A group does not give each partition to one member although nothing fails any more.</summary>
+    StuckGroup,
 
     /// <summary>A producer got an error that its protocol version does not have there.</summary>
     UnexpectedError,

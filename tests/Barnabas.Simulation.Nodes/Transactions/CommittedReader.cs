@@ -13,16 +13,19 @@ internal sealed class CommittedReader(Client client, int partition, Routes route
 
     private long _next;
     private long _highWatermark;
+    private bool _isStopped;
 
     public bool IsAtEnd => _next >= Math.Max(_highWatermark, ledger.AcknowledgedEnd(partition));
 
     public void Start() => client.Start(RunAsync);
 
+    public void Stop() => _isStopped = true;
+
     public override string ToString() => $"the reader of partition {partition} is at {_next} of {_highWatermark}";
 
     private async Task RunAsync()
     {
-        while (true)
+        while (!_isStopped)
         {
             await client.PauseAsync(TimeSpan.FromMilliseconds(300));
             var request = new FetchRequest

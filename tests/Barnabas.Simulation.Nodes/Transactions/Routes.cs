@@ -48,7 +48,7 @@ internal sealed class Routes
                     Configs = [new() { Name = "segment.ms", Value = "2000" }, new() { Name = "cleanup.policy", Value = policy }],
                 },
             ],
-            TimeoutMs = (int)Client.Patience.TotalMilliseconds,
+            TimeoutMs = Client.TimeoutMs,
         };
         while (!AreKnown)
         {
@@ -74,7 +74,8 @@ internal sealed class Routes
 
     private async Task RefreshAsync(Client client, int node)
     {
-        var response = await client.AskAsync(node, ApiKey.Metadata, new MetadataRequest { Topics = null });
+        var request = new MetadataRequest { Topics = [.. Topics.Select(static topic => new MetadataRequest.MetadataRequestTopic { Name = topic })], AllowAutoTopicCreation = false };
+        var response = await client.AskAsync(node, ApiKey.Metadata, request);
         foreach (var topic in response?.Topics ?? [])
         {
             foreach (var partition in topic.Partitions.Where(static partition => partition.ErrorCode == ErrorCode.None))

@@ -1,0 +1,63 @@
+namespace Barnabas.Simulation.Nodes;
+
+/// <summary>What a seed turns on. Leaving some out matters as much: one kind of fault can keep a run from ever reaching the state in which another does harm.</summary>
+[Flags]
+internal enum Features
+{
+    None = 0,
+
+    /// <summary>The log cleaner runs, on short segments.</summary>
+    Compaction = 1 << 0,
+
+    /// <summary>A topic loses its oldest records by age, by size and by DeleteRecords.</summary>
+    Retention = 1 << 1,
+
+    Transactions = 1 << 2,
+
+    /// <summary>The cluster has transaction.version 0, like one that was upgraded from Kafka 3.</summary>
+    OldTransactions = 1 << 3,
+
+    /// <summary>A group with the protocol of KIP-848.</summary>
+    ConsumerGroups = 1 << 4,
+
+    ClassicGroups = 1 << 5,
+
+    /// <summary>The members of both protocols share one group, which is converted back and forth.</summary>
+    MixedGroups = 1 << 6,
+
+    /// <summary>Each broker has two log directories, each on a disk of its own.</summary>
+    SeveralDirectories = 1 << 7,
+
+    SeparateMetadataDisk = 1 << 8,
+    BrokerMoves = 1 << 9,
+    DirectoryMoves = 1 << 10,
+
+    /// <summary>A topic is deleted and created again while it gets records.</summary>
+    RecreatedTopics = 1 << 11,
+
+    SettingChanges = 1 << 12,
+
+    /// <summary>A topic allows unclean elections, so its replicas truncate committed records.</summary>
+    UncleanElections = 1 << 13,
+
+    /// <summary>Brokers are fenced within seconds, so leaders change, and change back, within one fault.</summary>
+    ShortTimeouts = 1 << 14,
+
+    /// <summary>See <see cref="Settings.OnlyCrashingNode"/>.</summary>
+    UnflushedRecords = 1 << 15,
+
+    /// <summary>Processes are killed, and machines lose their power.</summary>
+    Crashes = 1 << 16,
+
+    Pauses = 1 << 17,
+    CutLinks = 1 << 18,
+    FullDisks = 1 << 19,
+
+    /// <summary>The wall clock of a machine is set forward or back.</summary>
+    ClockJumps = 1 << 20,
+
+    /// <summary>See <see cref="Settings.HasPlainBroker"/>.</summary>
+    DuplicateProcesses = 1 << 21,
+
+    All = (1 << 22) - 1,
+}

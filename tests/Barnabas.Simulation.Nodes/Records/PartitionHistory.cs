@@ -1,0 +1,66 @@
+namespace Barnabas.Simulation.Nodes.Records;
+
+/// <summary>What the replicas of one partition have had, in all processes. Each method returns the promise that a replica breaks, or null.</summary>
+internal sealed class PartitionHistory(TopicPlan topic)
+{
+    private readonly SortedList<long, Batch> _committed = [];
+
+    /// <summary>The size of the largest batch that any replica has had at each offset, committed or not.</summary>
+    private readonly Dictionary<long, int> _sizes = [];
+
+    private (long Offset, int LeaderEpoch) _highWatermark;
+
+    /// <summary>The records below this offset may be gone.</summary>
+    private long _mayStartAt;
+
+    public void OnDeletionRequested(long offset) => _mayStartAt = Math.Max(_mayStartAt, offset);
+
+    public void OnAppended(Batch batch) => _sizes[batch.BaseOffset] = Math.Max(batch.Size, _sizes.GetValueOrDefault(batch.BaseOffset));
+
+    /// <summary>A replica has a batch below its high watermark. Compaction may change its records, but not its offsets, epoch or producer.</summary>
+    public string? OnCommitted(Batch batch) => _committed.TryAdd(batch.BaseOffset, batch) || _committed[batch.BaseOffset] is var known
+        && (known.LastOffset, known.Epoch, known.ProducerId) == (batch.LastOffset, batch.Epoch, batch.ProducerId) && (topic.IsCompacted || known.Crc == batch.Crc)
+        ? null
+        : $"has committed {batch}, but another replica has committed {_committed[batch.BaseOffset]}";
+
+    /// <summary>A leader has everything that was committed up to its epoch.</summary>
+    public string? OnLeading(int epoch, long highWatermark, long logEnd)
+    {
+        if (highWatermark > _highWatermark.Offset)
+        {
+            _highWatermark = (highWatermark, epoch);
+        }
+
+        return epoch >= _highWatermark.LeaderEpoch && logEnd < _highWatermark.Offset
+            ? $"leads in epoch {epoch} and ends at {logEnd}, but the high watermark was {_highWatermark.Offset} in epoch {_highWatermark.LeaderEpoch}"
+            : null;
+    }
+
+    /// <summary>A log starts only after records that were deleted on request, are older than retention.ms, or have retention.bytes behind them.</summary>
+    /// <param name="start">The log start offset.</param>
+    /// <param name="nowMs">The latest time that the replica's clock has shown.</param>
+    public string? OnStart(long start, long nowMs)
+    {
+        if (start <= _mayStartAt)
+        {
+            return null;
+        }
+
+        if (topic is { RetentionMs: < 0, RetentionBytes: < 0 })
+        {
+            return $"starts at {start}, but only the records below {_mayStartAt} were deleted";
+        }
+
+        foreach (Batch batch in _committed.Values.Where(batch => batch.LastOffset >= _mayStartAt && batch.BaseOffset < start))
+        {
+            bool isOld = topic.RetentionMs >= 0 && nowMs - batch.MaxTimestamp > topic.RetentionMs;
+            if (!isOld && (topic.RetentionBytes < 0 || _sizes.Where(size => size.Key > batch.BaseOffset).Sum(static size => size.Value) < topic.RetentionBytes))
+            {
+                return $"starts at {start}, but retention does not cover {batch} at {nowMs}";
+            }
+        }
+
+        _mayStartAt = start;
+        return null;
+    }
+}

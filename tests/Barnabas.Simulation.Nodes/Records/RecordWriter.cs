@@ -1,0 +1,120 @@
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
+
+namespace Barnabas.Simulation.Nodes.Records;
+
+/// <summary>Writes records into a topic, deletes old records or the whole topic if its plan says so, and at the end reads what was acknowledged.</summary>
+internal sealed class RecordWriter(World world, Client client, TopicPlan topic, Ledger ledger)
+{
+    /// <summary>Every other record has one of so many keys, and the rest have keys of their own.</summary>
+    private const int SharedKeys = 5;
+
+    private const int MostRecords = 3;
+
+    private readonly TopicRoute _route = new(client, topic);
+    private readonly SortedDictionary<long, int>[] _acknowledged = [.. Enumerable.Range(0, topic.Partitions).Select(static _ => new SortedDictionary<long, int>())];
+    private int _records;
+
+    /// <summary>Whether a DeleteRecords got no response. It names its topic, so it could rightly hit a successor.</summary>
+    private bool _mayBeTrimmedLate;
+
+    public TopicPlan Topic => topic;
+
+    public int Acknowledged => _acknowledged.Sum(static partition => partition.Count);
+
+    /// <summary>Set it to end the deletion of the topic.</summary>
+    public bool MustKeepTopic { get; set; }
+
+    /// <summary>Set it to end the writing and to begin the reading.</summary>
+    public bool MustRead { get; set; }
+
+    /// <summary>Whether all records were read.</summary>
+    public bool HasRead { get; private set; }
+
+    public static int KeyOf(int value) => value % 2 == 0 ? value % (2 * SharedKeys) : value;
+
+    public int AcknowledgedIn(int partition) => _acknowledged[partition].Count;
+
+    public void Start() => client.Start(RunAsync);
+
+    private async Task RunAsync()
+    {
+        await _route.CreateAsync();
+        while (!MustRead)
+        {
+            await client.PauseAsync(TimeSpan.FromMilliseconds(300));
+            int partition = client.Random.Next(topic.Partitions);
+            await WriteAsync(partition);
+            if (topic.IsTrimmed && client.Chance(4))
+            {
+                await TrimAsync(partition);
+            }
+
+            if (topic.IsRecreated && !MustKeepTopic && !_mayBeTrimmedLate && client.Chance(4))
+            {
+                await _route.DeleteAsync();
+                Array.ForEach(_acknowledged, static records => records.Clear());
+                await _route.CreateAsync();
+            }
+        }
+
+        for (int partition = 0; partition < topic.Partitions; partition++)
+        {
+            await new RecordReader(world, client, topic, _route, partition).CheckAsync(_acknowledged[partition]);
+        }
+
+        HasRead = true;
+    }
+
+    private async Task WriteAsync(int partition)
+    {
+        int[] values = [.. Enumerable.Range(_records, client.Random.Next(1, MostRecords + 1))];
+        _records += values.Length;
+        using var batch = new RecordBatchBuilder(new RecordBatchOptions());
+        foreach (int value in values)
+        {
+            byte[] bytes = [.. BitConverter.GetBytes(value), .. topic.IsRecreated ? _route.Id.ToByteArray() : []];
+            batch.Append(client.NowMs, BitConverter.GetBytes(KeyOf(value)), bytes);
+        }
+
+        var request = new ProduceRequest
+        {
+            Acks = (short)(topic.IsUnclean ? 1 : -1),
+            TimeoutMs = Client.TimeoutMs,
+            TopicData = [new() { Name = topic.Name, TopicId = _route.Id, PartitionData = [new() { Index = partition, Records = new RecordData(batch.ToArray()) }] }],
+        };
+
+        // A late request that names the topic could rightly land in its successor.
+        short version = topic.IsRecreated || client.Chance(50) ? short.MaxValue : TopicRoute.LastVersionWithNames;
+        if (_route.LeaderOf(partition) is not (> 0 and var leader)
+            || await client.AskAsync(leader - 1, ApiKey.Produce, request, version) is not { Responses: [{ PartitionResponses: [{ ErrorCode: ErrorCode.None } written] }] })
+        {
+            await _route.RefreshAsync();
+            return;
+        }
+
+        foreach (var (index, value) in values.Index())
+        {
+            if (!_acknowledged[partition].TryAdd(written.BaseOffset + index, value) && !topic.IsUnclean)
+            {
+                world.Fail($"Two records were acknowledged at offset {written.BaseOffset + index} of {topic.Name}-{partition}.");
+            }
+        }
+    }
+
+    /// <summary>Deletes records up to one of the latest, which is often in the middle of a batch.</summary>
+    private async Task TrimAsync(int partition)
+    {
+        long offset = _acknowledged[partition].Keys.LastOrDefault(-1) + 1 - client.Random.Next(20);
+        if (offset > 0 && _route.LeaderOf(partition) is > 0 and var leader)
+        {
+            ledger.HistoryOf(topic, partition, _route.Id).OnDeletionRequested(offset);
+            var request = new DeleteRecordsRequest { TimeoutMs = 500, Topics = [new() { Name = topic.Name, Partitions = [new() { PartitionIndex = partition, Offset = offset }] }] };
+            var response = await client.AskAsync(leader - 1, ApiKey.DeleteRecords, request);
+            _mayBeTrimmedLate |= response is null;
+            client.Log($"deletes {topic.Name}-{partition} up to {offset}: {response?.Topics[0].Partitions[0].ErrorCode}");
+        }
+    }
+}

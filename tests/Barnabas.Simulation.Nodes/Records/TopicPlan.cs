@@ -1,0 +1,74 @@
+using Barnabas.Metadata;
+using Barnabas.Simulation.Nodes.Transactions;
+
+namespace Barnabas.Simulation.Nodes.Records;
+
+/// <summary>A topic that gets records, and the reasons for which it may lose them.</summary>
+internal sealed record TopicPlan(string Name, int Partitions = 2)
+{
+    /// <summary>The topic that every run of <see cref="SimulatedCluster"/> has.</summary>
+    public const string Lasting = "records";
+
+    public bool IsCompacted { get; init; }
+
+    public long RetentionMs { get; init; } = -1;
+
+    public long RetentionBytes { get; init; } = -1;
+
+    /// <summary>Whether its writer sends DeleteRecords.</summary>
+    public bool IsTrimmed { get; init; }
+
+    public bool IsRecreated { get; init; }
+
+    /// <summary>Whether it allows unclean elections. It then promises only that its replicas agree in the end.</summary>
+    public bool IsUnclean { get; init; }
+
+    public Dictionary<string, string> Configs => new()
+    {
+        ["min.insync.replicas"] = IsUnclean ? "1" : "2",
+        ["unclean.leader.election.enable"] = IsUnclean ? "true" : "false",
+        ["retention.ms"] = $"{RetentionMs}",
+        ["retention.bytes"] = $"{RetentionBytes}",
+        ["segment.ms"] = IsCompacted || IsTrimmed ? "2000" : "600000",
+        ["cleanup.policy"] = !IsCompacted ? "delete" : IsTrimmed ? "compact,delete" : "compact",
+    };
+
+    /// <summary>Returns the topics that get a <see cref="RecordWriter"/>.</summary>
+    public static IEnumerable<TopicPlan> OfWriters(Settings settings, Random random)
+    {
+        yield return new(Lasting) { IsCompacted = settings.Has(Features.Compaction) };
+        if (settings.Has(Features.Retention))
+        {
+            yield return Any("expiring") with
+            {
+                IsTrimmed = true,
+                RetentionMs = random.Next(3) > 0 ? random.Next(2000, 12_000) : -1,
+                RetentionBytes = random.Next(2) == 0 ? random.Next(500, 3000) : -1,
+            };
+        }
+
+        if (settings.Has(Features.RecreatedTopics))
+        {
+            yield return Any("recreated") with { IsRecreated = true };
+        }
+
+        if (settings.Has(Features.UncleanElections))
+        {
+            yield return Any("unclean") with { IsUnclean = true };
+        }
+
+        TopicPlan Any(string name) => new(name)
+        {
+            IsCompacted = settings.Has(Features.Compaction) && random.Next(2) == 0,
+            IsTrimmed = settings.Has(Features.Retention),
+        };
+    }
+
+    /// <summary>Returns the topics of transactions and groups.</summary>
+    public static TopicPlan[] OfCoordinators(Settings settings) =>
+    [
+        new(Routes.Topic, Routes.Partitions) { IsCompacted = settings.Has(Features.Compaction) },
+        new(TopicName.TransactionState, Routes.Partitions) { IsCompacted = true },
+        new(TopicName.ConsumerOffsets, Routes.Partitions) { IsCompacted = true },
+    ];
+}

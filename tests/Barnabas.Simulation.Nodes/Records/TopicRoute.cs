@@ -1,0 +1,71 @@
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+
+namespace Barnabas.Simulation.Nodes.Records;
+
+/// <summary>Creates and deletes a topic, and knows where its replicas are.</summary>
+internal sealed class TopicRoute(Client client, TopicPlan topic)
+{
+    /// <summary>The last version of Metadata, Produce and Fetch that names topics.</summary>
+    public const short LastVersionWithNames = 12;
+
+    private readonly HashSet<Guid> _deleted = [];
+    private (int Leader, List<int> Replicas)[] _partitions = [];
+
+    /// <summary>Empty while the topic is not known to exist.</summary>
+    public Guid Id { get; private set; }
+
+    public int LeaderOf(int partition) => _partitions[partition].Leader;
+
+    public List<int> ReplicasOf(int partition) => _partitions[partition].Replicas;
+
+    public async Task CreateAsync()
+    {
+        var creation = new CreateTopicsRequest
+        {
+            Topics =
+            [
+                new()
+                {
+                    Name = topic.Name,
+                    NumPartitions = topic.Partitions,
+                    ReplicationFactor = (short)(topic.IsUnclean ? 2 : Machines.Count),
+                    Configs = [.. topic.Configs.Select(static config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Key, Value = config.Value })],
+                },
+            ],
+            TimeoutMs = Client.TimeoutMs,
+        };
+        while (Id == Guid.Empty)
+        {
+            await client.AskAsync(client.AnyNode(), ApiKey.CreateTopics, creation);
+            await client.PauseAsync(TimeSpan.FromMilliseconds(500));
+            await RefreshAsync();
+        }
+    }
+
+    /// <summary>Deletes by id, so that a late request cannot hit the next topic of this name.</summary>
+    public async Task DeleteAsync()
+    {
+        var deletion = new DeleteTopicsRequest { TimeoutMs = Client.TimeoutMs, Topics = [new() { Name = null, TopicId = Id }] };
+        while (await client.AskAsync(client.AnyNode(), ApiKey.DeleteTopics, deletion) is not { Responses: [{ ErrorCode: ErrorCode.None or ErrorCode.UnknownTopicId }] })
+        {
+            await client.PauseAsync(TimeSpan.FromSeconds(1));
+        }
+
+        client.Log($"has deleted {topic.Name} {Id}");
+        _deleted.Add(Id);
+        Id = Guid.Empty;
+    }
+
+    public async Task RefreshAsync()
+    {
+        var request = new MetadataRequest { Topics = [new() { Name = topic.Name }], AllowAutoTopicCreation = false };
+        if (await client.AskAsync(client.AnyNode(), ApiKey.Metadata, request, LastVersionWithNames) is { Topics: [{ ErrorCode: ErrorCode.None } found] }
+            && !_deleted.Contains(found.TopicId) && found.Partitions.Count == topic.Partitions)
+        {
+            Id = found.TopicId;
+            _partitions = [.. found.Partitions.OrderBy(static partition => partition.PartitionIndex).Select(static partition => (partition.LeaderId, partition.ReplicaNodes))];
+        }
+    }
+}
