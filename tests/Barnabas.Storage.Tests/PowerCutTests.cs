@@ -92,6 +92,39 @@ public sealed class PowerCutTests
         });
     }
 
+    [Fact]
+    public void Records_that_were_never_flushed_do_not_outlive_their_topic_id()
+    {
+        var topicId = new Guid("c0ffee00-0000-0000-0000-000000000002");
+        int survivals = 0;
+        for (int seed = 0; seed < 100; seed++)
+        {
+            var disk = new PowerCutDisk(TimeProvider.System);
+            disk.CreateDirectory("/topic-0");
+            disk.SyncDirectory("/");
+            PartitionLog log = Open(disk);
+            log.AssignTopicId(topicId);
+            Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(2), 0).ErrorCode);
+
+            log = Open(disk.AfterPowerCut(new Random(seed)));
+
+            if (log.LogEndOffset > 0)
+            {
+                Assert.Equal(topicId, log.TopicId);
+                survivals++;
+            }
+        }
+
+        Assert.NotEqual(0, survivals);
+
+        static PartitionLog Open(PowerCutDisk disk) => PartitionLog.Open(new PartitionLogOptions
+        {
+            TopicPartition = new TopicPartition("topic", 0),
+            Directory = "/topic-0",
+            Context = new StorageContext(TimeProvider.System, new Random(1)) { Disk = disk, Background = static _ => { } },
+        });
+    }
+
     private sealed class Life(int seed)
     {
         private static readonly TopicPartition Partition = new("topic", 0);

@@ -4,7 +4,8 @@ namespace Barnabas.Storage.Directories;
 
 /// <summary>
 /// Identifies a partition's log for the next start: the name of its directory, and the topic id in its <c>partition.metadata</c>. Creating a partition waits
-/// for no fsync, because it has no records to lose yet; both are synced before its first records are. Changed by one thread at a time.
+/// for no fsync, because it has no records to lose yet; the id is synced before its first records are written, and the name before they are flushed.
+/// Changed by one thread at a time.
 /// </summary>
 internal sealed class PartitionIdentity
 {
@@ -13,6 +14,7 @@ internal sealed class PartitionIdentity
     private readonly DirectorySync? _names;
     private readonly long _created;
     private bool _isDurable;
+    private volatile bool _hasSyncedId;
 
     /// <param name="disk">The disk that the directory is on.</param>
     /// <param name="directory">Path of the partition directory, which must exist.</param>
@@ -46,6 +48,21 @@ internal sealed class PartitionIdentity
     public void RelocateTo(string directory) => _directory = directory;
 
     /// <summary>
+    /// Must be called before the first records are written. They may reach the disk without a flush, and without their topic id a new topic of the same name
+    /// would adopt them.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void SyncTopicId()
+    {
+        if (!_hasSyncedId && TopicId != Guid.Empty)
+        {
+            PartitionMetadataFile.Sync(_disk, _directory);
+            _disk.SyncDirectory(_directory);
+            _hasSyncedId = true;
+        }
+    }
+
+    /// <summary>
     /// Must be called before records are flushed. The name of <c>partition.metadata</c> also needs a sync of the partition directory, which the caller does.
     /// </summary>
     public void Sync()
@@ -58,7 +75,7 @@ internal sealed class PartitionIdentity
         Volatile.Write(ref _isDurable, true);
         try
         {
-            if (TopicId != Guid.Empty)
+            if (!_hasSyncedId && TopicId != Guid.Empty)
             {
                 PartitionMetadataFile.Sync(_disk, _directory);
             }

@@ -193,6 +193,11 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         {
             ReadOnlySpan<byte> bytes = batches.Span;
             LogSegment active = state.Segments.Active;
+            if (active.Size == 0 && state.Segments.Count == 1)
+            {
+                state.Identity.SyncTopicId();
+            }
+
             if (active.ShouldRoll(bytes.Length, MaxTimestampOf(bytes), lastOffset, state.Context.Now, config))
             {
                 active = RollAt(baseOffset);
