@@ -135,7 +135,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     private async Task RunAsync(Task predecessors)
     {
-        await predecessors.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _threads.Share(predecessors).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         bool hasBegun = false;
         Func<FollowedPartition, long> restMsOf = RestMsOf;
         while (!_stopping.IsCancellationRequested)
