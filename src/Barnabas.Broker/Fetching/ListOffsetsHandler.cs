@@ -16,6 +16,9 @@ namespace Barnabas.Broker.Offsets;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<ListOffsetsRequest, ListOffsetsResponse>
 {
+    /// <summary>Tools that compare replicas send this id. Followers respond to it too.</summary>
+    private const int DebuggingReplicaId = -2;
+
     private const int NoLeaderEpoch = -1;
     private const short FirstVersionWithLeaderEpoch = 4;
     private const short FirstVersionWithOffsetNotAvailable = 5;
@@ -48,7 +51,7 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
                 }
                 else if (!duplicates.TryGetValue(new(topic.Name, asked.PartitionIndex), out bool answered))
                 {
-                    topicResponse.Partitions.Add(Answer(context.ApiVersion, topic.Name, asked, (IsolationLevel)request.IsolationLevel, request.ReplicaId >= 0));
+                    topicResponse.Partitions.Add(Answer(context.ApiVersion, topic.Name, asked, (IsolationLevel)request.IsolationLevel, request.ReplicaId));
                 }
                 else if (!answered)
                 {
@@ -68,14 +71,17 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
         static topic => topic.Partitions.Exists(static asked => asked.Timestamp is not (ListOffsetsTimestamp.Latest or ListOffsetsTimestamp.Earliest)));
 
     private ListOffsetsResponse.ListOffsetsPartitionResponse Answer(
-        short version, string topic, ListOffsetsRequest.ListOffsetsPartition asked, IsolationLevel isolation, bool isFollower)
+        short version, string topic, ListOffsetsRequest.ListOffsetsPartition asked, IsolationLevel isolation, int replicaId)
     {
         if (!IsKnown(asked.Timestamp, version))
         {
             return Failed(asked, ErrorCode.UnsupportedVersion);
         }
 
-        var error = partitions.FindLeader(topic, asked.PartitionIndex, asked.CurrentLeaderEpoch, out var partition);
+        var error = replicaId == DebuggingReplicaId
+            ? partitions.FindReplica(topic, asked.PartitionIndex, out var partition)
+            : partitions.Find(topic, asked.PartitionIndex, out partition);
+        error = partition?.CheckLeaderEpoch(asked.CurrentLeaderEpoch) ?? error;
         if (partition is null || error != ErrorCode.None)
         {
             return Failed(asked, error);
@@ -88,8 +94,10 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
                 : new() { PartitionIndex = asked.PartitionIndex, OldStyleOffsets = partition.OffsetsBefore(asked.Timestamp, asked.MaxNumOffsets) };
         }
 
-        // Followers want to know where the log ends, not what is committed.
-        var found = isFollower ? partition.Log.FetchOffsetByTimestamp(asked.Timestamp) : partition.OffsetFor(asked.Timestamp, isolation);
+        // Followers and tools want to know where the log ends, not what is committed.
+        var found = replicaId is >= 0 or DebuggingReplicaId
+            ? partition.Log.FetchOffsetByTimestamp(asked.Timestamp)
+            : partition.OffsetFor(asked.Timestamp, isolation);
         if (found.ErrorCode != ErrorCode.None)
         {
             return Failed(asked, found.ErrorCode == ErrorCode.OffsetNotAvailable && version < FirstVersionWithOffsetNotAvailable ? ErrorCode.LeaderNotAvailable : found.ErrorCode);
