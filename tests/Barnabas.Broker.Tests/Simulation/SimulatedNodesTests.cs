@@ -12,17 +12,35 @@ public sealed class SimulatedNodesTests
     /// <summary>A race with a cancelled move must be noticed within this many seeds. About one in three hits it.</summary>
     private const int SeedsToHitRace = 20;
 
+    /// <summary>These replace other behaviour or rule it out, so they get a run of their own.</summary>
+    private const Features Alternatives = Features.OldTransactions | Features.MixedGroups | Features.UnflushedRecords | Features.SeparateMetadataDisk;
+
+    [Fact]
+    public void Nodes_keep_their_promises_with_all_other_features() => AssertPasses(seed: 1, Features.All & ~Alternatives);
+
+    [Fact]
+    public void Nodes_keep_their_promises_with_the_alternative_features() =>
+        AssertPasses(seed: 2, Alternatives | Features.Transactions | Features.ConsumerGroups | Features.ClassicGroups | Features.RecreatedTopics | Features.Crashes);
+
+    [Fact]
+    public void Each_feature_is_drawn_by_some_seeds_and_not_by_others()
+    {
+        Features[] drawn = [.. Enumerable.Range(1, 100).Select(static seed => default(FeatureDraw).Of(seed))];
+
+        Assert.Equal((Features.All, Features.None), (drawn.Aggregate(static (one, other) => one | other), drawn.Aggregate(static (one, other) => one & other)));
+    }
+
     [Theory]
     [InlineData(nameof(MetadataHome.KRaft))]
     [InlineData(nameof(MetadataHome.ZooKeeper))]
     [InlineData(nameof(MetadataHome.Migration))]
     public void Nodes_keep_their_promises(string home) =>
-        Assert.All(Enumerable.Range(1, Tier.Choose(1, 3, 20)), seed => Assert.Null(SimulatedCluster.Run(seed, home: Enum.Parse<MetadataHome>(home)).Failure));
+        Assert.All(Enumerable.Range(1, Tier.Choose(1, 3, 20)), seed => AssertPassed(SimulatedCluster.Run(seed, home: Enum.Parse<MetadataHome>(home))));
 
     [Fact]
     public void Nodes_keep_their_promises_under_the_file_rules_of_windows() => Assert.All(
         Enumerable.Range(1, Tier.Choose(1, 2, 12)),
-        static seed => Assert.Null(SimulatedCluster.Run(seed, home: seed % 2 == 0 ? MetadataHome.ZooKeeper : MetadataHome.KRaft, onWindows: true).Failure));
+        static seed => AssertPassed(SimulatedCluster.Run(seed, home: seed % 2 == 0 ? MetadataHome.ZooKeeper : MetadataHome.KRaft, onWindows: true)));
 
     [Fact]
     public void A_lost_topic_is_noticed() =>
@@ -36,4 +54,14 @@ public sealed class SimulatedNodesTests
     public void A_cancelled_move_that_stops_a_broker_is_noticed() => Assert.Contains(
         Enumerable.Range(1, SeedsToHitRace),
         static seed => SimulatedCluster.Run(seed, NodeMistake.AssumesReplicaStays).Failure?.Contains("has no replica of this partition", StringComparison.Ordinal) == true);
+
+    private static void AssertPasses(int seed, Features features)
+    {
+        Outcome outcome = SimulatedCluster.Run(seed, draw: new(With: features, Without: ~features));
+
+        Assert.Equal(features, outcome.Features);
+        AssertPassed(outcome);
+    }
+
+    private static void AssertPassed(Outcome outcome) => Assert.True(outcome.Failure is null, $"{outcome}");
 }

@@ -1,3 +1,4 @@
+using Barnabas.Simulation.Nodes;
 using Barnabas.Simulation.Nodes.Transactions;
 
 namespace Barnabas.Broker.Tests.Simulation;
@@ -8,11 +9,16 @@ public sealed class SimulatedTransactionsTests
     /// <summary>A mistake must be noticed within this many seeds. The first one usually does it.</summary>
     private const int SeedsToNotice = 10;
 
-    public static TheoryData<int> Seeds => [101, 197, .. Enumerable.Range(1, Tier.Choose(0, 1, 30))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(1, 2, 30))];
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Transactions_keep_their_promises(int seed) => Assert.Null(TransactionRun.Run(seed).Failure);
+    public void Transactions_keep_their_promises(int seed)
+    {
+        Outcome outcome = TransactionRun.Run(seed);
+
+        Assert.True(outcome.Failure is null, $"{outcome}");
+    }
 
     [Theory]
     [InlineData(nameof(Mistake.ForgetsAborted), nameof(Anomaly.AbortedRead))]
