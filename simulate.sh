@@ -13,6 +13,8 @@
 #
 #        ./simulate.sh all [--minutes N] [--first SEED] [--jobs N]
 #                   all of them on all cores, with new seeds, for 10 minutes by default
+#        ./simulate.sh coverage [--minutes N] [--first SEED] [--jobs N]
+#                   the same, and lists the branches that no seed has reached
 
 cd "$(dirname "${BASH_SOURCE[0]}")" || exit
 configuration=${CONFIGURATION:-Release}
@@ -45,11 +47,15 @@ read_options() {
     done
 }
 
+# Creates the directory $work. At the exit it is deleted, and all background processes are killed.
+begin_work() {
+    mkdir -p artifacts && work=$(mktemp -d "$PWD/artifacts/simulation.XXXXXX") || exit
+    trap '{ kill -9 $(jobs -p); wait; } 2>/dev/null; rm -rf "$work"' EXIT
+}
+
 # Builds the simulators and copies them to $work/bin, so that another build does not change them while they run.
 build_simulators() {
     local project projects=(Barnabas.Simulation Barnabas.Simulation.Replication Barnabas.Simulation.Nodes)
-    mkdir -p artifacts && work=$(mktemp -d "$PWD/artifacts/simulation.XXXXXX") || exit
-    trap '{ kill -9 $(jobs -p); wait; } 2>/dev/null; rm -rf "$work"' EXIT
     {
         echo '<Solution>'
         for project in "${projects[@]}"; do echo "  <Project Path=\"../../tests/$project/$project.csproj\" />"; done
@@ -67,7 +73,7 @@ build_simulators() {
 
 case ${1:-} in
     -h | --help) usage ;;
-    all) source "tests/runner/simulate-$1.sh" ;;
+    all | coverage) source "tests/runner/simulate-$1.sh" ;;
     *)
         [[ ${1:--} == -* || " ${kinds[*]} " == *" $1 "* ]] || refuse "Unknown simulation $1."
         exec dotnet run --project "tests/$(project_of "$1")" --configuration "$configuration" --property:Optimize=true -- "$@"

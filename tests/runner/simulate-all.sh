@@ -30,7 +30,7 @@ start_turn() {
     # Charged in advance, so that the next job picks another simulation.
     ((turns[next] += 1, seconds[next] += turn_seconds + 1))
     : >"$work/$job.out"
-    dotnet "$work/bin/$(project_of "${kinds[next]}").dll" "${kinds[next]}" --first "${job_first[job]}" --seeds $seeds_per_turn \
+    dotnet "${INSTRUMENTED_SIMULATORS:-$work/bin}/$(project_of "${kinds[next]}").dll" "${kinds[next]}" --first "${job_first[job]}" --seeds $seeds_per_turn \
         </dev/null >"$work/$job.out" 2>"$work/$job.err" &
     pids[job]=$!
 }
@@ -92,7 +92,9 @@ finish() {
     exit "$1"
 }
 
-build_simulators
+begin_work
+# "coverage" brings simulators that it has instrumented.
+[ -n "$INSTRUMENTED_SIMULATORS" ] || build_simulators
 echo "Simulating for $minutes min, $jobs at a time, with --first $first."
 ulimit -c 0
 trap 'finish 130' INT TERM HUP
