@@ -74,7 +74,7 @@ public static class Tool
                 s_modules[module] = there = probe.ExitCode == 0;
             }
 
-            Assert.SkipUnless(there, $"Python has no {module} (Debian: python3-{(module == "kafka" ? "kafka" : "confluent-kafka")}).");
+            Assert.SkipUnless(there, $"Python has no {module} (Debian: python3-{module.Replace('_', '-')}).");
         }
     }
 

@@ -1,7 +1,7 @@
 # Part of test.sh: the programs and libraries that --all needs, by the names of their Debian packages.
 
 system_packages=(
-    kcat python3-kafka python3-confluent-kafka python3-gssapi openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl
+    kcat python3-kafka python3-confluent-kafka python3-gssapi python3-kazoo openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl
     chromium npm prometheus zsh fish krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
     wine wine64 zip qemu-user-static libstdc++6-arm64-cross
 )
@@ -12,6 +12,7 @@ is_there() {
         # Debian's packages belong to Debian's interpreter, which need not be the first in the path.
         python3-kafka) /usr/bin/python3 -c 'import kafka' ;;
         python3-gssapi) /usr/bin/python3 -c 'import gssapi' ;;
+        python3-kazoo) /usr/bin/python3 -c 'import kazoo' ;;
         python3-confluent-kafka) /usr/bin/python3 -c 'import confluent_kafka' ;;
         openjdk-17-jdk-headless) command -v java && command -v javac ;;
         # Without -q: grep would stop reading, and ldconfig fail for it.
