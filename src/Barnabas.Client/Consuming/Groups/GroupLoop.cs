@@ -34,6 +34,9 @@ internal sealed class GroupLoop(
     private Task? _loop;
     private volatile Exception? _failure;
     private bool _awaitsInstance;
+
+    /// <summary>How often the application has left the group. Changed under <see cref="Gate"/>.</summary>
+    private volatile int _leaves;
     private string[] _groupTopics = [];
 
     /// <summary>Completes when the membership's request in flight has been answered. Guarded by <see cref="Gate"/>.</summary>
@@ -77,6 +80,7 @@ internal sealed class GroupLoop(
         lock (Gate)
         {
             leave = membership.Leave(operation, reason);
+            _leaves++;
             FollowGroupTopics();
         }
 
@@ -121,10 +125,12 @@ internal sealed class GroupLoop(
                 MembershipStep step;
                 bool needsMetadata;
                 string[] newTopics;
+                int leaves;
                 lock (Gate)
                 {
                     membership.OnMetadata(cluster.View, Now);
                     step = membership.Next(Now);
+                    leaves = _leaves;
                     _answered = step is MembershipStep.Ask ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _answered;
                     needsMetadata = membership.NeedsMetadata;
                     newTopics = FollowGroupTopics();
@@ -139,7 +145,7 @@ internal sealed class GroupLoop(
                 poll.Signal();
                 if (step is MembershipStep.Ask ask)
                 {
-                    await AskAsync(ask).ConfigureAwait(false);
+                    await AskAsync(ask, leaves).ConfigureAwait(false);
                     _answered.SetResult();
                     continue;
                 }
@@ -179,11 +185,11 @@ internal sealed class GroupLoop(
         return _groupTopics;
     }
 
-    private async Task AskAsync(MembershipStep.Ask ask)
+    private async Task AskAsync(MembershipStep.Ask ask, int leaves)
     {
         try
         {
-            IResponse response = await SendAsync(ask, _closing.Token).ConfigureAwait(false);
+            IResponse response = await SendAsync(ask with { Request = UnlessLeft }, _closing.Token).ConfigureAwait(false);
             ErrorCode error = ErrorOf(response);
             if (error.Facts.RefreshesCoordinator)
             {
@@ -212,6 +218,15 @@ internal sealed class GroupLoop(
             {
                 membership.OnFailure(ask, e, Now);
             }
+        }
+
+        // Finding the coordinator and connecting take time. A join that followed the leave would hold partitions until its session times out.
+        IRequest UnlessLeft(short version)
+        {
+            IRequest request = ask.Request(version);
+            return leaves != _leaves && request is JoinGroupRequest or ConsumerGroupHeartbeatRequest { MemberEpoch: 0 }
+                ? throw new KafkaException(ErrorCode.UnknownMemberId, "The consumer left the group before the request was sent.")
+                : request;
         }
     }
 

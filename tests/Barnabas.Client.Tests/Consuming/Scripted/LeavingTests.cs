@@ -90,6 +90,25 @@ public sealed class LeavingTests : ScriptedConsumers
         Assert.Equal(-1, Assert.IsType<ConsumerGroupHeartbeatRequest>(leave?.Request(1)).MemberEpoch);
     }
 
+    [Fact]
+    public async Task Join_that_still_looks_for_the_coordinator_is_not_sent_after_the_leave()
+    {
+        Cluster.AddTopic("u");
+        Write(Cluster.Partition("u", 0), "x");
+        TaskCompletionSource found = new();
+        Cluster.Next(ApiKey.FindCoordinator, FakeReply.When(found.Task));
+        await using var consumer = Member(GroupProtocol.Consumer);
+        await PollUntilAsync(consumer, () => Cluster.Count(ApiKey.FindCoordinator) == 1);
+        await Time.RunAsync(consumer.UnsubscribeAsync(TestContext.Current.CancellationToken), TimeSpan.FromSeconds(5));
+
+        found.SetResult();
+
+        // The group's requests are sent one at a time, so the first join has had its turn when a second subscription has records.
+        consumer.Subscribe(["u"]);
+        await ReadAsync(consumer, 1);
+        Assert.DoesNotContain(Cluster.Received<ConsumerGroupHeartbeatRequest>(), static heartbeat => heartbeat.SubscribedTopicNames is ["t"]);
+    }
+
     private KafkaConsumer<string?, string?> Member(GroupProtocol protocol)
     {
         var consumer = Consumer("g", options => options with { GroupProtocol = protocol });
