@@ -227,14 +227,14 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
 
     private FetchOutcome OutOfRange(PartitionState state, long offset, long nowMs)
     {
-        if (options.AutoOffsetReset.IsNone)
+        if (options.ResetOf(state.Partition).IsNone)
         {
             return Report(state, new NoOffsetException(new Dictionary<TopicPartition, long?> { [state.Partition] = offset }), nowMs);
         }
 
         if (!GivesBufferFirst(state, nowMs))
         {
-            state.Reset(options.AutoOffsetReset);
+            state.Reset(options.ResetOf(state.Partition));
         }
 
         return FetchOutcome.WakePoll;
@@ -246,7 +246,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// </summary>
     private FetchOutcome Diverged(PartitionState state, RequestedPartition asked, FetchResponse.EpochEndOffset diverging, long nowMs)
     {
-        if (options.AutoOffsetReset.IsNone)
+        if (options.ResetOf(state.Partition).IsNone)
         {
             return Report(state, new NoOffsetException(new Dictionary<TopicPartition, long?> { [state.Partition] = asked.Offset }), nowMs);
         }
