@@ -91,5 +91,22 @@ service.SetAction(async (parsed, _) =>
     Console.WriteLine(await load.RunAsync());
     return 0;
 });
-var root = new RootCommand("Puts loads on a cluster with our client; librdkafka/ and java/ have most of them for other clients.") { produce, consume, latency, transact, service };
+
+var concurrency = new Option<int>("--concurrency") { Description = "How many records are handled at a time.", DefaultValueFactory = _ => 64 };
+var keys = new Option<int>("--keys") { Description = "How many different keys the records have.", DefaultValueFactory = _ => 1000 };
+var hosted = new Command("hosted", "Compares a hosted consumer's parallel handling by key with sequential handling, in a temporary topic. The handler waits 1 ms.")
+{
+    bootstrap, partitions, concurrency, keys,
+};
+hosted.SetAction(async (parsed, _) =>
+{
+    var load = new HostedLoad(parsed.GetValue(bootstrap)!, parsed.GetValue(partitions), parsed.GetValue(keys));
+    Console.WriteLine(await load.RunAsync(parsed.GetValue(concurrency)));
+    return 0;
+});
+
+var root = new RootCommand("Puts loads on a cluster with our client; librdkafka/ and java/ have most of them for other clients.")
+{
+    produce, consume, latency, transact, service, hosted,
+};
 return await root.Parse(args).InvokeAsync();
