@@ -13,7 +13,10 @@ public sealed class ClientPageTests
     private const string Testing = "docs/testing.md";
 
     public static TheoryData<string> Pages() =>
-        ["README.md", Guide, Testing, "src/Barnabas.Client/README.md", "src/Barnabas.Client.Hosting/README.md", "src/Barnabas.Testing/README.md"];
+    [
+        "README.md", Guide, Testing, "docs/hosted-services.md",
+        "src/Barnabas.Client/README.md", "src/Barnabas.Client.Hosting/README.md", "src/Barnabas.Testing/README.md",
+    ];
 
     [Theory]
     [MemberData(nameof(Pages))]
