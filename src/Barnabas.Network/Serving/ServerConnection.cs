@@ -17,6 +17,9 @@ internal sealed class ServerConnection
     /// <summary>Frames handled in a row without waiting before the loop yields, so that other connections on the same thread get their turn.</summary>
     private const int FramesBeforeYield = 64;
 
+    /// <summary>The same limit in bytes. A producer of large requests may never let its socket run empty, and 64 of them take a tenth of a second.</summary>
+    private const int BytesBeforeYield = 256 * 1024;
+
     /// <summary>Responses are not held back for a request larger than this, because it takes too long to arrive.</summary>
     private const int LargestRequestToHoldFor = 32 * 1024;
 
@@ -33,6 +36,7 @@ internal sealed class ServerConnection
     private readonly bool _isOverRate;
     private long _framesReceived;
     private int _framesWithoutWait;
+    private long _bytesWithoutWait;
     private int _isClosed;
     private volatile bool _stopping;
 
@@ -257,7 +261,8 @@ internal sealed class ServerConnection
                 await _threads.Yield().ConfigureAwait(false);
             }
 
-            if (++_framesWithoutWait >= FramesBeforeYield)
+            _bytesWithoutWait += length;
+            if (++_framesWithoutWait >= FramesBeforeYield || _bytesWithoutWait >= BytesBeforeYield)
             {
                 BeforeWait();
                 await _threads.Yield().ConfigureAwait(false);
@@ -316,7 +321,7 @@ internal sealed class ServerConnection
 
     private void BeforeWait()
     {
-        _framesWithoutWait = 0;
+        (_framesWithoutWait, _bytesWithoutWait) = (0, 0);
         Responses.Release();
     }
 
