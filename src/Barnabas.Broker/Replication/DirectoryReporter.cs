@@ -96,7 +96,7 @@ internal sealed partial class DirectoryReporter(
             return log is null && !withdrawn.Tiered.Contains(id) ? WithdrawnReplicas.NoLogYet : KafkaUuid.LostDirectory;
         }
 
-        return log is null ? null : logs.DirectoryOf(log).Meta?.DirectoryId;
+        return log is null ? logs.Moving.Unreported.TargetOf(id) : logs.DirectoryOf(log).Meta?.DirectoryId;
     }
 
     private async Task ReportAsync(long epoch, IReadOnlyCollection<(Guid TopicId, TopicPartition Id)> replicas)

@@ -122,6 +122,7 @@ internal sealed partial class PartitionPublisher(
         foreach (var replica in replicas)
         {
             var known = table.FindTopic(name, topicId)?.Find(replica.Partition);
+            logs.Moving.Unreported.OnAssigned(new(name, replica.Partition), replica.New.DirectoryOf(context.BrokerId));
             try
             {
                 if (known is not null && StartsOver(known, replica))
@@ -262,10 +263,14 @@ internal sealed partial class PartitionPublisher(
         return partition;
     }
 
-    /// <summary>The directory that the metadata names, if it is available.</summary>
+    /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
+    private Guid DirectoryIdOf(LocalReplicaChanges.ChangedReplica replica) =>
+        logs.Moving.Unreported.TargetOf(new(replica.Topic, replica.Partition)) ?? replica.New.DirectoryOf(context.BrokerId);
+
+    /// <summary>The directory that should have the log, if it is available.</summary>
     private LogDirectory? DirectoryOf(LocalReplicaChanges.ChangedReplica replica)
     {
-        var assigned = replica.New.DirectoryOf(context.BrokerId);
+        var assigned = DirectoryIdOf(replica);
         return logs.Directories.FirstOrDefault(directory => directory.IsOnline && directory.Meta?.DirectoryId == assigned);
     }
 
@@ -278,7 +283,7 @@ internal sealed partial class PartitionPublisher(
     private bool IsMissing(LocalReplicaChanges.ChangedReplica replica, LogDirectory? directory)
     {
         var id = new TopicPartition(replica.Topic, replica.Partition);
-        Guid assigned = replica.New.DirectoryOf(context.BrokerId);
+        Guid assigned = DirectoryIdOf(replica);
         if (logs.Get(id) is not null || directory is not null || !MayBeElsewhere(replica, assigned))
         {
             return false;
@@ -327,6 +332,16 @@ internal sealed partial class PartitionPublisher(
     /// </summary>
     private void SetStraysAside(TopicsImage topics)
     {
+        foreach (var id in logs.Moving.Unreported.Partitions.Where(id => topics.Partition(id.Topic, id.Partition)?.Replicas.Contains(context.BrokerId) != true))
+        {
+            logs.Moving.Unreported.Forget(id);
+        }
+
+        foreach (var (log, directory) in logs.Namesakes.Settle(log => topics.Find(log.TopicId) is not null))
+        {
+            context.Report(new ReplicationEvent.Stray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory));
+        }
+
         foreach (var log in logs.Logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal).ToArray())
         {
             var (topic, index) = (log.TopicPartition.Topic, log.TopicPartition.Partition);

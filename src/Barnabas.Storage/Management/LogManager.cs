@@ -37,6 +37,7 @@ public sealed class LogManager : IDisposable
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
         Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
+        Namesakes = new Namesakes(this, _logs, _creation);
         _checkpoints = new LogCheckpoints(_directories, () => AllLogs, Guarded);
         _upkeep = new LogMaintenance(this, _deleted, options, _context);
     }
@@ -50,6 +51,8 @@ public sealed class LogManager : IDisposable
 
     internal DirectoryRemovals Removals { get; }
 
+    internal Namesakes Namesakes { get; }
+
     /// <summary>Whether the file system of any log directory ignores the case of names.</summary>
     internal bool IgnoresCase => _directories.Any(static directory => directory.IgnoresCase);
 
@@ -62,13 +65,13 @@ public sealed class LogManager : IDisposable
     /// <summary>The broker epoch of the last run if it is the same in every directory, otherwise -1 (KIP-966).</summary>
     public long PreviousBrokerEpoch => _directories.Select(directory => directory.PreviousBrokerEpoch).Distinct().ToArray() is [var epoch] ? epoch : -1;
 
-    private IEnumerable<PartitionLog> AllLogs => Moving.IsEmpty ? _logs.Values : _logs.Values.Concat(Moving.All);
+    private IEnumerable<PartitionLog> AllLogs => Moving.IsEmpty && Namesakes.All.IsEmpty ? _logs.Values : _logs.Values.Concat(Moving.All).Concat(Namesakes.All);
 
     /// <summary>Unlike <see cref="Logs"/>, this makes no copy, and may miss a log that is added meanwhile.</summary>
     private IEnumerable<PartitionLog> CurrentLogs => _logs.Select(static entry => entry.Value);
 
     /// <summary>Locks and loads all directories. A directory that fails is offline from the start.</summary>
-    /// <exception cref="IOException">Every directory failed, one is in use by another broker, or two contain the same partition.</exception>
+    /// <exception cref="IOException">Every directory failed, one is in use by another broker, or two contain the same partition of one topic.</exception>
     public static LogManager Open(LogManagerOptions options)
     {
         var manager = new LogManager(options);
@@ -363,6 +366,7 @@ public sealed class LogManager : IDisposable
             throw;
         }
 
+        Moving.Unreported.Forget(partition);
         directory.CountLogs(1);
         _logs[partition] = log;
         _upkeep.OnTimedWork();
@@ -391,6 +395,7 @@ public sealed class LogManager : IDisposable
         lock (_creation)
         {
             Moving.Cancel(partition);
+            Moving.Unreported.Forget(partition);
             if (!_logs.TryRemove(partition, out PartitionLog? log))
             {
                 return ErrorCode.UnknownTopicOrPartition;
@@ -475,6 +480,7 @@ public sealed class LogManager : IDisposable
         }
 
         Moving.OnFailure(path);
+        Namesakes.OnFailure(path);
         _releases.Enqueue(directory.Leave);
         _options.OnDirectoryFailure(directory);
         _options.Context.OnDirectoryFailure(path, exception);

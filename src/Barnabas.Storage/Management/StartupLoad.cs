@@ -7,12 +7,13 @@ namespace Barnabas.Storage.Management;
 internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<TopicPartition, PartitionLog> logs, DeletedLogs deleted, LogManagerOptions options, StorageContext context)
 {
     private readonly ConcurrentDictionary<TopicPartition, long> _highWatermarks = [];
+    private readonly ConcurrentDictionary<LogDirectory, Dictionary<TopicPartition, long>> _checkpoints = [];
     private readonly ConcurrentQueue<PartitionLog> _loaded = new();
 
     private IEnumerable<LogDirectory> Online => manager.Directories.Where(static directory => directory.IsOnline);
 
     /// <summary>Returns the high watermarks of the last run.</summary>
-    /// <exception cref="IOException">Every directory failed, one is in use by another broker, or two contain the same partition.</exception>
+    /// <exception cref="IOException">Every directory failed, one is in use by another broker, or two contain the same partition of one topic.</exception>
     public IReadOnlyDictionary<TopicPartition, long> Run()
     {
         foreach (LogDirectory directory in manager.Directories)
@@ -30,6 +31,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         manager.Moving.FinishInterrupted();
         context.Threads.ForEach(Online, manager.Directories.Count, Load);
         Register();
+        SeparateHighWatermarks();
         return Online.Any() ? _highWatermarks : throw new IOException("None of the log directories is usable.");
     }
 
@@ -37,7 +39,8 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
     {
         try
         {
-            var checkpoint = directory.ReadCheckpoint(LogDirectory.HighWatermarkFile);
+            var checkpoint = _checkpoints[directory] = directory.ReadCheckpoint(LogDirectory.HighWatermarkFile);
+            manager.Moving.Unreported.Load(directory);
             var loader = new DirectoryLoader(directory, manager.Removals, options, context);
             foreach (PartitionLog log in loader.Load())
             {
@@ -62,6 +65,17 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         }
     }
 
+    /// <summary>Gives each of several logs of one name the high watermark from its own directory.</summary>
+    private void SeparateHighWatermarks()
+    {
+        foreach (PartitionLog log in manager.Namesakes.All.SelectMany(namesake => new[] { namesake, logs[namesake.TopicPartition] }))
+        {
+            _highWatermarks.TryRemove(log.TopicPartition, out _);
+            long checkpointed = _checkpoints[manager.DirectoryOf(log)].GetValueOrDefault(log.TopicPartition);
+            log.UpdateHighWatermark(Math.Max(log.HighWatermark, Math.Min(checkpointed, log.LogEndOffset)));
+        }
+    }
+
     /// <exception cref="IOException">A partition is in two directories, and only an operator can tell which copy is the right one.</exception>
     private void Register()
     {
@@ -69,7 +83,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         foreach (PartitionLog log in _loaded)
         {
             bool isCopy = log.DirectoryPath.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal);
-            if (isCopy ? manager.Moving.TryAdd(log) : logs.TryAdd(log.TopicPartition, log))
+            if (isCopy ? manager.Moving.TryAdd(log) : logs.TryAdd(log.TopicPartition, log) || manager.Namesakes.TryAdd(log))
             {
                 manager.DirectoryOf(log).CountLogs(1);
                 continue;

@@ -78,7 +78,8 @@ internal sealed class QuorumSite : IAsyncDisposable
         ];
         var options = new BrokerOptions
         {
-            Configuration = BrokerConfiguration.Parse(common.Concat(settings).Select(static line => line.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1])),
+            Configuration = BrokerConfiguration.Parse(settings.Concat(common).Select(static line => line.Split('=', 2)).DistinctBy(static pair => pair[0])
+                .ToDictionary(static pair => pair[0], static pair => pair[1])),
             ClusterId = "4L6g3nShT-eMCtK--X86sw",
             Disk = new MemoryDisk(TimeProvider.System),
             Dialer = Network.DialerOf(host),

@@ -21,6 +21,8 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _preferred = [];
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _copies = [];
 
+    public UnreportedMoves Unreported { get; } = new(manager, context.Disk);
+
     public bool IsEmpty => _copies.IsEmpty;
 
     public ICollection<PartitionLog> All => _copies.Values;
@@ -222,6 +224,13 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             manager.CheckpointLogStartOffsets();
         }
 
+        // A full disk does not stop the move, which may be the operator's way to free it.
+        manager.Guarded(source, () => Unreported.Add(copy.TopicPartition, source, target));
+        if (!source.IsOnline)
+        {
+            return ErrorCode.KafkaStorageError;
+        }
+
         try
         {
             original.Relocation.MoveTo(deletedPath, InUseRetry.Brief);
@@ -256,6 +265,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         _copies.TryRemove(copy.TopicPartition, out _);
         source.CountLogs(-1);
         deleted.Add(deletedPath, context.UptimeAfter(original.Config.FileDeleteDelayMs), original);
+        Unreported.OnArrival(copy.TopicPartition, target);
         return ErrorCode.None;
     }
 

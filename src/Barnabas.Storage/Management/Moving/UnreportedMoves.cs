@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Storage.Management.Moving;
+
+/// <summary>
+/// The completed moves that the metadata does not show yet. Each has an empty file in the directory that the log has left, <c>topic-partition.id-moved</c>,
+/// with the id of the target directory. Without it, a broker that starts without the target would create an empty log where the metadata expects one.
+/// Thread-safe.
+/// </summary>
+internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
+{
+    private const string Ending = "-moved";
+
+    private readonly Lock _lock = new();
+    private volatile ImmutableList<Move> _moves = [];
+
+    public IEnumerable<TopicPartition> Partitions => _moves.Select(static move => move.Partition).Distinct();
+
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void Load(LogDirectory directory)
+    {
+        foreach (string name in disk.Files(directory.DirectoryPath))
+        {
+            if (PartitionDirectoryName.TryParse(name, Ending, out TopicPartition partition)
+                && Guid.TryParseExact(name[(name.LastIndexOf('.') + 1)..^Ending.Length], "N", out Guid target))
+            {
+                lock (_lock)
+                {
+                    _moves = _moves.Add(new(partition, directory, target));
+                }
+            }
+        }
+    }
+
+    /// <summary>The id of the directory that a log was last moved to; null if no move of it is unreported.</summary>
+    public Guid? TargetOf(TopicPartition partition) => _moves is { IsEmpty: false } moves ? LastTarget(moves, partition) : null;
+
+    /// <summary>Call it before the log leaves its directory.</summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public void Add(TopicPartition partition, LogDirectory source, LogDirectory target)
+    {
+        if (target.Meta?.DirectoryId is not { } id)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            var move = new Move(partition, source, id);
+            Remove(partition, other => other.Source == source);
+            using (IDiskFile file = disk.Open(move.FilePath, create: true))
+            {
+                _moves = _moves.Add(move);
+                file.Flush();
+            }
+
+            disk.SyncDirectory(source.DirectoryPath);
+        }
+    }
+
+    /// <summary>Call it when a move has taken a log to a directory, which it may have left earlier.</summary>
+    public void OnArrival(TopicPartition partition, LogDirectory directory) => Remove(partition, move => move.Source == directory);
+
+    /// <summary>Forgets the moves of a log, unless the metadata still names a directory that it has left.</summary>
+    public void OnAssigned(TopicPartition partition, Guid directoryId)
+    {
+        if (!_moves.IsEmpty && !HasLeft(_moves, partition, directoryId))
+        {
+            Forget(partition);
+        }
+    }
+
+    public void Forget(TopicPartition partition) => Remove(partition, static _ => true);
+
+    private static Guid? LastTarget(ImmutableList<Move> moves, TopicPartition partition) =>
+        moves.Find(move => move.Partition == partition && !HasLeft(moves, partition, move.Target))?.Target;
+
+    private static bool HasLeft(ImmutableList<Move> moves, TopicPartition partition, Guid directoryId) =>
+        moves.Exists(move => move.Partition == partition && move.Source.Meta?.DirectoryId == directoryId);
+
+    private void Remove(TopicPartition partition, Func<Move, bool> isMeant)
+    {
+        lock (_lock)
+        {
+            foreach (Move move in _moves.FindAll(move => move.Partition == partition && isMeant(move)))
+            {
+                _moves = _moves.Remove(move);
+                if (move.Source.IsOnline)
+                {
+                    manager.Guarded(move.Source, () =>
+                    {
+                        disk.DeleteFile(move.FilePath);
+                        disk.SyncDirectory(move.Source.DirectoryPath);
+                    });
+                }
+            }
+        }
+    }
+
+    private sealed record Move(TopicPartition Partition, LogDirectory Source, Guid Target)
+    {
+        public string FilePath => Path.Combine(Source.DirectoryPath, PartitionDirectoryName.Of(Partition, Target, Ending));
+    }
+}

@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Barnabas.Storage.Directories;
+
+namespace Barnabas.Storage.Management;
+
+/// <summary>
+/// Logs found at startup whose partition name is taken by the log of another topic id. That happens if a topic is deleted and created again while a log
+/// directory is offline. Only the metadata tells which log is the current one, so these stay open but unused until <see cref="Settle"/>. Thread-safe.
+/// </summary>
+internal sealed class Namesakes(LogManager manager, ConcurrentDictionary<TopicPartition, PartitionLog> logs, Lock creation)
+{
+    private ImmutableList<PartitionLog> _logs = [];
+
+    public ImmutableList<PartitionLog> All => Volatile.Read(ref _logs);
+
+    /// <summary>Returns false unless the topic id of the log differs from those of all others of its name.</summary>
+    public bool TryAdd(PartitionLog log)
+    {
+        if (!All.Where(other => other.TopicPartition == log.TopicPartition).Append(logs[log.TopicPartition])
+            .All(other => DirectoryNames.IsAnotherTopic(other.TopicId, log.TopicId)))
+        {
+            return false;
+        }
+
+        ImmutableInterlocked.Update(ref _logs, all => all.Add(log));
+        return true;
+    }
+
+    /// <summary>Leaves one log per partition, the current one if there is any. Returns those that it has set aside, with their new paths.</summary>
+    public List<(PartitionLog Log, string Path)> Settle(Func<PartitionLog, bool> isCurrent)
+    {
+        List<(PartitionLog, string)> strays = [];
+        lock (creation)
+        {
+            while (All is [var log, ..])
+            {
+                PartitionLog? stray = log;
+                if (isCurrent(log))
+                {
+                    stray = logs.GetValueOrDefault(log.TopicPartition);
+                    logs[log.TopicPartition] = log;
+                }
+
+                ImmutableInterlocked.Update(ref _logs, all => all.Remove(log));
+                if (stray is not null)
+                {
+                    LogDirectory directory = manager.DirectoryOf(stray);
+                    directory.CountLogs(-1);
+                    manager.Guarded(directory, () => strays.Add((stray, manager.Removals.Remove(stray, directory, PartitionDirectoryName.Stray))));
+                }
+            }
+        }
+
+        return strays;
+    }
+
+    /// <summary>Called when a log directory has failed.</summary>
+    public void OnFailure(string path)
+    {
+        foreach (PartitionLog log in All.Where(log => Path.GetDirectoryName(log.DirectoryPath) == path))
+        {
+            manager.TakeOffline(log);
+            ImmutableInterlocked.Update(ref _logs, all => all.Remove(log));
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.ZooKeeperMode;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing.Disks;
+
+namespace Barnabas.Broker.Tests.LogDirs;
+
+/// <summary>A broker with the log directories /a and /b starts without /b, which has a log that the metadata does not expect there.</summary>
+public sealed class MissingDiskTests : IAsyncLifetime
+{
+    private const string Topic = "orders";
+
+    private static readonly string[] ShortSessions = ["broker.session.timeout.ms=1500", "broker.heartbeat.interval.ms=100"];
+
+    private readonly MemoryDisk _disk = new(TimeProvider.System);
+    private QuorumSite _site = null!;
+    private KafkaBroker _broker = null!;
+    private int _starts;
+
+    public async ValueTask InitializeAsync()
+    {
+        _site = await QuorumSite.StartAsync(adjust: null, ShortSessions);
+        await StartAsync();
+        await QuorumSite.CreateTopicAsync(_broker, Topic, 1);
+        Assert.Equal(0, await ProduceAsync());
+        await QuorumSite.UntilAsync(() => _site.Controller.Image.Cluster.Broker(1)!.Directories.Contains(_site.PartitionOf(Topic).DirectoryOf(1)));
+    }
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Log_whose_move_was_not_reported_is_not_replaced_by_an_empty_one(bool isGivenUp)
+    {
+        _site.Network.CutOff($"broker-{_starts}");
+        await MoveAsync();
+        await _broker.KillAsync();
+        _disk.MoveDirectory("/b", "/hidden");
+
+        await StartAsync();
+
+        Assert.False(_disk.DirectoryExists("/a/orders-0"));
+        await QuorumSite.UntilAsync(() => _broker.Image.Topics.Partition(Topic, 0) is { Leader: < 0 } partition
+            && !_broker.Image.Cluster.Broker(1)!.Directories.Contains(partition.DirectoryOf(1)));
+        if (isGivenUp)
+        {
+            await using var admin = ZooKeeperSite.AdminOf(_broker);
+            (await admin.ElectLeadersAsync(ElectionType.Unclean, [new(Topic, 0)])).EnsureSuccess();
+        }
+        else
+        {
+            await RestartWithDiskAsync();
+        }
+
+        Assert.Equal(isGivenUp ? 0 : 1, await ProduceAsync());
+        Assert.DoesNotContain(_disk.Files("/a"), static name => name.EndsWith("-moved", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Topic_that_was_created_again_meanwhile_keeps_its_new_log_when_the_disk_returns()
+    {
+        await MoveAsync();
+        await QuorumSite.UntilAsync(() => !_disk.Files("/a").Any(static name => name.EndsWith("-moved", StringComparison.Ordinal)));
+        await ProduceAsync();
+        await _broker.StopAsync();
+        _disk.MoveDirectory("/b", "/hidden");
+        await StartAsync("/a");
+        await using (var admin = ZooKeeperSite.AdminOf(_broker))
+        {
+            (await admin.DeleteTopicsAsync([Topic])).EnsureSuccess();
+        }
+
+        await QuorumSite.CreateTopicAsync(_broker, Topic, 1);
+        Assert.Equal(0, await ProduceAsync());
+
+        await RestartWithDiskAsync();
+
+        Assert.Equal(1, await ProduceAsync());
+        Assert.Single(_disk.Directories("/b"), static name => name.EndsWith("-stray", StringComparison.Ordinal));
+    }
+
+    /// <summary>Each start is on another host, so that no request of the last one arrives late.</summary>
+    private async Task StartAsync(string directories = "/a,/b") =>
+        _broker = await _site.StartBrokerAsync(1, $"broker-{++_starts}", options => options with { Disk = _disk }, [$"log.dirs={directories}", .. ShortSessions]);
+
+    private async Task RestartWithDiskAsync()
+    {
+        await _broker.StopAsync();
+        if (_disk.DirectoryExists("/b"))
+        {
+            _disk.DeleteDirectory("/b");
+        }
+
+        _disk.MoveDirectory("/hidden", "/b");
+        await StartAsync();
+    }
+
+    private async Task MoveAsync()
+    {
+        Assert.True(_disk.DirectoryExists("/a/orders-0"));
+        var request = new AlterReplicaLogDirsRequest { Dirs = [new() { Path = Path.GetFullPath("/b"), Topics = [new() { Name = Topic, Partitions = [0] }] }] };
+        Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(_broker, request, 2)).Results[0].Partitions[0].ErrorCode);
+        await QuorumSite.UntilAsync(() => _disk.DirectoryExists("/b/orders-0"));
+    }
+
+    private async Task<long> ProduceAsync()
+    {
+        ProduceResponse.PartitionProduceResponse written = new();
+        await Wait.UntilAsync(async () =>
+        {
+            written = (await ZooKeeperSite.CallAsync(_broker, EmbeddedBroker.ProduceRequestOf(Topic, 0, "x"), 9)).Responses[0].PartitionResponses[0];
+            return written.ErrorCode == ErrorCode.None;
+        });
+        return written.BaseOffset;
+    }
+}
