@@ -17,6 +17,9 @@ public sealed record CompactionOptions
     /// <summary><c>log.cleaner.io.buffer.size</c>: how many bytes are written at a time.</summary>
     public int BufferBytes { get; init; } = 512 * 1024;
 
+    /// <summary>The size at which the output continues in another segment. Positions in a segment have 31 bits.</summary>
+    internal int MaxSegmentBytes { get; init; } = int.MaxValue;
+
     /// <summary>
     /// Called with the number of bytes just read or written. May block until it is cancelled, to keep to <c>log.cleaner.io.max.bytes.per.second</c>.
     /// </summary>

@@ -51,43 +51,57 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
     public BatchFilter FilterBy(KeyOffsets keys, IReadOnlyDictionary<long, ProducerLastBatch> producers) => new(
         keys, dirty.End, new TransactionTracker(AbortedFrom(segments.First.BaseOffset)), producers, _context.Batches, _context.Now, state.Config.DeleteRetentionMs);
 
-    /// <summary>Writes what the filter keeps of a group into one new segment, with file names that end in <c>.cleaned</c>, and flushes it.</summary>
-    public LogSegment Write(LogSegment[] group, BatchFilter filter)
+    /// <summary>
+    /// Writes what the filter keeps of a group into a new segment, with file names that end in <c>.cleaned</c>, and flushes it. Batches may grow when they are
+    /// compressed again or converted to format 2, so a large group may need several segments.
+    /// </summary>
+    public List<LogSegment> Write(LogSegment[] group, BatchFilter filter)
     {
-        var cleaned = new LogSegment(_context.OpenFiles, state.Directory, group[0].BaseOffset, group[^1].Created, group[0].RollJitterMs, LogFileNames.Cleaned);
+        List<LogSegment> cleaned = [];
+        var output = new ArrayBufferWriter<byte>(options.BufferBytes);
+        long nextOffset = group[0].BaseOffset;
         try
         {
-            cleaned.Create(preallocate: 0);
-            var output = new ArrayBufferWriter<byte>(options.BufferBytes);
+            Begin();
             foreach (LogSegment segment in group)
             {
                 Read(segment, (batch, frame) =>
                 {
-                    output.Write(Filtered(batch, frame, filter, out AbortedTransaction? aborted).Span);
+                    ReadOnlySpan<byte> kept = Filtered(batch, frame, filter, out AbortedTransaction? aborted).Span;
+                    long size = (long)cleaned[^1].Size + output.WrittenCount;
+                    if (size > 0 && !kept.IsEmpty && size + kept.Length > options.MaxSegmentBytes)
+                    {
+                        Finish(output, cleaned[^1], segment);
+                        Begin();
+                    }
+
+                    output.Write(kept);
+                    nextOffset = frame.LastOffset + 1;
                     if (aborted is { } transaction)
                     {
-                        cleaned.TransactionIndex.Append(transaction);
+                        cleaned[^1].TransactionIndex.Append(transaction);
                     }
 
                     if (output.WrittenCount >= options.BufferBytes)
                     {
-                        WriteOut(output, cleaned);
+                        WriteOut(output, cleaned[^1]);
                     }
                 });
             }
 
-            WriteOut(output, cleaned);
-            cleaned.BecomeInactive();
-            cleaned.Sync(indexes: true);
-
-            // Retention uses the modification time if the records have no timestamps.
-            _context.Disk.SetLastModified(cleaned.Log.Path, _context.Disk.LastModified(group[^1].Log.Path));
+            Finish(output, cleaned[^1], group[^1]);
             return cleaned;
         }
         catch
         {
-            cleaned.Delete();
+            cleaned.ForEach(static segment => segment.Delete());
             throw;
+        }
+
+        void Begin()
+        {
+            cleaned.Add(new LogSegment(_context.OpenFiles, state.Directory, nextOffset, group[^1].Created, group[0].RollJitterMs, LogFileNames.Cleaned));
+            cleaned[^1].Create(preallocate: 0);
         }
     }
 
@@ -111,16 +125,20 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
         return filter.Filter(batch, out aborted);
     }
 
+    private void Finish(ArrayBufferWriter<byte> output, LogSegment cleaned, LogSegment lastSource)
+    {
+        WriteOut(output, cleaned);
+        cleaned.BecomeInactive();
+        cleaned.Sync(indexes: true);
+
+        // Retention uses the modification time if the records have no timestamps.
+        _context.Disk.SetLastModified(cleaned.Log.Path, _context.Disk.LastModified(lastSource.Log.Path));
+    }
+
     private void WriteOut(ArrayBufferWriter<byte> output, LogSegment cleaned)
     {
         if (output.WrittenCount > 0)
         {
-            if ((long)cleaned.Size + output.WrittenCount > int.MaxValue)
-            {
-                // Batches of old message formats grow when they are converted to format 2.
-                throw new InvalidRecordsException($"{cleaned.Log.Path} would become larger than a segment can be.");
-            }
-
             cleaned.PublishSize(cleaned.Append(output.WrittenSpan, state.Config.IndexIntervalBytes));
             options.OnBytes(output.WrittenCount, stopped);
             output.ResetWrittenCount();

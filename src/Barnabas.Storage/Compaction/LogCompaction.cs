@@ -146,9 +146,9 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
             {
                 long size = SizeOf(group);
                 CheckSpace(size);
-                LogSegment cleaned = run.Write(group, filter);
+                List<LogSegment> cleaned = run.Write(group, filter);
                 before += size;
-                after += cleaned.Size;
+                after += SizeOf(cleaned);
                 Replace(group, cleaned, dirty.Truncations);
             }
         }
@@ -166,7 +166,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
             new LogEvent.Compacted(state.TopicPartition, keys.End, before, after, state.Context.Time.GetElapsedTime(started).TotalMilliseconds));
     }
 
-    private static long SizeOf(LogSegment[] group) => group.Sum(static segment => (long)segment.Size);
+    private static long SizeOf(IEnumerable<LogSegment> group) => group.Sum(static segment => (long)segment.Size);
 
     private SegmentSet SegmentsOf(in DirtyRange dirty)
     {
@@ -220,10 +220,10 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
     }
 
     /// <summary>
-    /// Replaces the old segments with the new one. After a crash at any point, the next start can finish or undo the swap: the new files are complete before
+    /// Replaces the old segments with the new ones. After a crash at any point, the next start can finish or undo the swap: the new files are complete before
     /// they are renamed to <c>.swap</c>, and only then are the old ones renamed for deletion.
     /// </summary>
-    private void Replace(LogSegment[] old, LogSegment cleaned, int truncations)
+    private void Replace(LogSegment[] old, List<LogSegment> cleaned, int truncations)
     {
         // Appends wait meanwhile, and a later run can try again.
         using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
@@ -244,11 +244,15 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
                     throw new OperationCanceledException("The topic is no longer compacted.");
                 }
 
-                renames.ChangeSuffix(cleaned, LogFileNames.Cleaned, LogFileNames.Swap);
+                // From the last to the first, because a start discards the .swap files that follow a .cleaned one.
+                for (int i = cleaned.Count - 1; i >= 0; i--)
+                {
+                    renames.ChangeSuffix(cleaned[i], LogFileNames.Cleaned, LogFileNames.Swap);
+                }
             }
             catch
             {
-                cleaned.Delete();
+                Discard(cleaned);
                 throw;
             }
 
@@ -259,23 +263,32 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
                     renames.ChangeSuffix(segment, "", LogFileNames.Deleted);
                 }
 
-                renames.ChangeSuffix(cleaned, LogFileNames.Swap, "");
+                cleaned.ForEach(segment => renames.ChangeSuffix(segment, LogFileNames.Swap, ""));
             }
             catch (FileInUseException)
             {
                 // The swap was undone, and a later run tries again.
-                cleaned.Delete();
+                Discard(cleaned);
                 throw;
             }
             catch (IOException exception) when (exception.IsDiskFull())
             {
                 // The swap is half done, and only the next start can finish it. Wrap the failure, so that it is not treated as a full disk, which is transient.
-                throw new IOException($"{cleaned.Log.Path} could not replace the segments that it was compacted from: {exception.Message}", exception);
+                throw new IOException($"{cleaned[0].Log.Path} could not replace the segments that it was compacted from: {exception.Message}", exception);
             }
 
             state.Segments = segments.Replace(at, old.Length, cleaned);
             flusher.OnNamesChanged();
             Retire(old);
+        }
+    }
+
+    /// <summary>Deletes the last segment first, so that a crash cannot leave it as a <c>.swap</c> without the earlier ones.</summary>
+    private static void Discard(List<LogSegment> cleaned)
+    {
+        for (int i = cleaned.Count - 1; i >= 0; i--)
+        {
+            cleaned[i].Delete();
         }
     }
 

@@ -17,6 +17,9 @@ internal static partial class StorageLog
     [LoggerMessage(4, LogLevel.Warning, "{File} has no usable indexes ({Reason}): the segment is checked and its indexes are rebuilt")]
     public static partial void MissingIndex(ILogger logger, string file, string reason);
 
+    [LoggerMessage(LogLevel.Warning, "{File} spans more offsets than its index can hold, and is split into {Parts} segments")]
+    public static partial void Splitting(ILogger logger, string file, int parts);
+
     [LoggerMessage(5, LogLevel.Warning, "Deleting index file {File}, which has no log file")]
     public static partial void OrphanedIndex(ILogger logger, string file);
 

@@ -29,7 +29,8 @@ internal static class Leftovers
             }
         }
 
-        foreach (string name in names)
+        // The .swap files come first: those of an unfinished split must be gone before the .cleaned file that gives them away.
+        foreach (string name in names.OrderBy(static name => !name.EndsWith(LogFileNames.Swap, StringComparison.Ordinal)))
         {
             bool snapshotOfMetadata = name.EndsWith(".checkpoint" + LogFileNames.Deleted, StringComparison.Ordinal);
             if ((name.EndsWith(LogFileNames.Deleted, StringComparison.Ordinal) && !snapshotOfMetadata)
@@ -89,7 +90,8 @@ internal static class Leftovers
             }
         }
 
-        foreach (string name in swaps)
+        // In the order of their offsets, so that after a crash the remaining ones do not cover a segment that has its final name.
+        foreach (string name in swaps.Order(StringComparer.Ordinal))
         {
             string path = Path.Combine(directory, name);
             if (disk.FileExists(path))

@@ -109,7 +109,14 @@ internal sealed class LogLoader
         }
 
         string[] names = _disk.Files(_options.Directory);
-        return Leftovers.Settle(_context.OpenFiles, _options.Directory, names) ? _disk.Files(_options.Directory) : names;
+        names = Leftovers.Settle(_context.OpenFiles, _options.Directory, names) ? _disk.Files(_options.Directory) : names;
+        while (OverflowedSegments.TrySplit(_context, _options.Directory, names))
+        {
+            Leftovers.Settle(_context.OpenFiles, _options.Directory, _disk.Files(_options.Directory));
+            names = _disk.Files(_options.Directory);
+        }
+
+        return names;
     }
 
     private void OpenSegments(string[] names)

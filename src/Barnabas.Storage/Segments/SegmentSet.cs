@@ -43,8 +43,8 @@ internal sealed class SegmentSet(LogSegment[] segments)
 
     public SegmentSet WithoutFirst(int count) => new(segments[count..]);
 
-    /// <summary>Returns a set with one segment in place of <paramref name="count"/> others.</summary>
-    public SegmentSet Replace(int start, int count, LogSegment segment) => new([.. segments[..start], segment, .. segments[(start + count)..]]);
+    /// <summary>Returns a set with new segments in place of <paramref name="count"/> others.</summary>
+    public SegmentSet Replace(int start, int count, IEnumerable<LogSegment> with) => new([.. segments[..start], .. with, .. segments[(start + count)..]]);
 
     /// <summary>Returns the first <paramref name="count"/> segments.</summary>
     public SegmentSet Take(int count) => new(segments[..count]);
