@@ -53,7 +53,8 @@ internal sealed class ControllerTerm
         VersionedRecord[][] batches = [];
         bool isDecided = Succeeds(work, () =>
         {
-            IReadOnlyList<VersionedRecord> records = work.Decide(_controller, new ControllerContext(now, _quorum.NextOffset) { MonotonicMs = _time.MonotonicMs });
+            var context = new ControllerContext(now, _quorum.NextOffset) { MonotonicMs = _time.MonotonicMs, AwaitsCommit = true };
+            IReadOnlyList<VersionedRecord> records = work.Decide(_controller, context);
             batches = work.IsAtomic || records.Count <= MaxRecordsPerBatch ? [[.. records]] : [.. records.Chunk(MaxRecordsPerBatch)];
         });
         for (int i = 0; isDecided && i < batches.Length; i++)
@@ -97,6 +98,9 @@ internal sealed class ControllerTerm
 
             pending.Work?.Complete();
         }
+
+        // A decision whose records could not be appended has been answered too, although its offset is never reached.
+        _controller.OnCommitted(_pending.Count == 0 ? long.MaxValue : committedOffset, _time.MonotonicMs);
     }
 
     /// <summary>Fails the decisions that are not committed. A later controller may still commit their records.</summary>

@@ -213,6 +213,9 @@ public sealed class Controller
     /// </summary>
     internal void Succeed(int predecessor) => _sessions.Shorten(predecessor);
 
+    /// <summary>The decisions whose records are all below an offset have been answered.</summary>
+    internal void OnCommitted(long offset, long nowMs) => _sessions.Release(offset, nowMs);
+
     /// <summary>When <see cref="FenceStaleBroker"/> may have something to do next; null if never.</summary>
     internal long? NextSessionEndMs(long nowMs) => _sessions.NextEndMs(nowMs);
 }

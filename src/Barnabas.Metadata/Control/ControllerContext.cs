@@ -10,4 +10,7 @@ public readonly record struct ControllerContext(long NowMs, long NextOffset)
 {
     /// <summary>The time for sessions and intervals, which must not be affected by a jump of the wall clock, <see cref="NowMs"/>.</summary>
     internal long MonotonicMs { get; init; } = NowMs;
+
+    /// <summary>Whether the response waits until all records so far are committed, which the owner reports with <see cref="Controller.OnCommitted"/>.</summary>
+    internal bool AwaitsCommit { get; init; }
 }

@@ -9,10 +9,30 @@ internal sealed class BrokerSessions(long timeoutMs)
     private readonly Dictionary<int, Session> _sessions = [];
     private readonly Dictionary<int, long> _controlledShutdownOffsets = [];
 
+    /// <summary>The brokers that are waiting for the response to a heartbeat, and the offset up to which the log has to be committed first.</summary>
+    private readonly Dictionary<int, long> _waiting = [];
+
     public void Touch(int brokerId, long nowMs, long metadataOffset = -1) => _sessions[brokerId] = new Session(nowMs, metadataOffset);
+
+    /// <summary>Keeps a session valid until its heartbeat is answered, because the broker sends no other before that.</summary>
+    public void Hold(int brokerId, long untilOffset) => _waiting[brokerId] = untilOffset;
+
+    /// <summary>Restarts the sessions whose heartbeats have been answered.</summary>
+    public void Release(long committedOffset, long nowMs)
+    {
+        foreach ((int brokerId, long offset) in _waiting)
+        {
+            if (offset <= committedOffset)
+            {
+                _waiting.Remove(brokerId);
+                Touch(brokerId, nowMs, MetadataOffset(brokerId));
+            }
+        }
+    }
 
     public void Remove(int brokerId)
     {
+        _waiting.Remove(brokerId);
         _sessions.Remove(brokerId);
         _controlledShutdownOffsets.Remove(brokerId);
     }
@@ -28,6 +48,7 @@ internal sealed class BrokerSessions(long timeoutMs)
 
     public void Clear()
     {
+        _waiting.Clear();
         _sessions.Clear();
         _controlledShutdownOffsets.Clear();
     }
@@ -37,7 +58,8 @@ internal sealed class BrokerSessions(long timeoutMs)
 
     public long ControlledShutdownOffset(int brokerId) => _controlledShutdownOffsets.GetValueOrDefault(brokerId, -1);
 
-    public bool IsValid(int brokerId, long nowMs) => _sessions.TryGetValue(brokerId, out Session session) && nowMs - session.LastContactMs < timeoutMs;
+    public bool IsValid(int brokerId, long nowMs) =>
+        _waiting.ContainsKey(brokerId) || (_sessions.TryGetValue(brokerId, out Session session) && nowMs - session.LastContactMs < timeoutMs);
 
     /// <summary>When the next session expires unless its broker sends a heartbeat; null if no session is valid.</summary>
     public long? NextEndMs(long nowMs) => _sessions.Values.Select(session => (long?)session.LastContactMs + timeoutMs).Where(end => end > nowMs).Min();

@@ -73,6 +73,10 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
         else
         {
             sessions.Touch(broker.Id, context.MonotonicMs, request.CurrentMetadataOffset);
+            if (context.AwaitsCommit)
+            {
+                sessions.Hold(broker.Id, context.NextOffset + records.Count);
+            }
         }
 
         return ControllerResults.InBatches(records, new BrokerHeartbeatResponse
