@@ -33,6 +33,7 @@ internal sealed partial class BrokerMembership : IDisposable
     private volatile bool _isDisposed;
     private bool _isStarted;
     private bool _hasWarned;
+    private bool _hasAmended;
     private long _brokerEpoch = -1;
     private long _heartbeats;
 
@@ -65,6 +66,9 @@ internal sealed partial class BrokerMembership : IDisposable
 
     /// <summary>Whether this broker's metadata has a registration under its id, of this process or of another.</summary>
     public Func<bool> IsIdRegistered { get; init; } = static () => false;
+
+    /// <summary>Whether the metadata could hold this broker's log directories, but its registration dates from before that upgrade.</summary>
+    public Func<bool> LacksDirectories { get; init; } = static () => false;
 
     /// <summary>Whether this node's own controller is the only one.</summary>
     public Func<bool> IsOnlyController { get; init; } = static () => false;
@@ -191,12 +195,26 @@ internal sealed partial class BrokerMembership : IDisposable
             };
             var answer = await _controller.HeartbeatAsync(heartbeat).ConfigureAwait(false);
             Interlocked.Add(ref _heartbeats, answer.ErrorCode == ErrorCode.None ? 1 : 0);
-            return _machine.OnHeartbeat(answer, Now, IsIdRegistered());
+            TimeSpan pause = _machine.OnHeartbeat(answer, Now, IsIdRegistered());
+
+            // Only right after an accepted heartbeat, which shows that no other process has taken the id.
+            return answer.ErrorCode == ErrorCode.None && _machine.State == MembershipState.Active && !_hasAmended && LacksDirectories()
+                ? await AmendAsync(pause).ConfigureAwait(false)
+                : pause;
         }
         catch (Exception failure)
         {
             return _machine.OnSilence(failure.Message, Now, IsOnlyController());
         }
+    }
+
+    /// <summary>Registers the same incarnation again, which keeps its epoch and its partitions. After a refusal, the next heartbeat tries again.</summary>
+    private async Task<TimeSpan> AmendAsync(TimeSpan pause)
+    {
+        _registration.LogDirs = [.. _registration.LogDirs.Except(LostDirectories())];
+        var response = await _controller.RegisterBrokerAsync(_registration).ConfigureAwait(false);
+        _hasAmended = response.ErrorCode == ErrorCode.None;
+        return _hasAmended && response.BrokerEpoch != _machine.BrokerEpoch ? _machine.OnRegistration(response, Now) : pause;
     }
 
     /// <summary>Passes on the changes that other threads have requested meanwhile. Returns false if the loop has to stop.</summary>

@@ -178,6 +178,8 @@ internal sealed class QuorumMetadata : INodeMetadata
             _membership = new(ActiveController, broker, () => Applied.Image.Provenance.LastOffset, limits, _options.Threads, _options.Time, _logger)
             {
                 IsIdRegistered = () => Applied.Image.Cluster.Broker(broker.BrokerId) is not null,
+                LacksDirectories = () => Applied.Image is { Features.MetadataVersion.SupportsDirectoryAssignment: true } image
+                    && image.Cluster.Broker(broker.BrokerId) is { Directories.IsEmpty: true },
                 IsOnlyController = () => _member.IsOnlyVoter,
                 LostDirectories = () => DirectoryIds(static directory => !directory.IsOnline),
                 CordonedDirectories = () => DirectoryIds(static directory => directory.IsCordoned),
