@@ -114,9 +114,10 @@ internal sealed class ConsumerRebalance(
     {
         int intervalMs = configuration.Consumer(group.Id).AssignmentIntervalMs;
 
-        // A negative age means that the wall clock was set back, which must not suspend assignments.
+        // A negative age means that the wall clock was set back, which must not suspend assignments. The interval protects members from frequent
+        // rebalances, so the first member of an empty group does not wait for it.
         long ageMs = decision.NowMs - group.AssignmentTimestampMs;
-        bool isDue = group.AssignmentTimestampMs == 0 || ageMs < 0 || ageMs >= intervalMs;
+        bool isDue = group.IsEmpty || group.AssignmentTimestampMs == 0 || ageMs < 0 || ageMs >= intervalMs;
         if (group.AssignmentEpoch >= step.Epoch || !isDue)
         {
             return (group.AssignmentEpoch, LastTargetOf(group, updated));

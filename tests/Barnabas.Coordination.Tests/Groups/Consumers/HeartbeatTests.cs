@@ -231,6 +231,17 @@ public sealed class HeartbeatTests
     }
 
     [Fact]
+    public void The_next_member_of_an_emptied_group_does_not_wait_for_the_interval()
+    {
+        _consumers.Configuration.ConsumerDefault = new() { AssignmentIntervalMs = 1000 };
+        _consumers.Join("a", "foo");
+        _consumers.Leave("a");
+
+        Assert.Equal("b in 4: foo[0,1,2,3,4,5]", ConsumerBench.Text(_consumers.Join("b", "foo")));
+        _consumers.CheckReplay();
+    }
+
+    [Fact]
     public void A_failed_append_leaves_the_group_as_it_was()
     {
         _consumers.Join("a", "foo");
