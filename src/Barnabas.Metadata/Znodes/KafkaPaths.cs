@@ -44,6 +44,9 @@ internal static class KafkaPaths
 
     public static string Topic(string name) => $"{Topics}/{name}";
 
+    /// <summary>The parent of a topic's partitions. Apache Kafka ignores its data; we keep a copy of the topic id there.</summary>
+    public static string Partitions(string topic) => $"{Topics}/{topic}/partitions";
+
     public static string State(string topic, int partition) => $"{Topics}/{topic}/partitions/{partition}/state";
 
     public static string TopicConfig(string name) => $"/config/topics/{name}";
@@ -68,7 +71,7 @@ internal static class KafkaPaths
     /// <summary>Whether a broker needs a znode's data and its children. Other applications, and other clusters, may have znodes under the same root.</summary>
     public static (bool Data, bool Children) InterestIn(string path) => Split(path) switch
     {
-        ["brokers", "topics", _] or ["config", "users", _] => (true, true),
+        ["brokers", "topics", _] or ["brokers", "topics", _, "partitions"] or ["config", "users", _] => (true, true),
 
         ["brokers", "topics", _, "partitions", _, "state"] or ["brokers", "ids", _] or ["cluster", "id"]
             or ["controller" or "controller_epoch" or "feature" or "migration" or "latest_producer_id_block"]

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text;
 using Barnabas.Metadata.Control.Topics;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes.Formats;
 using Barnabas.Protocol.MetadataRecords;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Znodes;
 
@@ -22,11 +24,19 @@ internal sealed class TopicReader(KnownZnodes znodes, ZnodeFaults faults, bool d
     /// <summary>The topics that an old tool has written without an id, with the one they had before. Clients see a new one when the controller has given it an id.</summary>
     public ImmutableSortedDictionary<string, TopicImage> WithoutId { get; private set; } = None;
 
+    /// <summary>
+    /// The topics whose id has no copy in <see cref="KafkaPaths.Partitions"/> yet. An old tool may erase the original while no broker runs, and with a new id
+    /// the brokers would take the topic's logs for those of another.
+    /// </summary>
+    public ImmutableSortedDictionary<string, TopicImage> WithoutIdCopy { get; private set; } = None;
+
     /// <summary><c>delete.topic.enable</c></summary>
     public bool DeletesTopics => deletesTopics;
 
     /// <summary>The topic that a znode belongs to; null if none.</summary>
     public static string? TopicOf(string path) => KafkaPaths.Split(path) is (["brokers" or "config", "topics", _, ..] or ["admin", "delete_topics", _]) and var steps ? steps[2] : null;
+
+    public static ZnodeChange CopyId(TopicImage topic) => new(KafkaPaths.Partitions(topic.Name), Encoding.UTF8.GetBytes(KafkaUuid.ToText(topic.Id)));
 
     /// <summary>Returns the records that bring a topic of an image up to date with those of its znodes that have changed.</summary>
     public List<IMetadataRecord> Read(MetadataImage image, string name, IEnumerable<string> changed)
@@ -69,7 +79,14 @@ internal sealed class TopicReader(KnownZnodes znodes, ZnodeFaults faults, bool d
         bool isDeleting = topic is not null && deletesTopics && znodes[KafkaPaths.Deletion(name)] is not null
             && !topic.Partitions.Any(static partition => Reassignment.Of(partition).IsUnderWay);
         bool lacksId = topic?.Id == Guid.Empty;
-        topic = lacksId ? topic! with { Id = old?.Id ?? Guid.Empty } : topic;
+        KnownZnode? partitions = znodes[KafkaPaths.Partitions(name)];
+        Guid copy = partitions is not null && KafkaUuid.TryParse(Encoding.UTF8.GetString(partitions.Data), out Guid parsed) ? parsed : Guid.Empty;
+
+        // The znodes may have been copied by hand from another topic.
+        topic = lacksId ? topic! with { Id = old?.Id ?? (image.Topics.Find(copy) is null ? copy : Guid.Empty) } : topic;
+        WithoutIdCopy = partitions is not null && topic is not null && !lacksId && !isDeleting && topic.Id != copy
+            ? WithoutIdCopy.SetItem(name, topic)
+            : WithoutIdCopy.Remove(name);
         Deleting = isDeleting ? Deleting.SetItem(name, topic!) : Deleting.Remove(name);
         WithoutId = lacksId && !isDeleting ? WithoutId.SetItem(name, topic!) : WithoutId.Remove(name);
         return isDeleting || topic?.Id == Guid.Empty ? null : topic;

@@ -35,6 +35,23 @@ public sealed class DirectToolsTests
     }
 
     [Fact]
+    public async Task An_id_that_is_erased_while_no_broker_runs_is_restored()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 1);
+        await site.CreateTopicAsync("orders", 1);
+        await site.ProduceAsync(1, "orders");
+        string id = KafkaUuid.ToText(site[1].Image.Topics.Find("orders")!.Id);
+        await Wait.UntilAsync(async () => await site.GetAsync($"{Orders}/partitions") == id);
+        await site[1].StopAsync();
+
+        await site.SetAsync(Orders, """{"version":1,"partitions":{"0":[1]}}""");
+        await site.StartBrokerAsync(1);
+
+        Assert.Equal(1, await site.ProduceAsync(1, "orders"));
+        await Wait.UntilAsync(async () => (await site.GetAsync(Orders))!.Contains(id));
+    }
+
+    [Fact]
     public async Task A_deletion_waits_for_a_dead_replica_and_keeps_the_name()
     {
         await using var site = await ZooKeeperSite.StartAsync(brokers: 2);

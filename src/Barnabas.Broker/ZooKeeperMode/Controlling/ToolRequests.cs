@@ -88,6 +88,11 @@ internal sealed class ToolRequests(ZnodeController control, ZnodeStore store, in
         {
             yield return (KafkaPaths.Features, () => store.WriteAsync(election, [new(KafkaPaths.Features, ClusterZnodes.WriteFeatures())]));
         }
+
+        if (!topics.WithoutIdCopy.IsEmpty)
+        {
+            yield return (KafkaPaths.Topics, () => store.WriteAsync(election, topics.WithoutIdCopy.Values.Select(TopicReader.CopyId)));
+        }
     }
 
     private Task DeleteAsync(string path) => store.WriteAsync(election, [new(path, null)]);
