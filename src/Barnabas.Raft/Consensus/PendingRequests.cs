@@ -17,9 +17,15 @@ internal sealed class PendingRequests(QuorumTimes times, ICollection<QuorumEffec
             return false;
         }
 
+        Send(now, node, request);
+        return true;
+    }
+
+    /// <summary>Sends a request in any case. The response to a pending one will be ignored.</summary>
+    public void Send(long now, int node, QuorumRequest request)
+    {
         _nodes[node] = new Pending(++_lastId, now + times.RequestTimeout);
         effects.Add(new SendRequest(node, _lastId, request));
-        return true;
     }
 
     /// <summary>Whether the response is to the pending request. Any other is late or a duplicate, and has to be ignored.</summary>

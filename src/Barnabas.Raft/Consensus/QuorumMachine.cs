@@ -235,6 +235,10 @@ internal sealed class QuorumMachine
             case VersionsResponse versions:
                 _state.Leadership?.Changes.OnVersions(now, from, versions);
                 break;
+            case VoterResponse { Error: ErrorCode.None or ErrorCode.UnsupportedVersion }:
+                // A leader that is too old for the report would refuse it again.
+                _report.OnReported();
+                break;
             case { Error: not ErrorCode.None }:
                 _state.Following?.OnRefused();
                 _requests.BackOff(now, from);

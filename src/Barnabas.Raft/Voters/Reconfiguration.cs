@@ -9,6 +9,8 @@ namespace Barnabas.Raft.Voters;
 /// </summary>
 internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, VoterHistory history, LogOutline log, QuorumTimes times, ICollection<QuorumEffect> effects)
 {
+    /// <summary>The reports of voters whose new address has not responded yet. They hold up no other change.</summary>
+    private readonly Dictionary<int, Voter> _probed = [];
     private Pending? _pending;
 
     /// <summary>
@@ -38,7 +40,7 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         {
             AddVoterRequest add => Add(now, token, add, requests),
             RemoveVoterRequest remove => Remove(now, token, remove),
-            UpdateVoterRequest update => Update(now, update.Voter),
+            UpdateVoterRequest update => Update(now, update.Voter, requests),
             UpgradeVotersRequest upgrade => Upgrade(now, upgrade),
             _ => throw new ArgumentException($"{request.GetType().Name} does not change the voters.", nameof(request)),
         };
@@ -48,9 +50,14 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         }
     }
 
-    /// <summary>Handles the new voter's supported versions, or its failure to respond.</summary>
+    /// <summary>Handles the supported versions of a voter that is new or has a new address, or its failure to respond.</summary>
     public void OnVersions(long now, int from, VersionsResponse versions)
     {
+        if (_probed.Remove(from, out Voter? moved) && versions.Error == ErrorCode.None && CheckUpdate(moved) is null)
+        {
+            Store(now, moved);
+        }
+
         if (_pending is not { NewVoter: { } voter, Offset: null } pending || voter.Id != from)
         {
             return;
@@ -172,7 +179,31 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
         return null;
     }
 
-    private VoterResponse Update(long now, Voter voter)
+    /// <summary>
+    /// A new address is stored only once the voter has responded there, because unreachable voters could not elect another leader. The response does not wait
+    /// for that, since the voter does not fetch meanwhile: it repeats its report until that succeeds.
+    /// </summary>
+    private VoterResponse Update(long now, Voter voter, PendingRequests requests)
+    {
+        if (CheckUpdate(voter) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (AddressOf(voter) != AddressOf(Known(voter.Id)!))
+        {
+            // A pending request goes to the old address, and may never get a response.
+            _probed[voter.Id] = voter;
+            requests.Send(now, voter.Id, new AskVersionsRequest(leadership.Self.Epoch, voter));
+            return Refuse(ErrorCode.RequestTimedOut, null);
+        }
+
+        _probed.Remove(voter.Id);
+        Store(now, voter);
+        return Success();
+    }
+
+    private VoterResponse? CheckUpdate(Voter voter)
     {
         VoterState current = history.Current;
         if (CheckKey(voter.Key) is { } invalid)
@@ -195,23 +226,27 @@ internal sealed class Reconfiguration(Leadership leadership, QuorumNode self, Vo
             return Refuse(ErrorCode.InvalidRequest, null);
         }
 
-        Voter? known = current.IsDynamic ? current.Voters.Find(voter.Id) : _reported.Find(voter.Id);
-        if (known is null || (current.IsDynamic && known.Key != voter.Key))
-        {
-            return Refuse(ErrorCode.VoterNotFound, null);
-        }
+        return Known(voter.Id) is not { } known || (current.IsDynamic && known.Key != voter.Key) ? Refuse(ErrorCode.VoterNotFound, null) : null;
+    }
 
+    private Voter? Known(int id) => (history.Current.IsDynamic ? history.Current.Voters : _reported).Find(id);
+
+    private NodeAddress? AddressOf(Voter voter) =>
+        voter.Endpoints.Where(endpoint => self.Self.Endpoints is not [var first, ..] || endpoint.Listener == first.Listener)
+            .Select(static NodeAddress? (endpoint) => endpoint.Address).FirstOrDefault();
+
+    private void Store(long now, Voter voter)
+    {
+        VoterState current = history.Current;
         if (!current.IsDynamic)
         {
             _reported = _reported.With(voter);
         }
-        else if (!voter.IsDescribedBy(known))
+        else if (!voter.IsDescribedBy(Known(voter.Id)!))
         {
             _pending = new Pending(null, null, log.EndOffset, long.MaxValue, false);
             Append(now, new VoterChange(null, current.Voters.With(voter)));
         }
-
-        return Success();
     }
 
     private VoterResponse Upgrade(long now, UpgradeVotersRequest request)

@@ -27,10 +27,12 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
             return false;
         }
 
-        _isReported = true;
         _nextAt = now + times.FetchTimeout;
         return true;
     }
+
+    /// <summary>The leader needs no further report.</summary>
+    public void OnReported() => _isReported = true;
 
     private QuorumRequest? Next(int epoch)
     {

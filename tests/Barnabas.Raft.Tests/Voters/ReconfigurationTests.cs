@@ -141,10 +141,35 @@ public sealed class ReconfigurationTests
     {
         Lead();
 
-        Assert.Equal(ErrorCode.None, Ask(new UpdateVoterRequest(1, NodeOf(2) with { Endpoints = Endpoints(22) })));
+        Report(NodeOf(2) with { Endpoints = Endpoints(22) });
 
         Assert.Equal(Endpoints(22), _voters.Current.Voters.Find(2)!.Endpoints);
         Assert.Equal(ErrorCode.UnknownLeaderEpoch, Ask(new UpdateVoterRequest(2, NodeOf(2))));
+    }
+
+    [Fact]
+    public void Address_that_the_leader_cannot_reach_is_not_stored()
+    {
+        Lead();
+
+        Assert.Equal(ErrorCode.RequestTimedOut, Ask(new UpdateVoterRequest(1, NodeOf(2) with { Endpoints = Endpoints(22) })));
+        SendRequest probe = Assert.Single(_asked, send => send.Request is AskVersionsRequest ask && ask.Voter.Endpoints.SequenceEqual(Endpoints(22)));
+        _machine.OnFailure(_now, 2, probe.RequestId);
+
+        Assert.Equal(Endpoints(2), _voters.Current.Voters.Find(2)!.Endpoints);
+    }
+
+    [Fact]
+    public void Voter_can_be_removed_while_its_new_address_is_probed_and_stays_removed()
+    {
+        Lead();
+        Ask(new UpdateVoterRequest(1, NodeOf(3) with { Endpoints = Endpoints(33) }));
+
+        Answers("remove", new RemoveVoterRequest(KeyOf(3)));
+        Fetch(2);
+        AnswerVersions(3, max: 1);
+
+        Assert.Equal([1, 2], _voters.Current.Voters.Ids);
     }
 
     [Fact]
@@ -153,9 +178,9 @@ public sealed class ReconfigurationTests
         _voters.RestartAfter(default, new VoterState(0, VoterSet.Of([1, 2, 3])));
         Lead();
         Assert.Equal(ErrorCode.UnsupportedVersion, Ask(new RemoveVoterRequest(KeyOf(3))));
-        Assert.Equal(ErrorCode.None, Ask(new UpdateVoterRequest(1, NodeOf(2))));
+        Report(NodeOf(2));
         Assert.Equal(ErrorCode.InvalidUpdateVersion, Ask(new UpgradeVotersRequest(1, false)));
-        Assert.Equal(ErrorCode.None, Ask(new UpdateVoterRequest(1, NodeOf(3))));
+        Report(NodeOf(3));
         Assert.Equal(ErrorCode.None, Ask(new UpgradeVotersRequest(1, IsDryRun: true)));
         Assert.False(_voters.Current.IsDynamic);
 
@@ -228,8 +253,17 @@ public sealed class ReconfigurationTests
 
     private void AnswerVersions(int id, short max)
     {
-        SendRequest ask = _machine.TakeEffects().Concat(_asked).OfType<SendRequest>().Last(send => send.Request is AskVersionsRequest);
+        SendRequest ask = _machine.TakeEffects().Concat(_asked).OfType<SendRequest>().Last(send => send.Request is AskVersionsRequest && send.NodeId == id);
         _machine.OnResponse(_now, id, ask.RequestId, new VersionsResponse(ErrorCode.None, 0, max));
+    }
+
+    /// <summary>A voter reports a new address, responds there, and repeats its report.</summary>
+    private void Report(Voter voter)
+    {
+        Assert.Equal(ErrorCode.RequestTimedOut, Ask(new UpdateVoterRequest(1, voter)));
+        AnswerVersions(voter.Id, max: 1);
+        Fetch(voter.Id);
+        Assert.Equal(ErrorCode.None, Ask(new UpdateVoterRequest(1, voter)));
     }
 
     private ErrorCode Ask(QuorumRequest request) => Assert.Single(Answers("request", request)).Error;
