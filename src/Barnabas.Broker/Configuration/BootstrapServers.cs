@@ -37,7 +37,7 @@ internal static class BootstrapServers
     public static bool AreInDoubt(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Of(configuration).Any(server =>
         !IsLocalhost(server.Host) && !OwnListeners(configuration).Any(listener => listener.Host.Equals(server.Host, StringComparison.OrdinalIgnoreCase)));
 
-    private static ListenerEndpoint? TryParse(string server) => ListenerText.TryParse("CONTACT://" + server);
+    private static ListenerEndpoint? TryParse(string server) => server.Contains('@') ? null : ListenerText.TryParse("CONTACT://" + server);
 
     private static ListenerEndpoint[] OwnListeners(BrokerConfiguration configuration) =>
         [.. configuration.Listeners.Concat(configuration.AdvertisedListeners).Where(listener => configuration.ControllerListenerNames.Contains(listener.Name))];

@@ -32,6 +32,11 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
             // The metadata directory comes first, so that interrupted formatting can be resumed.
             string[] directories = [metadataDirectory, .. configuration.LogDirs.Select(LogDirectory.FullPath).Distinct().Where(directory => directory != metadataDirectory && IsReadable(storage.Disk, directory, logger))];
             FormatEmpty(directories, formatter, requiredClusterId ?? defaultClusterId);
+            if (BootstrapServers.FirstMalformed(configuration) is { } malformed)
+            {
+                LogMalformed(malformed);
+            }
+
             var metas = directories.ToDictionary(directory => directory, ReadMeta);
             RequireOneCluster(metas, metadataDirectory);
             if (requiredClusterId is not null && metas[metadataDirectory].ClusterId != requiredClusterId)
@@ -212,6 +217,11 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         Message = "This node is the only voter of its own cluster, although controller.quorum.bootstrap.servers names other nodes. If those were started the same way, each is a "
             + "separate cluster. docs/operations.md explains how a single node grows")]
     private partial void LogOwnCluster();
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "controller.quorum.bootstrap.servers has the entry '{Entry}', which is ignored. Write each server as host:port, and separate them with commas")]
+    private partial void LogMalformed(string entry);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Log directory {Directory} cannot be read: the broker starts without it")]
     private static partial void LogUnreadable(ILogger logger, Exception failure, string directory);

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
@@ -18,7 +19,7 @@ namespace Barnabas.Broker.Quorum;
 /// A node's part in the metadata quorum: its copy of the log, the connections to the other nodes, and the handlers of their requests. The quorum itself belongs to the
 /// metadata loop, which disposes it.
 /// </summary>
-internal sealed class QuorumMember : IAsyncDisposable
+internal sealed partial class QuorumMember : IAsyncDisposable
 {
     private static readonly TimeSpan ResignTimeout = TimeSpan.FromSeconds(1);
 
@@ -71,6 +72,7 @@ internal sealed class QuorumMember : IAsyncDisposable
                 Threads = options.Threads,
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,
+                OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } ? () => _threads.Post(() => WarnIfAlone(configuration, logger)) : null,
             },
             MetadataLog.Open(log),
             log,
@@ -144,9 +146,24 @@ internal sealed class QuorumMember : IAsyncDisposable
         await _controllerLinks.DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>May do a DNS lookup, so it runs off the metadata loop.</summary>
+    private static void WarnIfAlone(BrokerConfiguration configuration, ILogger logger)
+    {
+        if (BootstrapServers.FirstMalformed(configuration) is null && BootstrapServers.AreThisNode(configuration))
+        {
+            LogNamesNoOthers(logger);
+        }
+    }
+
     private (int Id, NodeAddress? Address) ActiveController()
     {
         int leader = Quorum.Leader.LeaderId;
         return (leader, Quorum.AddressOf(leader));
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "This node is one of several voters, but controller.quorum.bootstrap.servers names no other. If it loses its disk, it will found a new cluster "
+            + "instead of joining this one. List all controllers there")]
+    private static partial void LogNamesNoOthers(ILogger logger);
 }

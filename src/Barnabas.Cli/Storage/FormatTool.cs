@@ -95,6 +95,14 @@ internal sealed class FormatTool : Tool
             return Storage.InitialControllers.Standalone(configuration, run.Context.Random);
         }
 
+        if (run.Has(NoInitialControllers) && !isStatic && configuration is { IsController: true, QuorumBootstrapServers.Count: 0 })
+        {
+            // It would never find the quorum and, if it is a broker too, would lead one of its own.
+            throw new ToolException(
+                "With --no-initial-controllers the node joins an existing quorum, but its configuration names none. Set controller.quorum.bootstrap.servers, "
+                + "or use --standalone to start a new quorum.");
+        }
+
         // Without either key this broker forms a quorum of its own and needs no further information.
         return isStatic || run.Has(NoInitialControllers) || !configuration.IsController || configuration.QuorumBootstrapServers.Count == 0
             ? null

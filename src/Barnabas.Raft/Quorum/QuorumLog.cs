@@ -9,4 +9,10 @@ internal static partial class QuorumLog
 
     [LoggerMessage(LogLevel.Error, "The latest snapshot in {Directory} cannot be read, so the older ones stay until there is a new one. Check the disk. {Reason}")]
     public static partial void OlderSnapshotsKept(ILogger logger, string directory, string reason);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "controller.quorum.voters has changed from the voters {Before} to {After}. Restart every node with this setting, and let all voters catch up, before "
+        + "you change it again: otherwise metadata may be lost")]
+    public static partial void VotersChanged(ILogger logger, string before, string after);
 }

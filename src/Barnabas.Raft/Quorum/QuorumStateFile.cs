@@ -17,6 +17,8 @@ public sealed class QuorumStateFile(IDisk disk, string directory)
 
     private readonly string _path = Path.Combine(directory, FileName);
 
+    internal string FilePath => _path;
+
     /// <summary>Reads the state, or returns null if the node never took part in a quorum.</summary>
     /// <exception cref="RaftStorageException">The file exists but cannot be read.</exception>
     public QuorumState? Read()

@@ -31,6 +31,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
 
     /// <summary>The end of the committed records delivered to the listener.</summary>
     private long _delivered;
+    private bool _hasOtherVoters;
 
     /// <summary>
     /// The offset at which this node's term as leader begins. The listener already knows the records from there on, because it appended them.
@@ -86,6 +87,12 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         if (_options.Network is null)
         {
             RequireOnlyVoter(voters.Current.IsDynamic ? voters.Current.Voters.Ids : state?.Voters ?? []);
+        }
+
+        if (state is not null && !voters.Current.IsDynamic && _log.EndOffset > 0
+            && ConfiguredVoters.CheckChange(_options.Node.Id, state.Voters, _options.Voters, _stateFile.FilePath, _logger))
+        {
+            _stateFile.Write(state with { Voters = _options.Voters }, isDynamic: false);
         }
 
         _machine = new QuorumMachine(_options.Node, _options.Times, _options.Random, _log.Outline(), voters);
@@ -244,6 +251,12 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
 
         Announce();
+        if (!_hasOtherVoters && Machine.Voters.Current.Voters is { Ids.Count: > 1 } voters && voters.Contains(_options.Node.Key))
+        {
+            _hasOtherVoters = true;
+            _options.OnSeveralVoters?.Invoke();
+        }
+
         // Use the time of the input: a deadline that has passed since then would not count as upcoming, and the state machine would miss it.
         long next = Machine.NextTick(now);
         _timer.Change(next == long.MaxValue ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(Math.Max(next - Now, 0)), Timeout.InfiniteTimeSpan);

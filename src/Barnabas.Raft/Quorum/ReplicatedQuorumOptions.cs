@@ -23,6 +23,9 @@ internal sealed record ReplicatedQuorumOptions
     /// <summary>controller.listener.names: this node connects to the others through the first.</summary>
     public IReadOnlyList<string> ListenerNames { get; init; } = [];
 
+    /// <summary>Called once, on the quorum's loop, when this node is first found to be one of several voters.</summary>
+    public Action? OnSeveralVoters { get; init; }
+
     /// <summary>Randomizes election timeouts. Each node needs its own seed.</summary>
     public required Random Random { get; init; }
 

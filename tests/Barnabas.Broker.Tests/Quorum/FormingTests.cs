@@ -2,7 +2,10 @@ using System.Collections.Concurrent;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Network.Serving;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
 using Barnabas.Testing.Clusters;
 using Barnabas.Testing.Disks;
 using Barnabas.Testing.Time;
@@ -61,6 +64,7 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
     [InlineData("node-1:9093,node-2")]
     [InlineData("CONTROLLER://node-1:9093,CONTROLLER://node-2:9093")]
     [InlineData("node-1:9093 node-2:9093")]
+    [InlineData("1@node-1:9093")]
     public async Task Node_with_malformed_bootstrap_servers_founds_no_cluster(string servers)
     {
         foreach (string? clusterId in new[] { null, ClusterId })
@@ -69,6 +73,66 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
 
             Assert.Contains("Write each server as host:port", failure.Message);
         }
+    }
+
+    [Fact]
+    public async Task Malformed_bootstrap_server_is_reported_at_later_starts()
+    {
+        await (await StartAsync(1, clusterId: null)).StopAsync();
+
+        await StartAsync(1, clusterId: null, "controller.quorum.bootstrap.servers=1@node-1:9093");
+
+        Assert.Single(_warnings, static line => line.Contains("has the entry '1@node-1:9093'"));
+    }
+
+    [Fact]
+    public async Task Configured_voters_change_by_one_at_most_and_move_freely()
+    {
+        const string two = "controller.quorum.voters=1@node-1:9093,2@node-2:9093";
+        KafkaBroker first = await StartAsync(1, ClusterId, "controller.quorum.voters=1@node-1:9093");
+        await QuorumSite.CreateTopicAsync(first, "orders", 1);
+        await first.StopAsync();
+
+        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync(1, ClusterId, $"{two},3@node-3:9093", GiveUpSoon));
+        Assert.Contains("names the voters 1, 2, 3, but node 1 last ran with the voters 1.", refusal.Message);
+
+        first = await StartAsync(1, ClusterId, "controller.quorum.voters=1@node-1:9094", "listeners=BROKERS://node-1:9092,CONTROLLERS://node-1:9094");
+        await first.StopAsync();
+        KafkaBroker[] both = await Task.WhenAll(StartAsync(1, ClusterId, two), StartAsync(2, ClusterId, two));
+
+        Assert.All(both, static node => Assert.NotNull(node.Image.Topics.Find("orders")));
+        Assert.Single(_warnings, static line => line.Contains("has changed from the voters 1 to 1, 2"));
+    }
+
+    [Fact]
+    public async Task Voter_of_three_leads_alone_only_after_its_quorum_state_is_deleted()
+    {
+        const string three = "controller.quorum.voters=1@node-1:9093,2@node-2:9093,3@node-3:9093", alone = "controller.quorum.voters=1@node-1:9093";
+        KafkaBroker[] nodes = await Task.WhenAll(StartAsync(1, ClusterId, three), StartAsync(2, ClusterId, three));
+        await QuorumSite.CreateTopicAsync(nodes[0], "orders", 1);
+        await Task.WhenAll(nodes.Select(static node => node.KillAsync()));
+
+        Assert.Contains("quorum-state", (await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync(1, ClusterId, alone))).Message);
+
+        _disks[1].DeleteFile("/data/__cluster_metadata-0/quorum-state");
+        Assert.NotNull((await StartAsync(1, ClusterId, alone)).Image.Topics.Find("orders"));
+    }
+
+    [Fact]
+    public async Task Voter_of_several_warns_if_its_bootstrap_servers_name_no_other()
+    {
+        const string both = "controller.quorum.bootstrap.servers=node-1:9093,node-2:9093";
+        KafkaBroker first = await StartAsync(1, clusterId: null, "controller.quorum.bootstrap.servers=node-1:9093");
+        var upgrade = new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = "kraft.version", MaxVersionLevel = 1, UpgradeType = 1 }] };
+        Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(first, upgrade, 1)).ErrorCode);
+        Assert.DoesNotContain(_warnings, IsWarning);
+
+        await StartAsync(2, first.ClusterId, both, "controller.quorum.auto.join.enable=true");
+
+        await QuorumSite.UntilAsync(() => _warnings.Any(IsWarning));
+        Assert.Single(_warnings, IsWarning);
+
+        static bool IsWarning(string line) => line.Contains("one of several voters");
     }
 
     [Fact]

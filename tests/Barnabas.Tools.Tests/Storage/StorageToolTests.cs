@@ -146,6 +146,16 @@ public sealed class StorageToolTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_is_to_join_a_quorum_has_to_name_one()
+    {
+        string file = Config("a", standalone: true);
+        File.WriteAllLines(file, File.ReadAllLines(file).Where(static line => !line.StartsWith("controller.quorum.", StringComparison.Ordinal)));
+
+        Assert.Contains("Set controller.quorum.bootstrap.servers", (await RunAsync($"format -c {file} -t {ClusterId} -N")).Failed().Error);
+        Assert.False(Directory.Exists(Path.Combine(_directory, "a")));
+    }
+
+    [Fact]
     public async Task Voters_that_a_quorum_begins_with_are_in_its_first_snapshot_and_a_node_alone_does_not_lead_them()
     {
         string config = Config("a,b", standalone: true);
