@@ -51,6 +51,21 @@ public sealed class DiskFailureTests
     }
 
     [Fact]
+    public void Aborted_transaction_is_found_although_its_index_cannot_be_created()
+    {
+        var disk = new FaultyDisk();
+        using var fixture = new LogFixture(disk: disk);
+        fixture.Append(Batch.Of(2, producerId: 1, epoch: 0, sequence: 0, transactional: true));
+        using var records = fixture.Log.Read(0, 1 << 20, true, long.MaxValue).Records!;
+        disk.MayBeOpen = 0;
+
+        Assert.Equal(ErrorCode.None, fixture.Append(Batch.Marker(commit: false, 1, 0), origin: AppendOrigin.Coordinator).ErrorCode);
+
+        Assert.Equal(0, Assert.Single(fixture.Log.AbortedTransactions(0, records)!).FirstOffset);
+        disk.MayBeOpen = int.MaxValue;
+    }
+
+    [Fact]
     public void Records_can_be_deleted_on_a_full_disk()
     {
         var disk = new FaultyDisk();

@@ -145,7 +145,13 @@ internal sealed class TransactionIndex(SegmentFile file)
         lock (_pending)
         {
             long length = Length;
-            if (length + _pending.Count == 0 || !file.TryAcquire(out IDiskFile disk))
+            if (length == 0)
+            {
+                // The file may not exist yet, and a full disk would refuse to create it.
+                return [.. _pending];
+            }
+
+            if (!file.TryAcquire(out IDiskFile disk))
             {
                 return [];
             }
