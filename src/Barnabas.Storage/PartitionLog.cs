@@ -122,6 +122,13 @@ public sealed class PartitionLog
     /// <summary>Lets the log move to another directory.</summary>
     internal LogRelocation Relocation { get; }
 
+    /// <summary>Called after the changes that the log's owner does not cause itself. The append lock may be held.</summary>
+    internal Action? OnStartMovedOrFailed
+    {
+        get => _state.OnStartMovedOrFailed;
+        set => _state.OnStartMovedOrFailed = value;
+    }
+
     /// <summary>Opens the log in a directory and recovers it if it was not closed cleanly. Creates a new log if there is none.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public static PartitionLog Open(PartitionLogOptions options) => Open(options, new ScanBuffer());

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Fetching;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
@@ -12,6 +13,9 @@ internal sealed class Consumer : Client
 
     private readonly bool _readsCommitted;
 
+    /// <summary>Its fetch session on each broker, with the offset that it has named there.</summary>
+    private readonly Dictionary<int, (int Id, int Epoch, long Offset)> _sessions = [];
+
     public Consumer(int id, int partition, bool readsCommitted, SimulatedCluster cluster, Random random)
         : base(id, partition, cluster, random)
     {
@@ -24,16 +28,29 @@ internal sealed class Consumer : Client
 
     private void Fetch()
     {
+        var source = SomeLeader(othersOf10: 2);
+        _sessions.Remove(source.Id, out var session);
+        bool namesPartition = session.Id == 0 || session.Offset != Position;
+        var asked = new FetchRequest.FetchPartition { Partition = Partition, FetchOffset = Position, PartitionMaxBytes = Cluster.Settings.FetchBytes };
         var request = new FetchRequest
         {
             MaxWaitMs = 200,
             MinBytes = 1,
             IsolationLevel = (sbyte)(_readsCommitted ? 1 : 0),
             MaxBytes = Cluster.Settings.FetchBytes,
-            Topics = [new() { TopicId = Cluster.TopicId, Partitions = [new() { Partition = Partition, FetchOffset = Position, PartitionMaxBytes = Cluster.Settings.FetchBytes }] }],
+            SessionId = session.Id,
+            SessionEpoch = Id % 2 == 0 ? session.Epoch : FetchSession.FinalEpoch,
+            Topics = namesPartition ? [new() { TopicId = Cluster.TopicId, Partitions = [asked] }] : [],
         };
-        var source = SomeLeader(othersOf10: 2);
-        Cluster.Network.Ask<FetchResponse>(this, source, "consume", reply => source.Requests.Serve(request, reply), response => Take(source, response), Timeout);
+        Cluster.Network.Ask<FetchResponse>(this, source, "consume", reply => source.Requests.Serve(request, reply), response =>
+        {
+            if (response is { SessionId: not 0 })
+            {
+                _sessions[source.Id] = (response.SessionId, session.Epoch + 1, asked.FetchOffset);
+            }
+
+            Take(source, response);
+        }, Timeout);
     }
 
     private void Take(SimulatedBroker source, FetchResponse? response)

@@ -49,4 +49,10 @@ internal enum Mistake
 
     /// <summary>After a truncation, the transactions that were replayed count as undecided until the high watermark rises.</summary>
     ReopenTransactions,
+
+    /// <summary>An append does not reach the fetch sessions of followers.</summary>
+    MissWakeUp,
+
+    /// <summary>A follower's session goes on vouching for a partition that has new records.</summary>
+    KeepStaleFollower,
 }

@@ -13,25 +13,48 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Barnabas.Simulation.Replication;
 
 /// <summary>Passes requests to the real handlers of one incarnation of a broker.</summary>
-internal sealed class RequestHandlers(SimulatedBroker broker, SimulatedCluster cluster, PartitionTable table, StorageContext storage, Random random)
+internal sealed class RequestHandlers
 {
-    private const int SessionSlots = 3;
-
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly FetchHandler _fetch = new(new(table), new(SessionSlots, storage.Time, random), new(NullLogger<FetchDownConverter>.Instance), int.MaxValue, storage.Time);
-    private readonly ProduceHandler _produce = new(table);
-    private readonly ListOffsetsHandler _offsets = new(table);
+    private readonly SimulatedBroker _broker;
+    private readonly SimulatedCluster _cluster;
+    private readonly PartitionTable _table;
+    private readonly StorageContext _storage;
+    private readonly FetchHandler _fetch;
+    private readonly ProduceHandler _produce;
+    private readonly ListOffsetsHandler _offsets;
+
+    public RequestHandlers(SimulatedBroker broker, SimulatedCluster cluster, PartitionTable table, StorageContext storage, Random random)
+    {
+        (_broker, _cluster, _table, _storage) = (broker, cluster, table, storage);
+
+        // With few slots, abandoned sessions soon leave no room for new ones.
+        var sessions = new FetchSessionCache(random.Next(4) == 0 ? 3 : 1000, storage.Time, random);
+        var throttle = new ReplicationThrottle(new(samples: 11, sampleMs: 1000), storage.Time);
+        var converter = new FetchDownConverter(NullLogger<FetchDownConverter>.Instance);
+        _fetch = new(new(table), sessions, converter, new(broker.ActiveEpochOf), throttle, new(() => broker.Image), int.MaxValue, storage.Time);
+        (_produce, _offsets, Witness) = (new(table), new(table), new(broker, cluster, sessions));
+    }
+
+    public FetchWitness Witness { get; }
 
     public void Serve(FetchRequest request, Action<FetchResponse> reply)
     {
-        if (cluster.Mistake == Mistake.ServeUncommitted && request.ReplicaState.ReplicaId < 0)
+        if (_cluster.Mistake == Mistake.ServeUncommitted && request.ReplicaState.ReplicaId < 0)
         {
             request.ReplicaState.ReplicaId = -2;
         }
 
+        if (!_broker.HasJoined)
+        {
+            return;
+        }
+
+        var poll = Witness.OnRequest(request);
         _ = AnswerAsync<FetchResponse>(_fetch, request, response =>
         {
+            Witness.OnResponse(poll, response);
             foreach (var data in response.Responses.SelectMany(static topic => topic.Partitions))
             {
                 data.Records = new(BytesOf(data.Records));
@@ -45,7 +68,7 @@ internal sealed class RequestHandlers(SimulatedBroker broker, SimulatedCluster c
 
     public void Serve(ProduceRequest request, Action<ProduceResponse> reply)
     {
-        if (cluster.Mistake == Mistake.AcknowledgeEarly)
+        if (_cluster.Mistake == Mistake.AcknowledgeEarly)
         {
             request.Acks = 1;
         }
@@ -56,7 +79,7 @@ internal sealed class RequestHandlers(SimulatedBroker broker, SimulatedCluster c
     /// <summary>Appends under the rules of acks=all. Stands in for the handlers of transactional records and markers, which need a coordinator.</summary>
     public void Serve(int index, Func<Partition, AppendResult> append, Action<AppendResponse> reply) => _ = AnswerAsync(reply, async () =>
     {
-        var error = table.Find(SimulatedCluster.Topic, index, out var partition);
+        var error = _table.Find(SimulatedCluster.Topic, index, out var partition);
         if (partition is not { HasEnoughInSyncReplicas: true })
         {
             return new(partition is null ? error : ErrorCode.NotEnoughReplicas, -1);
@@ -87,7 +110,7 @@ internal sealed class RequestHandlers(SimulatedBroker broker, SimulatedCluster c
         {
             using var body = new MessageWriter();
             request.Encode(body, handler.HighestVersion);
-            var context = new RequestContext(handler.Key, handler.HighestVersion, 1, "simulation", new("PLAINTEXT", null)) { Threads = storage.Threads };
+            var context = new RequestContext(handler.Key, handler.HighestVersion, 1, "simulation", new("PLAINTEXT", null)) { Threads = _storage.Threads };
             return await handler.HandleAsync(context, body.WrittenMemory.ToArray()).ConfigureAwait(false) as TResponse;
         });
 
@@ -97,14 +120,14 @@ internal sealed class RequestHandlers(SimulatedBroker broker, SimulatedCluster c
     {
         try
         {
-            if (broker.HasJoined && await handle().ConfigureAwait(false) is { } response)
+            if (_broker.HasJoined && await handle().ConfigureAwait(false) is { } response)
             {
                 reply(response);
             }
         }
         catch (Exception failure)
         {
-            cluster.Fail(failure);
+            _cluster.Fail(failure);
         }
     }
 }

@@ -46,6 +46,8 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
     /// <summary>Where the log ended when this incarnation last became the leader of a partition, or -1.</summary>
     public long LastLedFrom(int partition) => _epochStarts.GetValueOrDefault(partition, -1);
 
+    public long? ActiveEpochOf(int broker) => Image.Cluster.IsActive(broker) ? Image.Cluster.Broker(broker)!.Epoch : null;
+
     public void Start()
     {
         Begin();
@@ -74,8 +76,13 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
             BrokerId = Id,
             Time = clock,
             MaxLagMs = _cluster.Settings.MaxLag,
-            ActiveEpochOf = broker => Image.Cluster.IsActive(broker) ? Image.Cluster.Broker(broker)!.Epoch : null,
-            Propose = proposals.Add,
+            ActiveEpochOf = ActiveEpochOf,
+            Checks = new(),
+            Propose = (partition, change) =>
+            {
+                Requests.Witness.OnProposal(partition, change);
+                proposals.Add(partition, change);
+            },
         };
         Do(() =>
         {
@@ -173,6 +180,18 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
     {
         Observe();
         _cluster.Check();
+        Requests.Witness.CheckPolls();
+        foreach (var partition in _partitions.Values)
+        {
+            if (_cluster.Mistake == Mistake.MissWakeUp)
+            {
+                WatchSabotage.Unsubscribe(partition);
+            }
+            else if (_cluster.Mistake == Mistake.KeepStaleFollower)
+            {
+                WatchSabotage.KeepStanding(partition);
+            }
+        }
     }
 
     /// <summary>The metadata shows that another process has taken the id.</summary>
@@ -320,11 +339,8 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
 
     private void CheckFollowers()
     {
-        foreach (var partition in _partitions.Values)
-        {
-            partition.CheckFollowers();
-        }
-
+        _context.Checks!.Run((_, failure) => _cluster.Fail(failure));
+        Requests.Witness.CheckSilentFollowers();
         In(Math.Min(_cluster.Settings.MaxLag / 2, 1000), CheckFollowers);
     }
 }

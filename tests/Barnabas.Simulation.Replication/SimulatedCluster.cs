@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Barnabas.Metadata.Images;
 
 namespace Barnabas.Simulation.Replication;
@@ -164,7 +165,7 @@ internal sealed class SimulatedCluster
     {
         if (_failure is not null)
         {
-            throw _failure;
+            ExceptionDispatchInfo.Throw(_failure);
         }
 
         if (TopicId != Guid.Empty)

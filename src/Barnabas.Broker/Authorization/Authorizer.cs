@@ -18,6 +18,8 @@ internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage
 
     public TopicsImage Topics => image()?.Topics ?? TopicsImage.Empty;
 
+    public object? AclsVersion => image()?.Acls;
+
     public bool IsSuperUser(ClientConnection client) => settings.SuperUsers.Contains(client.PrincipalText);
 
     public bool Allows(RequestContext context, Right right, string name, bool isProbe)

@@ -1,9 +1,13 @@
+using System.Collections.Concurrent;
+using Barnabas.Broker.Fetching;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker.Partitions;
 
 public sealed partial class Partition
 {
+    private static readonly ConcurrentDictionary<(Partition, FetchWait), PartitionWatch> Polls = new();
+
     public Partition(TopicPartition id, Guid topicId, int replicas, PartitionLog log)
         : this(id, topicId, log, log.LogEndOffset, new ReplicationContext { BrokerId = 0, Time = TimeProvider.System }) => _replicas = replicas;
 
@@ -22,4 +26,24 @@ public sealed partial class Partition
 
     /// <summary>Called when the partition is deleted. Wakes all waiting requests.</summary>
     public void OnRemoved() => OnRemoved(isDeleted: true);
+
+    /// <summary>Ends a long poll when enough bytes are committed, or the partition changes.</summary>
+    public void Watch(FetchWait wait)
+    {
+        var (watch, asked) = (new FetchWatch(), new FetchedPartition(FetchKey.ById(TopicId, Id.Partition)));
+        watch.Add(asked);
+        if (Polls.TryAdd((this, wait), asked.Watch!))
+        {
+            watch.Await(wait, watch.BeginRead());
+            asked.Watch!.Subscribe(_consumers);
+        }
+    }
+
+    public void Unwatch(FetchWait wait)
+    {
+        if (Polls.TryRemove((this, wait), out var watch))
+        {
+            watch.Close();
+        }
+    }
 }

@@ -1,28 +1,40 @@
 using System.ComponentModel;
+using System.Runtime.InteropServices;
+using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Broker.Fetching;
 
 /// <summary>
-/// The relation of a fetch request to a fetch session (KIP-227): it has none, opens one or continues one. Determines the requested partitions and which results
+/// The relation of a fetch request to a fetch session (KIP-227): it has none, opens one or continues one. Determines which partitions are read and which results
 /// belong in the response. Owned by the request.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FetchContext
+public sealed partial class FetchContext
 {
     private readonly FetchSessionCache? _cacheToOpenIn;
     private readonly FetchSession? _session;
     private readonly FetchSessionRequest _request;
+    private FetchTerms _terms;
 
-    private FetchContext(IReadOnlyList<FetchedPartition> partitions, FetchSession? session, FetchSessionCache? cacheToOpenIn, FetchSessionRequest request)
+    /// <summary>Whether a session has the partitions, and goes on watching them after this request.</summary>
+    private bool _isKept;
+
+    /// <summary>The latest result of every partition, if the response has to list them all.</summary>
+    private List<(FetchedPartition Partition, FetchPartitionResult Result)>? _all;
+
+    private FetchContext(FetchSession? session, FetchSessionCache? cacheToOpenIn, FetchSessionRequest request)
     {
-        Partitions = partitions;
         _session = session;
         _cacheToOpenIn = cacheToOpenIn;
         _request = request;
+        _isKept = session is not null;
+        Watch = session?.Watch ?? new();
     }
 
-    public IReadOnlyList<FetchedPartition> Partitions { get; }
+    internal FetchWatch Watch { get; }
+
+    internal bool IsEmpty => _session is null && _request.Partitions.Count == 0;
 
     /// <summary>Returns the context of a request, or an error if its session cannot continue.</summary>
     public static ErrorCode Resolve(
@@ -39,7 +51,7 @@ public sealed class FetchContext
                 cache.Remove(request.SessionId);
             }
 
-            context = new(request.Partitions, null, opens ? cache : null, request);
+            context = new(null, opens ? cache : null, request);
             return ErrorCode.None;
         }
 
@@ -51,6 +63,11 @@ public sealed class FetchContext
 
         lock (session.Gate)
         {
+            if (session.IsClosed)
+            {
+                return ErrorCode.FetchSessionIdNotFound;
+            }
+
             if (session.Epoch != request.Epoch)
             {
                 return ErrorCode.InvalidFetchSessionEpoch;
@@ -74,12 +91,12 @@ public sealed class FetchContext
             if (session.Count == 0)
             {
                 cache.Remove(session.Id);
-                context = new([], null, null, request);
+                context = new(null, null, request with { Partitions = [] });
                 return ErrorCode.None;
             }
 
             session.Advance();
-            context = new([.. session.Partitions], session, null, request);
+            context = new(session, null, request);
             return ErrorCode.None;
         }
     }
@@ -94,7 +111,7 @@ public sealed class FetchContext
         {
             lock (session.Gate)
             {
-                results.RemoveAll(entry => !entry.Partition.HasNews(entry.Result, remember: true));
+                results.RemoveAll(static entry => !entry.Partition.HasNews(entry.Result, remember: true));
                 foreach (var (partition, result) in results)
                 {
                     if (result.Records.Length > 0)
@@ -117,7 +134,57 @@ public sealed class FetchContext
             partition.HasNews(result, remember: true);
         }
 
-        return _cacheToOpenIn.TryCreate(Partitions, _request.UsesTopicIds, _request.IsFromFollower, _request.Principal)?.Id ?? FetchSession.InvalidId;
+        var opened = _cacheToOpenIn.TryCreate(_request.Partitions, _request.UsesTopicIds, _request.IsFromFollower, _request.Principal, Watch, _terms);
+        _isKept = opened is not null;
+        return opened?.Id ?? FetchSession.InvalidId;
+    }
+
+    /// <summary>Prepares the first read. Call <see cref="End"/> when the request is done.</summary>
+    internal void Begin(in FetchTerms terms)
+    {
+        _terms = terms;
+        if (_session is null)
+        {
+            Watch.Add(_request.Partitions is List<FetchedPartition> list ? CollectionsMarshal.AsSpan(list) : [.. _request.Partitions]);
+            return;
+        }
+
+        lock (_session.Gate)
+        {
+            _session.Apply(terms);
+        }
+    }
+
+    /// <summary>Takes the results of a read, and returns those for the response: without a session, also the earlier ones of the partitions that are quiet.</summary>
+    internal List<(FetchedPartition Partition, FetchPartitionResult Result)> EndRead(
+        in FetchRound round, List<(FetchedPartition Partition, FetchPartitionResult Result)> results)
+    {
+        Watch.EndRead(round, results, keepsResults: _session is null);
+        if (_session is not null)
+        {
+            return results;
+        }
+
+        if (_all is null)
+        {
+            return _all = results;
+        }
+
+        foreach (var entry in results)
+        {
+            _all[(int)entry.Partition.Watch!.Order] = entry;
+        }
+
+        return _all;
+    }
+
+    /// <summary>Stops watching the partitions, unless a session has them.</summary>
+    internal void End()
+    {
+        for (int i = 0; !_isKept && i < _request.Partitions.Count; i++)
+        {
+            _request.Partitions[i].Watch?.Close();
+        }
     }
 
     /// <summary>Session ids can be guessed, and anyone who could change a follower's session could report offsets in its name.</summary>

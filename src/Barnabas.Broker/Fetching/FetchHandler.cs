@@ -3,6 +3,7 @@ using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Fetching;
@@ -87,88 +88,74 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
             Rack = request.RackId,
             Rights = context.Authorizer is null || isFollower ? null : new(context, claimsToFollow),
         };
-        return _reader.TryRead(fetch.Partitions, limits, out var outcome) is { } results
-            ? AnswerAsync(context, fetch, limits, results, outcome, request.MaxWaitMs)
-            : ReadAsideAndAnswerAsync(context, fetch, limits, request.MaxWaitMs);
-    }
-
-    private async ValueTask<FetchResponse?> ReadAsideAndAnswerAsync(RequestContext context, FetchContext fetch, FetchLimits limits, int maxWaitMs)
-    {
-        var (results, outcome) = await ReadAsideAsync(context, fetch, limits).ConfigureAwait(false);
-        return await AnswerAsync(context, fetch, limits, results, outcome, maxWaitMs).ConfigureAwait(false);
-    }
-
-    private ValueTask<FetchResponse?> AnswerAsync(
-        RequestContext context, FetchContext fetch, FetchLimits limits, List<(FetchedPartition, FetchPartitionResult)> results, FetchOutcome outcome, int maxWaitMs)
-    {
-        bool answersNow = maxWaitMs <= 0 || fetch.Partitions.Count == 0 || outcome.HasError || outcome.Bytes >= limits.MinBytes;
-        if (answersNow)
+        fetch.Begin(isFollower ? new(limits, _followers.ActiveEpochOf(limits.ReplicaId), null, null)
+            : context.Authorizer is { } authorizer ? new(limits, null, authorizer.AclsVersion, context.Connection.Host)
+            : new(limits, null, null, null));
+        if (isFollower)
         {
-            return ConcludeAsync(context, fetch, results);
+            fetch.Watch.OnFetch(_time.MonotonicMs);
         }
 
-        context.ReleaseBody();
-        return WaitAsync(context, fetch, limits, results, outcome, TimeSpan.FromMilliseconds(maxWaitMs));
+        return PollAsync(context, fetch, limits, TimeSpan.FromMilliseconds(fetch.IsEmpty ? 0 : request.MaxWaitMs));
     }
 
-    /// <summary>Reads records on this thread if they are in memory, and otherwise on a thread that may wait for the disk.</summary>
-    private ValueTask<(List<(FetchedPartition, FetchPartitionResult)> Results, FetchOutcome Outcome)> ReadAsync(RequestContext context, FetchContext fetch, FetchLimits limits) =>
-        _reader.TryRead(fetch.Partitions, limits, out var outcome) is { } results
-            ? new((results, outcome))
-            : new(ReadAsideAsync(context, fetch, limits));
-
-    private Task<(List<(FetchedPartition, FetchPartitionResult)> Results, FetchOutcome Outcome)> ReadAsideAsync(RequestContext context, FetchContext fetch, FetchLimits limits) =>
-        context.RunUnordered(() => (_reader.Read(fetch.Partitions, limits, out var outcome), outcome));
-
-    /// <summary>Runs a long poll: reads again whenever enough bytes have arrived, until the time limit.</summary>
-    private async ValueTask<FetchResponse?> WaitAsync(
-        RequestContext context, FetchContext fetch, FetchLimits limits, List<(FetchedPartition, FetchPartitionResult)> results, FetchOutcome outcome, TimeSpan limit)
+    /// <summary>Reads the partitions that are due, and again whenever enough bytes have arrived, until the time limit.</summary>
+    private async ValueTask<FetchResponse?> PollAsync(RequestContext context, FetchContext fetch, FetchLimits limits, TimeSpan limit)
     {
         long began = _time.GetTimestamp();
-        while (true)
+        bool isExpired = limit <= TimeSpan.Zero;
+        try
         {
-            FetchReader.Release(results);
-            var left = limit - _time.GetElapsedTime(began);
-            using var wait = new FetchWait(limits.MinBytes - outcome.Bytes, left > TimeSpan.Zero ? left : TimeSpan.Zero, _time);
-            if (limits.ReplicaId >= 0)
+            while (true)
             {
-                _followers.Add(limits.ReplicaId, wait);
-            }
-
-            var watched = _reader.Watch(fetch.Partitions, wait, isFollower: limits.ReplicaId >= 0);
-            try
-            {
-                // Reads once more, because records that were appended before the watch began do not wake the poll.
-                (results, outcome) = await ReadAsync(context, fetch, limits).ConfigureAwait(false);
-                if (outcome.HasError || outcome.Bytes >= limits.MinBytes)
+                var round = fetch.Watch.BeginRead();
+                if (_reader.TryRead(round.Partitions, limits, out var outcome) is not { } read)
                 {
-                    return await ConcludeAsync(context, fetch, results).ConfigureAwait(false);
+                    (read, outcome) = await ReadAsideAsync(context, round, limits).ConfigureAwait(false);
                 }
 
-                FetchReader.Release(results);
-                await wait.Ended.ConfigureAwait(false);
-            }
-            finally
-            {
-                FetchReader.Unwatch(watched, wait);
-                _followers.Remove(limits.ReplicaId, wait);
-            }
+                var results = fetch.EndRead(round, read);
+                if (isExpired || outcome.HasError || outcome.Bytes >= limits.MinBytes)
+                {
+                    return FetchDownConverter.Converts(context.ApiVersion)
+                        ? await ConcludeAsideAsync(context, fetch, results).ConfigureAwait(false)
+                        : Conclude(context, fetch, results);
+                }
 
-            (results, outcome) = await ReadAsync(context, fetch, limits).ConfigureAwait(false);
-            if (wait.IsExpired || outcome.HasError || outcome.Bytes >= limits.MinBytes)
-            {
-                return await ConcludeAsync(context, fetch, results).ConfigureAwait(false);
+                FetchReader.ReleaseRecords(read);
+                context.ReleaseBody();
+                var left = limit - _time.GetElapsedTime(began);
+                using var wait = new FetchWait(limits.MinBytes - outcome.Bytes, left > TimeSpan.Zero ? left : TimeSpan.Zero, _time);
+                if (limits.ReplicaId >= 0)
+                {
+                    _followers.Add(limits.ReplicaId, wait);
+                }
+
+                fetch.Watch.Await(wait, round);
+                await wait.Ended.ConfigureAwait(false);
+                fetch.Watch.Forget(wait);
+                if (limits.ReplicaId >= 0)
+                {
+                    _followers.Remove(limits.ReplicaId, wait);
+                }
+
+                isExpired = wait.IsExpired || left <= TimeSpan.Zero;
             }
+        }
+        finally
+        {
+            fetch.End();
         }
     }
 
+    /// <summary>Reads records that are not in memory, on a thread that may wait for the disk.</summary>
+    private Task<(List<(FetchedPartition, FetchPartitionResult)> Results, FetchOutcome Outcome)> ReadAsideAsync(
+        RequestContext context, FetchRound round, FetchLimits limits) =>
+        context.RunUnordered(() => (_reader.Read(round.Partitions, limits, out var outcome), outcome));
+
     /// <summary>Down-conversion for old clients is slow, so it runs off the thread that serves the connections.</summary>
-    private ValueTask<FetchResponse?> ConcludeAsync(RequestContext context, FetchContext fetch, List<(FetchedPartition, FetchPartitionResult)> results)
-    {
-        return FetchDownConverter.Converts(context.ApiVersion)
-            ? new(context.RunUnordered<FetchResponse?>(() => Conclude(context, fetch, results)))
-            : new(Conclude(context, fetch, results));
-    }
+    private Task<FetchResponse> ConcludeAsideAsync(RequestContext context, FetchContext fetch, List<(FetchedPartition, FetchPartitionResult)> results) =>
+        context.RunUnordered(() => Conclude(context, fetch, results));
 
     private FetchResponse Conclude(RequestContext context, FetchContext fetch, List<(FetchedPartition Partition, FetchPartitionResult Result)> results)
     {

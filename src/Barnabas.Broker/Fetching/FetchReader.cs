@@ -8,7 +8,7 @@ namespace Barnabas.Broker.Fetching;
 
 /// <summary>Reads the partitions of a fetch in order until the size limit is used up. Thread-safe.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FetchReader(PartitionTable partitions)
+public sealed partial class FetchReader(PartitionTable partitions)
 {
     public List<(FetchedPartition Partition, FetchPartitionResult Result)> Read(IReadOnlyList<FetchedPartition> asked, FetchLimits limits, out FetchOutcome outcome)
     {
@@ -32,7 +32,7 @@ public sealed class FetchReader(PartitionTable partitions)
             }
             catch (DiskWaitException)
             {
-                Release(results);
+                ReleaseRecords(results);
                 outcome = default;
                 return null;
             }
@@ -61,51 +61,13 @@ public sealed class FetchReader(PartitionTable partitions)
         return new(bytes, isUrgent);
     }
 
-    /// <summary>Makes the long poll watch every requested partition. The result is for <see cref="Unwatch"/>.</summary>
-    public List<Partition> Watch(IReadOnlyList<FetchedPartition> asked, FetchWait wait) => Watch(asked, wait, isFollower: false);
-
-    internal List<Partition> Watch(IReadOnlyList<FetchedPartition> asked, FetchWait wait, bool isFollower)
-    {
-        var watched = new List<Partition>(asked.Count);
-        for (int i = 0; i < asked.Count; i++)
-        {
-            FindReplica(asked[i].Key, out var partition);
-            if (partition is null)
-            {
-                continue;
-            }
-
-            watched.Add(partition);
-            if (isFollower)
-            {
-                partition.WatchEnd(wait);
-            }
-            else
-            {
-                partition.Watch(wait);
-            }
-        }
-
-        return watched;
-    }
-
-    public static void Unwatch(List<Partition> watched, FetchWait wait)
-    {
-        foreach (var partition in watched)
-        {
-            partition.Unwatch(wait);
-        }
-    }
-
     /// <summary>Releases the file regions of results that are not sent.</summary>
-    public static void Release(List<(FetchedPartition Partition, FetchPartitionResult Result)> results)
+    internal static void ReleaseRecords(List<(FetchedPartition Partition, FetchPartitionResult Result)> results)
     {
         foreach (var (_, result) in results)
         {
             (result.Records.Source as FileRegionSource)?.Dispose();
         }
-
-        results.Clear();
     }
 
     private ErrorCode FindReplica(FetchKey key, out Partition? partition) =>

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Partitions;
 
 namespace Barnabas.Broker.Fetching;
 
@@ -13,8 +14,7 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
     public const int InitialEpoch = 0;
     public const int FinalEpoch = -1;
 
-    private readonly Dictionary<FetchKey, LinkedListNode<FetchedPartition>> _byKey = [];
-    private readonly LinkedList<FetchedPartition> _served = [];
+    private readonly Dictionary<FetchKey, PartitionWatch> _byKey = [];
 
     /// <summary>Held while a request of this session reads or changes it.</summary>
     public Lock Gate { get; } = new();
@@ -29,6 +29,15 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
     /// <summary>The principal that opened the session.</summary>
     internal string? Owner { get; init; }
 
+    /// <summary>Knows which partitions the next request has to read.</summary>
+    internal FetchWatch Watch { get; init; } = new();
+
+    /// <summary>The terms of the last request.</summary>
+    internal FetchTerms Terms { get; set; }
+
+    /// <summary>Whether it has left the cache.</summary>
+    internal bool IsClosed { get; private set; }
+
     public long CreatedMs { get; } = createdMs;
 
     public long LastUsedMs { get; set; } = createdMs;
@@ -38,24 +47,26 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
     public int Count => _byKey.Count;
 
     /// <summary>Partitions in the order in which the next response serves them.</summary>
-    public IEnumerable<FetchedPartition> Partitions => _served;
+    public IEnumerable<FetchedPartition> Partitions => _byKey.Values.OrderBy(static watch => watch.Order).Select(static watch => watch.Asked);
 
     public void Put(FetchedPartition partition)
     {
         if (_byKey.TryGetValue(partition.Key, out var known))
         {
-            known.Value.UpdateFrom(partition);
+            known.Asked.UpdateFrom(partition);
+            known.MakeDue();
             return;
         }
 
-        _byKey.Add(partition.Key, _served.AddLast(partition));
+        Watch.Add(partition);
+        _byKey.Add(partition.Key, partition.Watch!);
     }
 
     public void Forget(FetchKey key)
     {
-        if (_byKey.Remove(key, out var node))
+        if (_byKey.Remove(key, out var known))
         {
-            _served.Remove(node);
+            End(known);
         }
     }
 
@@ -63,10 +74,9 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
     public void MoveToEnd(FetchedPartition partition)
     {
         // The session's next request may have removed the partition while this one was waiting.
-        if (_byKey.TryGetValue(partition.Key, out var node))
+        if (_byKey.TryGetValue(partition.Key, out var known))
         {
-            _served.Remove(node);
-            _served.AddLast(node);
+            Watch.MoveToEnd(known);
         }
     }
 
@@ -79,4 +89,37 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
         int.MaxValue => 1,
         _ => epoch + 1,
     };
+
+    /// <summary>Adopts the terms of a request. If they have changed, no partition can stay quiet.</summary>
+    internal void Apply(in FetchTerms terms)
+    {
+        if (terms != Terms)
+        {
+            Terms = terms;
+            foreach (var partition in _byKey.Values)
+            {
+                partition.MakeDue();
+            }
+        }
+    }
+
+    /// <summary>Stops watching the partitions. Takes the gate itself.</summary>
+    internal void Close()
+    {
+        lock (Gate)
+        {
+            IsClosed = true;
+            foreach (var partition in _byKey.Values)
+            {
+                End(partition);
+            }
+        }
+    }
+
+    /// <summary>A quiet partition would go on vouching for the follower with every request of the session.</summary>
+    private static void End(PartitionWatch partition)
+    {
+        partition.Close();
+        partition.MakeDue();
+    }
 }

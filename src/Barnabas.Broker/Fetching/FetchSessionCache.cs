@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Partitions;
 using Barnabas.Network.Brokers;
 
 namespace Barnabas.Broker.Fetching;
@@ -44,38 +45,46 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
 
     public void Remove(int id)
     {
+        FetchSession? removed;
         lock (_lock)
         {
-            _sessions.Remove(id);
+            _sessions.Remove(id, out removed);
         }
+
+        removed?.Close();
     }
 
     /// <summary>Creates a session with these partitions, or returns null if there is no free slot.</summary>
     public FetchSession? TryCreate(IReadOnlyCollection<FetchedPartition> partitions, bool usesTopicIds, bool isFromFollower) =>
-        TryCreate(partitions, usesTopicIds, isFromFollower, owner: null);
+        TryCreate(partitions, usesTopicIds, isFromFollower, owner: null, new(), default);
 
-    internal FetchSession? TryCreate(IReadOnlyCollection<FetchedPartition> partitions, bool usesTopicIds, bool isFromFollower, string? owner)
+    internal FetchSession? TryCreate(
+        IReadOnlyCollection<FetchedPartition> partitions, bool usesTopicIds, bool isFromFollower, string? owner, FetchWatch watch, FetchTerms terms)
     {
+        FetchSession session;
+        FetchSession? evicted = null;
         lock (_lock)
         {
             long now = NowMs();
-            if (_sessions.Count >= slots && !TryEvict(partitions.Count, isFromFollower, now))
+            if (_sessions.Count >= slots && !TryEvict(partitions.Count, isFromFollower, now, out evicted))
             {
                 return null;
             }
 
-            var session = new FetchSession(NewId(), usesTopicIds, isFromFollower, now) { Owner = owner };
+            session = new FetchSession(NewId(), usesTopicIds, isFromFollower, now) { Owner = owner, Watch = watch, Terms = terms };
             foreach (var partition in partitions)
             {
                 session.Put(partition);
             }
 
             _sessions.Add(session.Id, session);
-            return session;
         }
+
+        evicted?.Close();
+        return session;
     }
 
-    private bool TryEvict(int newSize, bool newIsFromFollower, long now)
+    private bool TryEvict(int newSize, bool newIsFromFollower, long now, out FetchSession? victim)
     {
         FetchSession? stalest = null;
         FetchSession? least = null;
@@ -93,7 +102,7 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
             }
         }
 
-        var victim = stalest is not null && now - stalest.LastUsedMs > EvictionMs ? stalest
+        victim = stalest is not null && now - stalest.LastUsedMs > EvictionMs ? stalest
             : least is not null && ((newIsFromFollower && !least.IsFromFollower) || least.Count < newSize) ? least
             : null;
         return victim is not null && _sessions.Remove(victim.Id);

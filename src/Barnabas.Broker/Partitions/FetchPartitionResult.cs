@@ -28,6 +28,9 @@ public readonly record struct FetchPartitionResult(
     /// <summary>Whether the records are for a follower, and count towards the replication throttle.</summary>
     internal bool IsThrottled { get; init; }
 
+    /// <summary>Whether the fetcher has all records, so that another read would return the same until the partition changes.</summary>
+    internal bool IsAtEnd { get; init; }
+
     public static FetchPartitionResult Failed(ErrorCode error) =>
         new(error, UnknownOffset, UnknownOffset, UnknownOffset, RecordData.Empty);
 }

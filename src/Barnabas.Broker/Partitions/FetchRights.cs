@@ -5,8 +5,8 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// Authorizes the topics of one fetch that is not from a follower. Topics that are only in its session are checked too, so a revoked permission takes effect
-/// with the next request. Owned by the request.
+/// Authorizes the topics of one fetch that is not from a follower. A change of the ACLs makes all partitions of a session due, so a revoked permission takes
+/// effect with the next request. Owned by the request.
 /// </summary>
 /// <param name="context">The request.</param>
 /// <param name="claimsToFollow">Whether the request has a replica id without permission to use one. It then gets nothing.</param>

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Partitions;
 
 namespace Barnabas.Broker.Fetching;
 
@@ -26,6 +27,9 @@ public sealed class FetchedPartition(FetchKey key)
 
     /// <summary>The follower's log start offset; -1 for consumers.</summary>
     internal long LogStartOffset { get; set; } = -1;
+
+    /// <summary>Knows whether the partition has to be read. Set when a request or a session takes it.</summary>
+    internal PartitionWatch? Watch { get; set; }
 
     /// <summary>Whether the session's last response had a lower high watermark.</summary>
     internal bool WasToldLessThan(long highWatermark) => _toldHighWatermark != NeverTold && _toldHighWatermark < highWatermark;

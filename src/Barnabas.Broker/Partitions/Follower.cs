@@ -14,6 +14,10 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     private long _leaderEndThen;
 
     private long _lastFetchMs = Never;
+    private long _caughtUpMs = caughtUpMs;
+
+    /// <summary>The last fetch, which the follower's session repeats for as long as it is at the end of the log.</summary>
+    private IStandingFetch? _standing;
 
     public int BrokerId { get; } = brokerId;
 
@@ -29,27 +33,47 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     public bool IsWithdrawn { get; set; }
 
     /// <summary>When the follower last had everything that the leader had at that time.</summary>
-    public long CaughtUpMs { get; private set; } = caughtUpMs;
+    public long CaughtUpMs => Math.Max(_caughtUpMs, RepeatedAtMs);
+
+    /// <summary>A repetition from before the last fetch says nothing about the log as it was then.</summary>
+    private long RepeatedAtMs => _standing?.RepeatedAtMs is { } repeated && repeated > _lastFetchMs ? repeated : Never;
 
     public void OnFetch(FollowerFetch fetch, long leaderEnd, long nowMs)
     {
+        long repeated = RepeatedAtMs;
+        (_caughtUpMs, _lastFetchMs) = (Math.Max(_caughtUpMs, repeated), Math.Max(_lastFetchMs, repeated));
         if (fetch.Offset >= leaderEnd)
         {
-            CaughtUpMs = Math.Max(CaughtUpMs, nowMs);
+            _caughtUpMs = Math.Max(_caughtUpMs, nowMs);
         }
         else if (fetch.Offset >= _leaderEndThen)
         {
             // Under constant load a follower never has the very last record, but it has what was there at its last fetch.
-            CaughtUpMs = Math.Max(CaughtUpMs, _lastFetchMs);
+            _caughtUpMs = Math.Max(_caughtUpMs, _lastFetchMs);
         }
 
         (End, LogStart, BrokerEpoch) = (fetch.Offset, fetch.LogStart, fetch.BrokerEpoch);
         _leaderEndThen = Math.Max(_leaderEndThen, leaderEnd);
         _lastFetchMs = nowMs;
+        Stand(fetch.Standing);
     }
 
     /// <summary>Called when the follower leaves the ISR. It does not rejoin before its next fetch, because it may never send one.</summary>
-    public void OnLeft() => (End, CaughtUpMs, _lastFetchMs) = (Unknown, Never, Never);
+    public void OnLeft()
+    {
+        (End, _caughtUpMs, _lastFetchMs) = (Unknown, Never, Never);
+        Stand(null);
+    }
 
     public bool IsCaughtUp(long leaderEnd, long nowMs, long maxLagMs) => End == leaderEnd || nowMs - CaughtUpMs <= maxLagMs;
+
+    /// <summary>What the previous fetch reported is forgotten, perhaps for a late request of an abandoned session. So its session has to report it again.</summary>
+    private void Stand(IStandingFetch? fetch)
+    {
+        if (_standing != fetch)
+        {
+            _standing?.MakeDue();
+            _standing = fetch;
+        }
+    }
 }

@@ -39,6 +39,26 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>Whether other brokers have replicas too, so that a record takes a while to be committed.</summary>
     public bool IsReplicated => _followers.Length > 0;
 
+    /// <summary>Whether the ISR stays as it is until something happens: its members have everything, and no other follower is fetching.</summary>
+    public bool IsSettled
+    {
+        get
+        {
+            int members = 1;
+            foreach (var follower in _followers)
+            {
+                bool isMember = _isr.Contains(follower.BrokerId);
+                members += isMember ? 1 : 0;
+                if (follower.End != (isMember ? End : Follower.Unknown))
+                {
+                    return false;
+                }
+            }
+
+            return members == _isr.Length;
+        }
+    }
+
     /// <summary>
     /// Applies a metadata change, unless this leader already has it, or a later one, from the controller. A proposal in flight stays pending until then,
     /// because the controller may accept it at any time.
@@ -60,7 +80,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         _followers =
         [
             .. partition.Replicas.Where(replica => replica != brokerId).Select(
-                replica => Array.Find(_followers, follower => follower.BrokerId == replica) ?? new Follower(replica, _isr.Contains(replica) ? nowMs : Follower.Never)),
+                replica => Find(replica) ?? new Follower(replica, _isr.Contains(replica) ? nowMs : Follower.Never)),
         ];
         foreach (var follower in _followers)
         {
@@ -73,7 +93,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>Returns false if the fetch comes from a broker that has no replica, or from an earlier incarnation of one.</summary>
     public bool OnFetch(FollowerFetch fetch, long leaderEnd, long nowMs)
     {
-        if (Array.Find(_followers, follower => follower.BrokerId == fetch.BrokerId) is not { } follower
+        if (Find(fetch.BrokerId) is not { } follower
             || (fetch.BrokerEpoch != Follower.Unknown && fetch.BrokerEpoch < follower.BrokerEpoch && !BrokerEpochsMayFall))
         {
             return false;
@@ -109,7 +129,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     }
 
     /// <summary>Followers in the ISR that have not fetched in this leader epoch yet, so that nothing can be committed.</summary>
-    public IEnumerable<int> Unheard => _followers.Where(follower => follower.End == Follower.Unknown && _isr.Contains(follower.BrokerId)).Select(static follower => follower.BrokerId);
+    public IEnumerable<int> Unheard => Array.Exists(_followers, static follower => follower.End == Follower.Unknown)
+        ? _followers.Where(follower => follower.End == Follower.Unknown && _isr.Contains(follower.BrokerId)).Select(static follower => follower.BrokerId)
+        : [];
 
     /// <summary>Followers that the pending proposal removes from the ISR.</summary>
     public IEnumerable<Follower> Leaving => _followers.Where(follower => _pending is not null && _isr.Contains(follower.BrokerId) && !_proposedIsr.Contains(follower.BrokerId));
@@ -136,28 +158,18 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>
     /// Proposes to add the followers that have everything committed, or to remove those that have been behind for too long. Returns null if there is nothing to
     /// change, or if an earlier proposal is still pending. <paramref name="activeEpochOf"/> returns a broker's epoch, or null if the broker is fenced, shutting
-    /// down or unknown, and so may not join. <paramref name="selfEpoch"/> is this broker's epoch.
+    /// down or unknown, and so may not join. <paramref name="selfEpoch"/> is this broker's epoch. <paramref name="mayShrink"/> is set only for the periodic check,
+    /// as in Kafka: a follower joins at the high watermark, and needs a moment to reach the end of the log.
     /// </summary>
-    public IsrChange? Propose(long highWatermark, long nowMs, long maxLagMs, Func<int, long?> activeEpochOf, long selfEpoch)
+    public IsrChange? Propose(long highWatermark, long nowMs, long maxLagMs, Func<int, long?> activeEpochOf, long selfEpoch, bool mayShrink = true)
     {
-        if (_pending is not null)
-        {
-            return null;
-        }
-
-        var joining = _followers.Where(follower => !_isr.Contains(follower.BrokerId)
-            && follower.End >= Math.Max(highWatermark, epochStart)
-            && IsEligible(follower, activeEpochOf)).Select(static follower => follower.BrokerId).ToArray();
-        ImmutableArray<int> proposed = joining.Length > 0
-            ? [.. _isr, .. joining]
-            : [.. _isr.Where(member => member == brokerId || Array.Find(_followers, follower => follower.BrokerId == member)?.IsCaughtUp(End, nowMs, maxLagMs) == true)];
-        if (proposed.Length == _isr.Length)
+        if (NextIsr(highWatermark, nowMs, maxLagMs, activeEpochOf, mayShrink) is not { } proposed)
         {
             return null;
         }
 
         _proposedIsr = proposed;
-        return _pending = new(leaderEpoch, _partitionEpoch, [.. proposed.Select(member => (member, EpochOf(member, selfEpoch)))]);
+        return _pending = new(leaderEpoch, _partitionEpoch, WithEpochs(proposed, selfEpoch));
     }
 
     /// <summary>Handles the controller's response to a proposal. Returns whether the proposal has to be resent.</summary>
@@ -196,6 +208,52 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         }
     }
 
+    /// <summary>Runs for every fetch, so it allocates nothing unless the ISR has to change.</summary>
+    private ImmutableArray<int>? NextIsr(long highWatermark, long nowMs, long maxLagMs, Func<int, long?> activeEpochOf, bool mayShrink)
+    {
+        if (_pending is not null)
+        {
+            return null;
+        }
+
+        var next = _isr;
+        foreach (var follower in _followers)
+        {
+            if (!_isr.Contains(follower.BrokerId) && follower.End >= Math.Max(highWatermark, epochStart) && IsEligible(follower, activeEpochOf))
+            {
+                next = next.Add(follower.BrokerId);
+            }
+        }
+
+        if (next.Length > _isr.Length)
+        {
+            return next;
+        }
+
+        foreach (int member in _isr)
+        {
+            if (member != brokerId && (Find(member) is not { } follower || (mayShrink && !follower.IsCaughtUp(End, nowMs, maxLagMs))))
+            {
+                next = next.Remove(member);
+            }
+        }
+
+        return next.Length < _isr.Length ? next : null;
+    }
+
+    private Follower? Find(int replica)
+    {
+        foreach (var follower in _followers)
+        {
+            if (follower.BrokerId == replica)
+            {
+                return follower;
+            }
+        }
+
+        return null;
+    }
+
     private void Confirm(ImmutableArray<int> isr)
     {
         foreach (var follower in _followers)
@@ -215,6 +273,6 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     private static bool IsEligible(Follower follower, Func<int, long?> activeEpochOf) =>
         !follower.IsWithdrawn && activeEpochOf(follower.BrokerId) is { } epoch && (follower.BrokerEpoch == Follower.Unknown || follower.BrokerEpoch == epoch);
 
-    private long EpochOf(int member, long selfEpoch) =>
-        member == brokerId ? selfEpoch : Array.Find(_followers, follower => follower.BrokerId == member)?.BrokerEpoch ?? Follower.Unknown;
+    private ImmutableArray<(int, long)> WithEpochs(ImmutableArray<int> members, long selfEpoch) =>
+        [.. members.Select(member => (member, member == brokerId ? selfEpoch : Find(member)?.BrokerEpoch ?? Follower.Unknown))];
 }

@@ -28,6 +28,9 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>The epoch since which this broker has led without a break. What it appended before that may have been truncated.</summary>
     private int _leadsSince;
 
+    /// <summary>Whether the partition is among the <see cref="FollowerChecks"/>. Guarded by the lock.</summary>
+    private bool _awaitsCheck;
+
     public PartitionRole Role => _role;
 
     public long HighWatermark => Volatile.Read(ref _highWatermark);
@@ -80,7 +83,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             waits = TakeAllWaits();
         }
 
-        waits?.ForEach(wait => wait.End(outcome));
+        End(waits, outcome);
     }
 
     /// <summary>Applies <c>min.insync.replicas</c>.</summary>
@@ -89,24 +92,20 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Called when records of this leader are as durable as configured. Without followers they are committed.</summary>
     public void OnAppended(long end, int bytes, int leaderEpoch)
     {
-        bool moved = false;
-        List<ReplicationWait>? reached = null;
-        long readable = 0;
+        Effects effects = default;
         lock (_gate)
         {
             if (_leading is { } leading && leaderEpoch >= _leadsSince)
             {
                 leading.OnAppended(end);
                 _uncommitted.Add(end, bytes);
-                moved = TryCommit(leading, ref reached, ref readable);
+                RequestCheckIfUnsettled(leading);
+                Commit(leading, context.Time.MonotonicMs, ref effects);
             }
         }
 
         partition.OnReadableByFollowers(bytes);
-        if (moved)
-        {
-            OnCommitted(reached, readable);
-        }
+        CarryOut(effects);
     }
 
     /// <summary>Waits until what was appended below an offset in an epoch is on all in-sync replicas. The error says why that did not happen in time.</summary>
@@ -168,6 +167,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
             var wait = new ReplicationWait(offset, limit, context.Time);
             _deletions.Enqueue(wait, offset);
+            RequestCheckIfUnsettled(_leading);
             ended = EndAsync(wait);
             followers = [.. _leading.Followers];
         }
@@ -186,18 +186,16 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             return false;
         }
 
-        bool isKnown = false;
-        List<ReplicationWait>? deleted = null;
-        Change(leading =>
+        bool isKnown;
+        Effects effects;
+        lock (_gate)
         {
-            isKnown = leading?.OnFetch(fetch, logEnd, context.Time.MonotonicMs) == true;
-            while (isKnown && _deletions.TryPeek(out var wait, out long offset) && LowWatermarkOf(leading!) >= offset)
-            {
-                _deletions.Dequeue();
-                (deleted ??= []).Add(wait);
-            }
-        });
-        deleted?.ForEach(static wait => wait.End(ErrorCode.None));
+            long nowMs = context.Time.MonotonicMs;
+            isKnown = _leading?.OnFetch(fetch, logEnd, nowMs) == true;
+            effects = Evaluate(nowMs, mayShrink: false);
+        }
+
+        CarryOut(effects);
         return isKnown;
     }
 
@@ -234,7 +232,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     }
 
     /// <summary>Removes followers from the ISR that have been behind for too long.</summary>
-    public void CheckFollowers() => Change(static _ => { });
+    public void CheckFollowers() => Change(_ => _awaitsCheck = false, mayShrink: true);
 
     /// <summary>Handles the controller's response to a proposed ISR. Returns whether it has to be proposed again.</summary>
     public bool OnIsrAnswer(IsrChange change, ErrorCode error, ImmutableArray<int> isr, int partitionEpoch)
@@ -288,63 +286,90 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     }
 
     /// <summary>Changes the leader's state and applies the consequences: more records may be committed, and the ISR may have to change.</summary>
-    private void Change(Action<LeaderState?> change)
+    private void Change(Action<LeaderState?> change, bool mayShrink = false)
     {
-        bool moved = false;
-        List<ReplicationWait>? reached = null;
-        long readable = 0;
-        IsrChange? proposal = null;
+        Effects effects;
         lock (_gate)
         {
             change(_leading);
-            if (_leading is { } leading)
+            effects = Evaluate(context.Time.MonotonicMs, mayShrink);
+        }
+
+        CarryOut(effects);
+    }
+
+    /// <summary>Draws the consequences of the leader's state. Called under the lock.</summary>
+    private Effects Evaluate(long nowMs, bool mayShrink)
+    {
+        Effects effects = default;
+        if (_leading is not { } leading)
+        {
+            return effects;
+        }
+
+        RequestCheckIfUnsettled(leading);
+        leading.MinInSync = Math.Min(_minInSync, _replicas);
+        _hasEnoughInSync = leading.HasEnoughInSync;
+        Commit(leading, nowMs, ref effects);
+        while (_deletions.TryPeek(out _, out long offset) && LowWatermarkOf(leading) >= offset)
+        {
+            (effects.Deleted ??= []).Add(_deletions.Dequeue());
+        }
+
+        if (leading.IsReplicated && context.ActiveEpochOf(context.BrokerId) is { } selfEpoch)
+        {
+            effects.Proposal = leading.Propose(_highWatermark, nowMs, context.MaxLagMs, context.ActiveEpochOf, selfEpoch, mayShrink);
+            if (effects.Proposal is not null)
             {
-                leading.MinInSync = Math.Min(_minInSync, _replicas);
-                _hasEnoughInSync = leading.HasEnoughInSync;
-                moved = TryCommit(leading, ref reached, ref readable);
-                if (leading.IsReplicated && context.ActiveEpochOf(context.BrokerId) is { } selfEpoch)
-                {
-                    proposal = leading.Propose(_highWatermark, context.Time.MonotonicMs, context.MaxLagMs, context.ActiveEpochOf, selfEpoch);
-                    if (proposal is not null)
-                    {
-                        context.History?.OnProposed(partition.Id, leading, context.Time.MonotonicMs, context.MaxLagMs);
-                    }
-                }
+                context.History?.OnProposed(partition.Id, leading, nowMs, context.MaxLagMs);
             }
         }
 
-        if (moved)
-        {
-            OnCommitted(reached, readable);
-        }
+        return effects;
+    }
 
-        if (proposal is not null)
+    /// <summary>Called under the lock. A deletion also needs checks, because it stops waiting for a follower that has been fenced.</summary>
+    private void RequestCheckIfUnsettled(LeaderState leading)
+    {
+        if (!_awaitsCheck && leading.IsReplicated && (!leading.IsSettled || _deletions.Count > 0))
         {
-            context.Propose(partition, proposal);
+            _awaitsCheck = true;
+            context.Checks?.Add(partition);
         }
     }
 
     /// <summary>Advances the high watermark as far as the in-sync replicas allow. Called under the lock.</summary>
-    private bool TryCommit(LeaderState leading, ref List<ReplicationWait>? reached, ref long readable)
+    private void Commit(LeaderState leading, long nowMs, ref Effects effects)
     {
-        if (!TryAdvance(leading.CommittedEnd(context.Time.MonotonicMs, context.MaxLagMs, context.ActiveEpochOf)))
+        if (TryAdvance(leading.CommittedEnd(nowMs, context.MaxLagMs, context.ActiveEpochOf)))
         {
-            return false;
+            effects.CommittedBytes = _uncommitted.TakeBytes(_highWatermark);
+            effects.Committed = _uncommitted.TakeWaits(_highWatermark);
         }
-
-        readable = _uncommitted.TakeBytes(_highWatermark);
-        reached = _uncommitted.TakeWaits(_highWatermark);
-        return true;
     }
 
-    private void OnCommitted(List<ReplicationWait>? reached, long readable)
+    private void CarryOut(in Effects effects)
     {
-        using var waits = DiskWaits.Allow();
-        partition.OnCommitted(readable);
-        if (reached is not null)
+        if (effects.CommittedBytes is { } bytes)
         {
-            var outcome = OutcomeOfCommit();
-            reached.ForEach(wait => wait.End(outcome));
+            using var waits = DiskWaits.Allow();
+            partition.OnCommitted(bytes);
+            End(effects.Committed, OutcomeOfCommit());
+        }
+
+        if (effects.Proposal is { } proposal)
+        {
+            context.Propose(partition, proposal);
+        }
+
+        End(effects.Deleted, ErrorCode.None);
+    }
+
+    private static void End(List<ReplicationWait>? waits, ErrorCode outcome)
+    {
+        for (int i = 0; i < waits?.Count; i++)
+        {
+            waits[i].End(outcome);
         }
     }
 
@@ -378,5 +403,15 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
 
         return waits;
+    }
+
+    /// <summary>What is left to do after the lock is released.</summary>
+    private struct Effects
+    {
+        /// <summary>Null unless the high watermark has moved.</summary>
+        public long? CommittedBytes;
+        public List<ReplicationWait>? Committed;
+        public List<ReplicationWait>? Deleted;
+        public IsrChange? Proposal;
     }
 }

@@ -11,7 +11,7 @@ using Barnabas.Storage.Producers;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// A partition that this broker has a replica of: its log, its <see cref="Leadership"/>, and the long polls that wait for records. It lives from the metadata change
+/// A partition that this broker has a replica of: its log, its <see cref="Leadership"/>, and the fetches that watch it. It lives from the metadata change
 /// that assigns it to this broker to the one that removes it. Thread-safe: each part has a short lock of its own.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
@@ -21,8 +21,8 @@ public sealed partial class Partition
 
     private readonly ReplicationContext _context;
     private readonly Leadership _leadership;
-    private readonly FetchWaitList _consumers = new();
-    private readonly FetchWaitList _followers = new();
+    private readonly PartitionWatchers _consumers = new();
+    private readonly PartitionWatchers _followers = new();
     private volatile PartitionLog _log;
     private volatile bool _hasRefusedRecords;
     private int _replicas;
@@ -32,6 +32,7 @@ public sealed partial class Partition
         Id = id;
         TopicId = topicId;
         _log = log;
+        log.OnStartMovedOrFailed = MakeDue;
         _context = context;
         _leadership = new(this, context);
         _leadership.Begin(Math.Clamp(highWatermark, log.LogStartOffset, log.LogEndOffset));
@@ -99,7 +100,8 @@ public sealed partial class Partition
     internal void OnRemoved(bool isDeleted)
     {
         _leadership.Leave(PartitionRole.None with { LeaderEpoch = LeaderEpoch }, isDeleted ? ErrorCode.UnknownTopicOrPartition : ErrorCode.NotLeaderOrFollower);
-        EndPolls();
+        _consumers.Close();
+        _followers.Close();
     }
 
     /// <summary>Compares the leader epoch that a client knows (-1 if it does not send one) with the current one (KIP-320).</summary>
@@ -175,6 +177,7 @@ public sealed partial class Partition
     internal (ErrorCode Error, bool IsDone) TryReplaceLog(PartitionLog copy, MovingLogs moving)
     {
         var original = Log;
+        copy.OnStartMovedOrFailed = MakeDue;
         var result = moving.TryFinish(original, copy, () => _log = copy);
         if (result.IsDone)
         {
@@ -220,14 +223,8 @@ public sealed partial class Partition
     /// <summary>Whether a follower currently gets no records because the throttle is exceeded. In-sync replicas are never throttled.</summary>
     internal bool HoldsUp(int brokerId) => _context.Throttle?.RestMs() > 0 && !_leadership.IsInSync(brokerId);
 
-    /// <summary>Removes followers from the ISR that have been behind for too long. Called about once a second.</summary>
-    internal void CheckFollowers()
-    {
-        if (IsReplicated)
-        {
-            _leadership.CheckFollowers();
-        }
-    }
+    /// <summary>Removes followers from the ISR that have been behind for too long. Called by the <see cref="FollowerChecks"/>.</summary>
+    internal void CheckFollowers() => _leadership.CheckFollowers();
 
     /// <summary>Handles the controller's response to a proposed ISR. Returns whether it has to be proposed again.</summary>
     internal bool OnIsrAnswer(IsrChange change, ErrorCode error, ImmutableArray<int> isr, int partitionEpoch) =>
@@ -277,6 +274,7 @@ public sealed partial class Partition
     {
         var error = Log.TruncateTo(offset, leaderEpoch);
         _leadership.OnTruncated();
+        MakeDue();
         return error;
     }
 
@@ -285,6 +283,7 @@ public sealed partial class Partition
     {
         var error = Log.TruncateFullyAndStartAt(offset, leaderEpoch);
         _leadership.OnTruncated();
+        MakeDue();
         return error;
     }
 
@@ -312,16 +311,8 @@ public sealed partial class Partition
 
     public IReadOnlyList<ActiveProducer> ActiveProducers() => Log.ActiveProducers();
 
-    public void Watch(FetchWait wait) => _consumers.Add(wait);
-
-    /// <summary>Lets a follower's long poll watch the end of the log, whereas consumers watch the high watermark.</summary>
-    internal void WatchEnd(FetchWait wait) => _followers.Add(wait);
-
-    public void Unwatch(FetchWait wait)
-    {
-        _consumers.Remove(wait);
-        _followers.Remove(wait);
-    }
+    /// <summary>Followers watch the end of the log, consumers the high watermark.</summary>
+    internal PartitionWatchers WatchersOf(bool isFollower) => isFollower ? _followers : _consumers;
 
     /// <summary>Ends the long polls of followers that now have enough. Called by the <see cref="Leadership"/>, with no lock held.</summary>
     internal void OnReadableByFollowers(int bytes) => _followers.OnReadable(bytes);
@@ -330,10 +321,17 @@ public sealed partial class Partition
     internal void OnCommitted(long bytes)
     {
         HighWatermarkMoved?.Invoke();
-        _consumers.OnReadable(bytes);
+
+        // The size of records from before this leader epoch is not known.
+        _consumers.OnReadable(bytes > 0 ? bytes : PartitionWatchers.Plenty);
         if (IsReadFromFollowers)
         {
             _followers.OnChanged();
+        }
+        else
+        {
+            // The new high watermark goes along with the next records.
+            _followers.MakeDue();
         }
     }
 
@@ -343,6 +341,11 @@ public sealed partial class Partition
         if (_leadership.Lead(partition, replicas))
         {
             EndPolls();
+        }
+        else
+        {
+            // A broker may have become a replica, or ceased to be one.
+            _followers.MakeDue();
         }
     }
 
@@ -387,6 +390,12 @@ public sealed partial class Partition
         {
             Log.DeleteRecords(Math.Min(logStart, HighWatermark));
         }
+    }
+
+    private void MakeDue()
+    {
+        _consumers.MakeDue();
+        _followers.MakeDue();
     }
 
     private void EndPolls()

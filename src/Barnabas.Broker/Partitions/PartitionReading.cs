@@ -19,6 +19,7 @@ internal static class PartitionReading
     public static FetchPartitionResult Read(Partition partition, FetchedPartition asked, int maxBytes, bool atLeastOneBatch, FetchLimits limits)
     {
         bool isFollower = limits.ReplicaId >= 0;
+        asked.Watch?.Subscribe(partition.WatchersOf(isFollower));
         var error = partition.CheckLeaderEpoch(asked.CurrentLeaderEpoch);
         if (error != ErrorCode.None)
         {
@@ -52,6 +53,9 @@ internal static class PartitionReading
         long upTo = isFollower || limits.ReplicaId == DebuggingConsumer ? logEnd
             : limits.Isolation == IsolationLevel.ReadCommitted ? stable
             : highWatermark;
+
+        // The watchers of consumers hear only of the high watermark, not of the end of the log or the last stable offset.
+        bool isAtEnd = limits.ReplicaId != DebuggingConsumer && asked.FetchOffset >= (isFollower ? logEnd : highWatermark);
         var isolation = isFollower ? IsolationLevel.ReadUncommitted : limits.Isolation;
         bool isThrottled = isFollower && partition.IsThrottled;
         if (isThrottled && partition.HoldsUp(limits.ReplicaId))
@@ -67,7 +71,7 @@ internal static class PartitionReading
 
         if (isFollower)
         {
-            if (!partition.OnFollowerFetch(new(limits.ReplicaId, limits.ReplicaEpoch, asked.FetchOffset, asked.LogStartOffset), logEnd))
+            if (!partition.OnFollowerFetch(new(limits.ReplicaId, limits.ReplicaEpoch, asked.FetchOffset, asked.LogStartOffset) { Standing = asked.Watch }, logEnd))
             {
                 read.Records?.Dispose();
                 return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
@@ -87,6 +91,7 @@ internal static class PartitionReading
         {
             AbortedTransactions = aborted,
             IsThrottled = isThrottled,
+            IsAtEnd = isAtEnd,
         };
     }
 

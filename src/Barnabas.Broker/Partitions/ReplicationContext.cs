@@ -42,6 +42,9 @@ internal sealed record ReplicationContext
     /// <summary>Repeats <see cref="Hurry"/> until a follower has fetched a partition; null for none.</summary>
     public FollowerReminders? Reminders { get; init; }
 
+    /// <summary>Collects the partitions whose followers have to be checked from time to time; null for none.</summary>
+    public FollowerChecks? Checks { get; init; }
+
     /// <summary>Called when an append has failed, usually because its disk is full.</summary>
     public Action<PartitionLog> OnRefused { get; init; } = static _ => { };
 

@@ -107,7 +107,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             }
         }
 
-        bool isFull = _sessionId == NoSession;
+        bool isFull = _sessionEpoch == FirstEpoch;
         // The leader serves partitions in this order until the response is full. In a session the leader itself makes sure that none of them starves.
         var named = _changed.Where(partition => partition.IsChanged && IsFollowed(partition)).OrderBy(partition => isFull ? partition.LastMove : 0).ToArray();
         if (_inSession == 0 && named.Length == 0)
@@ -152,6 +152,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         if (response.ErrorCode != ErrorCode.None)
         {
             OnFailure();
+            _sessionId = response.ErrorCode == ErrorCode.FetchSessionIdNotFound ? NoSession : _sessionId;
             return false;
         }
 
@@ -166,10 +167,12 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         return true;
     }
 
-    /// <summary>Called when a request got no response. It is unknown whether the leader applied it to the session.</summary>
+    /// <summary>
+    /// Called when a request got no response. It is unknown whether the leader applied it to the session, so the next request closes that and opens another.
+    /// </summary>
     public void OnFailure()
     {
-        (_sessionId, _sessionEpoch) = (NoSession, FirstEpoch);
+        _sessionEpoch = FirstEpoch;
         ForgetSession();
     }
 

@@ -7,13 +7,16 @@ namespace Barnabas.Broker.Replication;
 /// The long polls of followers, by broker. A follower cannot fetch a newly assigned partition while an earlier request waits for records, so anything that
 /// waits for that follower completes the request early. Thread-safe.
 /// </summary>
-internal sealed class FollowerPolls
+/// <param name="activeEpochOf">See <see cref="Partitions.ReplicationContext.ActiveEpochOf"/>.</param>
+internal sealed class FollowerPolls(Func<int, long?> activeEpochOf)
 {
     private readonly ConcurrentDictionary<(int BrokerId, FetchWait Poll), bool> _polls = new();
     private long _fetches;
 
     /// <summary>The total number of requests from all followers.</summary>
     public long Fetches => Volatile.Read(ref _fetches);
+
+    public long? ActiveEpochOf(int brokerId) => activeEpochOf(brokerId);
 
     public void CountFetch() => Interlocked.Increment(ref _fetches);
 

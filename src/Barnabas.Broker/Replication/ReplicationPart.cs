@@ -24,6 +24,7 @@ internal sealed partial class ReplicationPart : NodePart
     private readonly ReplicaFetchers _fetchers;
     private readonly IsrProposals _proposals;
     private readonly FollowerReminders _reminders;
+    private readonly FollowerChecks _checks = new();
     private readonly NodeContext _node;
     private readonly MetadataPart _metadata;
     private readonly StoragePart _storage;
@@ -47,6 +48,7 @@ internal sealed partial class ReplicationPart : NodePart
         Throttles = new(node.Current, node.Time);
         _proposals = new(node.Id, Epoch, source.IsrController, node.Threads, node.Time, _logger);
         _fetchers = new(FetcherOptions(links), node.Threads, node.Time, node.NewRandom(), _logger);
+        Followers = new(ActiveEpochOf);
         _reminders = new(Followers.Hurry, node.Time);
         Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, source.ActiveController, _logger);
         var disks = new FullDisks(logs, node.Options.Disk);
@@ -71,7 +73,7 @@ internal sealed partial class ReplicationPart : NodePart
     public TrafficMetrics Traffic { get; }
 
     /// <summary>The followers that wait for records of this broker.</summary>
-    public FollowerPolls Followers { get; } = new();
+    public FollowerPolls Followers { get; }
 
     /// <summary>The replication throttles.</summary>
     public ReplicationThrottles Throttles { get; }
@@ -115,6 +117,11 @@ internal sealed partial class ReplicationPart : NodePart
 
     private long Epoch() => _metadata.Own.Epoch;
 
+    private long? ActiveEpochOf(int brokerId) =>
+        _metadata.Image().Cluster.Broker(brokerId) is { Fenced: false, InControlledShutdown: false } broker && (brokerId != _node.Id || broker.Epoch == Epoch())
+            ? broker.Epoch
+            : null;
+
     private void Report(PartitionEvent happened) => happened.Report(_logger, _node.History.Add);
 
     private ReplicaFetchersOptions FetcherOptions(NodeLinks links)
@@ -155,9 +162,7 @@ internal sealed partial class ReplicationPart : NodePart
         BrokerId = _node.Id,
         Time = _node.Time,
         MaxLagMs = _node.Configuration.ReplicaLagTimeMaxMs,
-        ActiveEpochOf = id => _metadata.Image().Cluster.Broker(id) is { Fenced: false, InControlledShutdown: false } broker && (id != _node.Id || broker.Epoch == Epoch())
-            ? broker.Epoch
-            : null,
+        ActiveEpochOf = ActiveEpochOf,
         BrokerEpochsMayFall = _node.Configuration.ZooKeeper.IsMigrating,
         Propose = _proposals.Add,
         Traffic = Traffic,
@@ -165,6 +170,7 @@ internal sealed partial class ReplicationPart : NodePart
         Report = Report,
         Hurry = Followers.Hurry,
         Reminders = _reminders,
+        Checks = _checks,
         OnRefused = disks.OnRefused,
         Throttle = Throttles.Leader,
         ReplicaNear = RackAwareSelection.IsNamed(_node.Configuration.ReplicaSelectorClass)
@@ -185,23 +191,7 @@ internal sealed partial class ReplicationPart : NodePart
         }
     }
 
-    private void CheckFollowers()
-    {
-        foreach (var topic in Partitions.Topics)
-        {
-            foreach (var partition in topic.Hosted)
-            {
-                try
-                {
-                    partition.CheckFollowers();
-                }
-                catch (Exception failure)
-                {
-                    LogCheckFailed(_logger, failure, partition.Id);
-                }
-            }
-        }
-    }
+    private void CheckFollowers() => _checks.Run((partition, failure) => LogCheckFailed(_logger, failure, partition.Id));
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The followers of {Partition} could not be checked; retrying in a second")]
     private static partial void LogCheckFailed(ILogger logger, Exception failure, TopicPartition partition);

@@ -11,6 +11,9 @@ internal interface IAuthorizer
     /// <summary>For requests that give topics by id, whereas ACLs know them by name.</summary>
     TopicsImage Topics { get; }
 
+    /// <summary>An object that is replaced whenever the ACLs change.</summary>
+    object? AclsVersion { get; }
+
     bool IsSuperUser(ClientConnection client);
 
     /// <summary>A probe is a check after which the request succeeds either way, so a denial is not worth an operator's attention.</summary>

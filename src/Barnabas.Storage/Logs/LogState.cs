@@ -72,6 +72,9 @@ internal sealed class LogState
 
     public DeferredDeletions Deletions { get; }
 
+    /// <inheritdoc cref="PartitionLog.OnStartMovedOrFailed"/>
+    public Action? OnStartMovedOrFailed { get; set; }
+
     public LogConfig Config
     {
         get => _config;
@@ -100,7 +103,11 @@ internal sealed class LogState
     public long LogStartOffset
     {
         get => Volatile.Read(ref _logStartOffset);
-        set => Volatile.Write(ref _logStartOffset, value);
+        set
+        {
+            Volatile.Write(ref _logStartOffset, value);
+            OnStartMovedOrFailed?.Invoke();
+        }
     }
 
     public long LogEndOffset
@@ -169,7 +176,11 @@ internal sealed class LogState
     public bool IsWritable => !_failed && !IsClosed;
 
     /// <summary>Takes the log offline because its directory failed elsewhere, so that new records would never be flushed.</summary>
-    public void GoOffline() => _failed = true;
+    public void GoOffline()
+    {
+        _failed = true;
+        OnStartMovedOrFailed?.Invoke();
+    }
 
     public void PublishFirstUnstableOffset() => Volatile.Write(ref _firstUnstableOffset, Producers.FirstUnstableOffset);
 
@@ -244,7 +255,7 @@ internal sealed class LogState
         }
         else if (!_failed && !IsClosed)
         {
-            _failed = true;
+            GoOffline();
             string parent = Path.GetDirectoryName(_directory)!;
             StorageLog.DirectoryFailed(Context.Logger, exception, parent, TopicPartition.ToString());
             Context.OnDirectoryFailure(parent, exception);

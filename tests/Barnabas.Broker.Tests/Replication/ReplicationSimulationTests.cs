@@ -43,12 +43,14 @@ public sealed class ReplicationSimulationTests
         var failures = Enumerable.Range(1, SeedsToNotice).Select(
             seed => SimulatedCluster.Run(seed, mistake, hasMoves: mistake == Mistake.TrustNewReplicas, situations: situations).Failure);
 
-        // These three rarely cost a record within one run, so they must be noticed by the check that sees the damage itself.
+        // These rarely cost a record within one run, so they must be noticed by the check that sees the damage itself.
         string finding = mistake switch
         {
             Mistake.MoveEpochStart => "the epoch cache of",
             Mistake.BorrowBrokerEpoch => "is in the ISR, but lacks the committed record",
             Mistake.ReopenTransactions => "the last stable offset of",
+            Mistake.MissWakeUp => "has records from",
+            Mistake.KeepStaleFollower => "has been silent for",
             _ => "FAILED",
         };
         Assert.Contains(failures, failure => failure?.Contains(finding, StringComparison.Ordinal) == true);
