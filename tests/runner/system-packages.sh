@@ -3,7 +3,7 @@
 system_packages=(
     kcat python3-kafka python3-confluent-kafka python3-gssapi python3-kazoo openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl
     chromium npm prometheus zsh fish krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
-    wine wine64 zip qemu-user-static libstdc++6-arm64-cross
+    postgresql wine wine64 zip qemu-user-static libstdc++6-arm64-cross
 )
 
 # Whether what a package brings is there, from wherever.
@@ -19,6 +19,7 @@ is_there() {
         liblz4-1) PATH=$PATH:/sbin ldconfig -p | grep 'liblz4\.so\.1' ;;
         libzstd1) PATH=$PATH:/sbin ldconfig -p | grep 'libzstd\.so\.1' ;;
         iproute2) command -v ip || [ -x /usr/sbin/ip ] ;;
+        postgresql) compgen -G "/usr/lib/postgresql/*/bin/initdb" || command -v initdb ;;
         krb5-kdc) [ -x /usr/sbin/krb5kdc ] ;;
         krb5-admin-server) [ -x /usr/sbin/kadmin.local ] ;;
         libsasl2-modules-gssapi-mit) compgen -G "/usr/lib*/*/sasl2/libgssapiv2.so*" ;;

@@ -1,0 +1,95 @@
+using System.Buffers;
+using System.Diagnostics;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Outbox.Relaying;
+using Barnabas.Client.Outbox.Tables;
+using Barnabas.Client.Records;
+using Barnabas.Client.Records.Serialization;
+using Barnabas.Client.Serialization;
+using Barnabas.Client.Telemetry;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Barnabas.Client.Outbox;
+
+/// <summary>
+/// Adds records to a <see cref="DbContext"/>, so that they are saved in the same transaction as its other changes. A relay sends them once that transaction has
+/// committed. One instance serves a whole application. Thread-safe.
+/// </summary>
+public sealed class KafkaOutbox<TKey, TValue>
+{
+    private const string IdHeader = "outbox.id";
+
+    private readonly ISerializer _keys;
+    private readonly ISerializer _values;
+
+    /// <param name="keySerializer">Null for the built-in serializer of <typeparamref name="TKey"/>.</param>
+    /// <param name="valueSerializer">Null for the built-in serializer of <typeparamref name="TValue"/>.</param>
+    /// <exception cref="ClientConfigurationException">A serializer is for another type, or is missing for a type that has no built-in one.</exception>
+    public KafkaOutbox(ISerializer? keySerializer = null, ISerializer? valueSerializer = null)
+    {
+        _keys = Resolve<TKey>(nameof(keySerializer), keySerializer);
+        _values = Resolve<TValue>(nameof(valueSerializer), valueSerializer);
+    }
+
+    /// <summary>
+    /// Serializes a record and adds it to the context. Nothing is written before <c>SaveChanges</c>. The record gets the header <c>outbox.id</c>, a GUID by which
+    /// consumers can recognize duplicates, the current trace context, and the current time unless it has a timestamp.
+    /// </summary>
+    /// <param name="context">Its model must have the outbox: see <see cref="KafkaOutboxModelBuilderExtensions.AddKafkaOutbox"/>.</param>
+    /// <param name="record">The record to send.</param>
+    /// <param name="cancellation">Passed to asynchronous serializers.</param>
+    /// <exception cref="KafkaException">The record's topic name, partition or timestamp is invalid.</exception>
+    /// <exception cref="InvalidOperationException">The model has no outbox, or lets the application generate its ids.</exception>
+    public async ValueTask AddAsync(DbContext context, ProducerRecord<TKey, TValue> record, CancellationToken cancellation = default)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        ArgumentNullException.ThrowIfNull(record);
+        record.Check();
+        IServiceProvider? services = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
+        DateTimeOffset now = (services?.GetService<TimeProvider>() ?? TimeProvider.System).GetUtcNow();
+
+        Headers headers = new(record.Headers ?? []);
+        if (Activity.Current is { } activity && RecordTraceContext.Read(headers) is null)
+        {
+            headers = RecordTraceContext.Write(activity, headers);
+        }
+
+        headers.Set(IdHeader, Guid.CreateVersion7(now).ToString());
+        byte[]? key = await SerializeAsync(_keys, record.Key, new(record.Topic, RecordPart.Key, headers), cancellation).ConfigureAwait(false);
+        byte[]? value = await SerializeAsync(_values, record.Value, new(record.Topic, RecordPart.Value, headers), cancellation).ConfigureAwait(false);
+        long nowMs = now.ToUnixTimeMilliseconds();
+        RecordTable.Add(context, new(record.Topic, record.Partition is >= 0 ? record.Partition : null, record.Timestamp ?? nowMs, key, value, headers), nowMs);
+        services?.GetService<RelayWakeup>()?.SignalWhenSaved(context);
+    }
+
+    private static ISerializer Resolve<T>(string name, ISerializer? configured) =>
+        configured is IAsyncSerializer<T> ? configured : BuiltInSerialization.Resolve<T>(name, configured);
+
+    private static async ValueTask<byte[]?> SerializeAsync<T>(ISerializer serializer, T value, SerializationContext context, CancellationToken cancellation)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        if (serializer is IAsyncSerializer<T> asynchronous)
+        {
+            if (asynchronous.IsNull(value))
+            {
+                return null;
+            }
+
+            await asynchronous.SerializeAsync(value, bytes, context, cancellation).ConfigureAwait(false);
+        }
+        else
+        {
+            var synchronous = (ISerializer<T>)serializer;
+            if (synchronous.IsNull(value))
+            {
+                return null;
+            }
+
+            synchronous.Serialize(value, bytes, context);
+        }
+
+        return bytes.WrittenSpan.ToArray();
+    }
+}

@@ -1,0 +1,28 @@
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Client.Outbox.Relaying;
+
+internal static partial class RelayLog
+{
+    [LoggerMessage(1, LogLevel.Information, "This instance now relays the outbox, with transactional.id {TransactionalId}.")]
+    public static partial void Active(ILogger logger, string transactionalId);
+
+    [LoggerMessage(2, LogLevel.Warning, "Another instance has taken over the outbox, because this one did not renew its lease in time.")]
+    public static partial void LeaseLost(ILogger logger);
+
+    [LoggerMessage(3, LogLevel.Error, "The outbox relay failed and will retry. The records stay in the database.")]
+    public static partial void Failed(ILogger logger, Exception failure);
+
+    [LoggerMessage(4, LogLevel.Error, "Record {Id} for {Topic} was refused: {Reason} Later records with its key wait until you delete it from kafka_outbox, "
+        + "or set its error_code to 0 to send it again.")]
+    public static partial void Refused(ILogger logger, long id, string topic, string reason);
+
+    [LoggerMessage(5, LogLevel.Error, "The records for {Topic} wait in the outbox until the topic accepts them: {Reason}")]
+    public static partial void TopicSuspended(ILogger logger, string topic, string reason);
+
+    [LoggerMessage(6, LogLevel.Warning, "The outbox's lease could not be renewed or released.")]
+    public static partial void LeaseNotWritten(ILogger logger, Exception failure);
+
+    [LoggerMessage(7, LogLevel.Warning, "transactional.id {Configured} is ignored: all relays of this outbox use {Stored}, from the table kafka_outbox_relay.")]
+    public static partial void TransactionalIdIgnored(ILogger logger, string configured, string stored);
+}

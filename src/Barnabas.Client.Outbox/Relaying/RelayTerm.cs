@@ -1,0 +1,269 @@
+using Barnabas.Client.Errors;
+using Barnabas.Client.Outbox.Tables;
+using Barnabas.Client.Producing;
+using Barnabas.Protocol.Errors;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Client.Outbox.Relaying;
+
+/// <summary>
+/// Relays with one producer, for one tenure of the lease: reads a batch, commits it as a Kafka transaction, and deletes it. Rows are read only after the
+/// producer has fenced all others, and its commit fails if it has been fenced since. So no relay can commit rows that it read before another one's commit,
+/// however long it was paused. Used by one loop; <see cref="HasStarted"/> and <see cref="Problem"/> may be read from any thread.
+/// </summary>
+internal sealed class RelayTerm(
+    OutboxDatabase database, string holder, OutboxRelayOptions options, ProducerOptions producerOptions, RelayWakeup wakeup, ILogger logger)
+{
+    private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(producerOptions);
+    private readonly TimeProvider _time = producerOptions.Time;
+    private readonly TimeSpan _deliveryTimeout = TimeSpan.FromMilliseconds(producerOptions.DeliveryTimeoutMs);
+
+    /// <summary>The topics that are missing or forbidden, each with a task that completes when it is worth trying again.</summary>
+    private readonly Dictionary<string, (string Reason, Task<bool> Retry)> _suspended = [];
+
+    /// <summary>How many more records go one by one, to find the one that failed a batch.</summary>
+    private int _suspects;
+
+    /// <summary>The time of the last commit, or of the last moment without a suspended topic.</summary>
+    private long _progressAt;
+    private volatile string? _problem;
+    private volatile bool _hasStarted;
+
+    public bool HasStarted => _hasStarted;
+
+    public string? Problem => _problem;
+
+    /// <param name="stopping">Ends the term after the current batch.</param>
+    /// <param name="cancellation">Ends it at once.</param>
+    public async Task RunAsync(CancellationToken stopping, CancellationToken cancellation)
+    {
+        using var idle = CancellationTokenSource.CreateLinkedTokenSource(stopping, cancellation);
+        try
+        {
+            await _producer.InitTransactionsAsync(idle.Token).ConfigureAwait(false);
+
+            // If this instance was paused after it took the lease, it has just fenced its successor, which will start over.
+            if (!await database.RunAsync(context => LeaseTable.RenewAsync(context, holder, cancellation)).ConfigureAwait(false))
+            {
+                throw new LeaseLostException();
+            }
+
+            while (true)
+            {
+                idle.Token.ThrowIfCancellationRequested();
+                Task saved = wakeup.Next;
+                List<OutboxRow> batch = await ReadAsync(cancellation).ConfigureAwait(false);
+                if (batch.Count > 0)
+                {
+                    await RelayAsync(batch, cancellation).ConfigureAwait(false);
+                }
+
+                _problem = _suspended.Count == 0 ? null : string.Join(' ', _suspended.Values.Select(static topic => topic.Reason));
+                _hasStarted = true;
+                if (batch.Count == 0)
+                {
+                    _suspects = 0;
+                    await saved.WaitAsync(options.PollInterval, _time, idle.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                }
+            }
+        }
+        finally
+        {
+            // An open transaction is aborted here if the brokers respond, and otherwise by the next relay's start.
+            await _producer.CloseAsync(options.RetryDelay).ConfigureAwait(false);
+        }
+    }
+
+    private static bool IsAboutRecord(ErrorCode code) => code is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.InvalidRecord
+        or ErrorCode.InvalidTimestamp or ErrorCode.InvalidPartitions or ErrorCode.InvalidTopicException;
+
+    private async Task<List<OutboxRow>> ReadAsync(CancellationToken cancellation)
+    {
+        if (_suspended.Count == 0)
+        {
+            _progressAt = _time.GetTimestamp();
+        }
+        else if (_time.GetElapsedTime(_progressAt) > _deliveryTimeout)
+        {
+            // Topics also look missing to an instance that cannot reach the brokers, so let another instance try.
+            throw new KafkaTimeoutException($"No record has been relayed within delivery.timeout.ms. {_problem}");
+        }
+
+        foreach (var (topic, (reason, retry)) in _suspended.Where(static topic => topic.Value.Retry.IsCompleted).ToArray())
+        {
+            // A suspended topic is tried with one record, so that a failure aborts no records of other topics.
+            List<OutboxRow> first = await database.RunAsync(context => RecordTable.ReadFirstAsync(context, topic, cancellation)).ConfigureAwait(false);
+            if (first.Count == 0)
+            {
+                _suspended.Remove(topic);
+            }
+            else if (await retry.ConfigureAwait(false))
+            {
+                return first;
+            }
+            else
+            {
+                Suspend(topic, reason, cancellation);
+            }
+        }
+
+        int count = _suspects > 0 ? 1 : options.MaxBatchRecords;
+        _suspects = Math.Max(0, _suspects - 1);
+        return await database.RunAsync(context => RecordTable.ReadAsync(context, count, [.. _suspended.Keys], cancellation)).ConfigureAwait(false);
+    }
+
+    private async Task RelayAsync(List<OutboxRow> batch, CancellationToken cancellation)
+    {
+        if (!await CheckTopicsAsync(batch, cancellation).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        _producer.BeginTransaction();
+        try
+        {
+            await SendAsync(batch, cancellation).ConfigureAwait(false);
+        }
+        catch (KafkaException failure) when (IsAboutRecord(failure.Code) || failure.Code == ErrorCode.TopicAuthorizationFailed)
+        {
+            await _producer.AbortTransactionAsync(cancellation).ConfigureAwait(false);
+            if (batch.Count > 1)
+            {
+                // The brokers fail a whole record batch for one record.
+                _suspects = batch.Count;
+            }
+            else
+            {
+                await SetAsideAsync(batch[0], failure, cancellation).ConfigureAwait(false);
+            }
+
+            return;
+        }
+
+        await CommitAsync(cancellation).ConfigureAwait(false);
+        await DeleteAsync([.. batch.Select(static row => row.Id)], cancellation).ConfigureAwait(false);
+        _progressAt = _time.GetTimestamp();
+        _suspended.Remove(batch[0].Topic);
+    }
+
+    /// <summary>Finds missing topics and partitions before a transaction begins, so that they abort no other records.</summary>
+    private async Task<bool> CheckTopicsAsync(List<OutboxRow> batch, CancellationToken cancellation)
+    {
+        foreach (OutboxRow row in batch.DistinctBy(static row => row.Topic))
+        {
+            try
+            {
+                await _producer.PartitionsForAsync(row.Topic, cancellation).ConfigureAwait(false);
+            }
+            catch (KafkaException failure) when (failure is KafkaTimeoutException || failure.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.InvalidTopicException)
+            {
+                await SetAsideAsync(row, failure, cancellation).ConfigureAwait(false);
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private async Task SendAsync(List<OutboxRow> batch, CancellationToken cancellation)
+    {
+        // Decoding may throw, which must not leave sends without an observer.
+        var records = batch.ConvertAll(static row => row.ToRecord());
+        try
+        {
+            Task sent = Task.WhenAll(records.ConvertAll(record => _producer.SendAsync(record, cancellation)));
+            await _producer.FlushAsync(cancellation).ConfigureAwait(false);
+            await sent.ConfigureAwait(false);
+        }
+        catch (KafkaTimeoutException late)
+        {
+            foreach (OutboxRow row in batch.Where(static row => row.Partition is not null))
+            {
+                // The producer has been refreshing the metadata in vain for this partition.
+                if (row.Partition >= (await _producer.PartitionsForAsync(row.Topic, cancellation).ConfigureAwait(false)).Length)
+                {
+                    throw new KafkaException(ErrorCode.InvalidPartitions, $"{row.Topic} has no partition {row.Partition}.", late);
+                }
+            }
+
+            throw;
+        }
+    }
+
+    private async Task CommitAsync(CancellationToken cancellation)
+    {
+        long started = _time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                await _producer.CommitTransactionAsync(cancellation).ConfigureAwait(false);
+                return;
+            }
+            catch (KafkaTimeoutException late) when (_time.GetElapsedTime(started) < _deliveryTimeout)
+            {
+                // Giving up without the outcome may duplicate the batch, so wait for it again.
+                _problem = late.Message;
+            }
+        }
+    }
+
+    /// <summary>Retries for as long as the lease lasts, because rows that stay are sent again.</summary>
+    private async Task DeleteAsync(long[] ids, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            try
+            {
+                if (await database.RunAsync(context => RecordTable.DeleteAsync(context, ids, holder, cancellation)).ConfigureAwait(false) > 0
+                    || await database.RunAsync(context => LeaseTable.RenewAsync(context, holder, cancellation)).ConfigureAwait(false))
+                {
+                    return;
+                }
+
+                throw new LeaseLostException();
+            }
+            catch (Exception failure) when (failure is not LeaseLostException && !cancellation.IsCancellationRequested)
+            {
+                (_problem, _hasStarted) = (failure.Message, true);
+                RelayLog.Failed(logger, failure);
+                await Task.Delay(options.RetryDelay, _time, cancellation).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task SetAsideAsync(OutboxRow row, KafkaException failure, CancellationToken cancellation)
+    {
+        if (!IsAboutRecord(failure.Code))
+        {
+            if (!_suspended.ContainsKey(row.Topic))
+            {
+                RelayLog.TopicSuspended(logger, row.Topic, failure.Message);
+            }
+
+            Suspend(row.Topic, $"The records for {row.Topic} are waiting: {failure.Message}", cancellation);
+        }
+        else if (await database.RunAsync(context => RecordTable.RefuseAsync(context, row.Id, failure.Code, failure.Message, holder, cancellation))
+            .ConfigureAwait(false) > 0)
+        {
+            RelayLog.Refused(logger, row.Id, row.Topic, failure.Message);
+        }
+    }
+
+    private void Suspend(string topic, string reason, CancellationToken cancellation) => _suspended[topic] = (reason, ExistsLaterAsync(topic, cancellation));
+
+    /// <summary>Runs in the background, so that the other topics do not wait for the metadata of a missing one.</summary>
+    private async Task<bool> ExistsLaterAsync(string topic, CancellationToken cancellation)
+    {
+        try
+        {
+            await Task.Delay(options.RetryDelay, _time, cancellation).ConfigureAwait(false);
+            await _producer.PartitionsForAsync(topic, cancellation).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+}

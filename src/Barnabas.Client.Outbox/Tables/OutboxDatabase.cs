@@ -1,0 +1,17 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Barnabas.Client.Outbox.Tables;
+
+/// <summary>Runs each operation on a context of its own, so that the relay holds no connection and no lock between statements. Thread-safe.</summary>
+internal sealed class OutboxDatabase(IServiceScopeFactory scopes, Type contextType)
+{
+    public async Task<T> RunAsync<T>(Func<DbContext, Task<T>> operation)
+    {
+        AsyncServiceScope scope = scopes.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            return await operation((DbContext)scope.ServiceProvider.GetRequiredService(contextType)).ConfigureAwait(false);
+        }
+    }
+}

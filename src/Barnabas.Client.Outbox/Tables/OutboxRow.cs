@@ -1,0 +1,53 @@
+using System.Text;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Records;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Client.Outbox.Tables;
+
+/// <summary>A saved record. Its headers are a sequence of key, value length (-1 for null) and value, as <see cref="BinaryWriter"/> writes them.</summary>
+internal sealed record OutboxRow(long Id, string Topic, int? Partition, long Timestamp, byte[]? Key, byte[]? Value, byte[] Headers)
+{
+    public long Size => (long)(Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Length;
+
+    public static byte[] Encode(Headers? headers)
+    {
+        using var bytes = new MemoryStream();
+        using var writer = new BinaryWriter(bytes, Encoding.UTF8);
+        foreach (Header header in headers ?? [])
+        {
+            writer.Write(header.Key);
+            writer.Write(header.Value?.Length ?? -1);
+            writer.Write(header.Value ?? []);
+        }
+
+        return bytes.ToArray();
+    }
+
+    /// <exception cref="KafkaException">The headers are damaged.</exception>
+    public ProducerRecord<byte[]?, byte[]?> ToRecord()
+    {
+        using var reader = new BinaryReader(new MemoryStream(Headers), Encoding.UTF8);
+        var headers = new Headers();
+        try
+        {
+            while (reader.BaseStream.Position < Headers.Length)
+            {
+                string key = reader.ReadString();
+                int length = reader.ReadInt32();
+                if (length > Headers.Length - reader.BaseStream.Position)
+                {
+                    throw new EndOfStreamException();
+                }
+
+                headers.Add(key, length < 0 ? null : reader.ReadBytes(length));
+            }
+        }
+        catch (Exception e) when (e is IOException or FormatException)
+        {
+            throw new KafkaException(ErrorCode.InvalidRecord, "The column record_headers is damaged.", e);
+        }
+
+        return new(Topic, Partition, Timestamp, Key, Value, headers);
+    }
+}

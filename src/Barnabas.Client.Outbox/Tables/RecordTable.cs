@@ -1,0 +1,156 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Records;
+using Barnabas.Protocol.Errors;
+using Microsoft.EntityFrameworkCore;
+using Row = System.Collections.Generic.Dictionary<string, object?>;
+
+namespace Barnabas.Client.Outbox.Tables;
+
+/// <summary>
+/// The table of records that wait to be sent. There is no cursor: every read starts at the lowest id, and sent rows are deleted by their ids, so a transaction
+/// that commits after one with higher ids is never skipped. Rows are property bags, which keeps our types out of the application's migrations, compiled models
+/// and proxies. Stateless.
+/// </summary>
+internal static class RecordTable
+{
+    private const string Name = "kafka_outbox";
+    private const string Id = "id", Topic = "topic", Partition = "record_partition", Timestamp = "record_timestamp", Key = "record_key", Value = "record_value";
+    private const string Headers = "record_headers", KeyHash = "key_hash", AddedAt = "added_at", Code = "error_code", Error = "error";
+    private const int MaxTopicLength = 249, MaxErrorLength = 1000;
+
+    /// <summary>The <see cref="KeyHash"/> of records with neither key nor partition, which have no order to keep.</summary>
+    private const long Unordered = 0;
+
+    private const long MaxBatchBytes = 4 << 20;
+
+    public static void Map(ModelBuilder model) => model.SharedTypeEntity<Row>(Name, static table =>
+    {
+        table.ToTable(Name);
+        table.IndexerProperty<long>(Id).ValueGeneratedOnAdd();
+        table.IndexerProperty<string>(Topic).HasMaxLength(MaxTopicLength).IsRequired();
+        table.IndexerProperty<int?>(Partition);
+        table.IndexerProperty<long>(Timestamp);
+        table.IndexerProperty<byte[]?>(Key);
+        table.IndexerProperty<byte[]?>(Value);
+        table.IndexerProperty<byte[]>(Headers).IsRequired();
+        table.IndexerProperty<long>(KeyHash);
+        table.IndexerProperty<long>(AddedAt);
+        table.IndexerProperty<int>(Code);
+        table.IndexerProperty<string?>(Error).HasMaxLength(MaxErrorLength);
+        table.HasKey(Id);
+        table.HasIndex(Code);
+    });
+
+    /// <exception cref="InvalidOperationException">The model has no outbox.</exception>
+    public static DbSet<Row> Of(DbContext context) => context.Model.FindEntityType(Name) is not null
+        ? context.Set<Row>(Name)
+        : throw new InvalidOperationException($"The model of {context.GetType().Name} has no outbox: call modelBuilder.AddKafkaOutbox() in OnModelCreating.");
+
+    public static void Add(DbContext context, ProducerRecord<byte[]?, byte[]?> record, long nowMs)
+    {
+        if (record.Topic is not { Length: > 0 and <= MaxTopicLength } || !record.Topic.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-'))
+        {
+            throw new KafkaException(
+                ErrorCode.InvalidTopicException, $"'{record.Topic}' is not a topic name: use 1 to {MaxTopicLength} ASCII letters, digits, '.', '_' and '-'.");
+        }
+
+        var entry = Of(context).Add(new()
+        {
+            [Topic] = record.Topic,
+            [Partition] = record.Partition,
+            [Timestamp] = record.Timestamp,
+            [Key] = record.Key,
+            [Value] = record.Value,
+            [Headers] = OutboxRow.Encode(record.Headers),
+            [KeyHash] = HashOf(record),
+            [AddedAt] = nowMs,
+            [Code] = 0,
+            [Error] = null,
+        });
+        if (!entry.Property(Id).IsTemporary)
+        {
+            // Hi/Lo gives each process a block of ids, so a later record could get a lower id.
+            entry.State = EntityState.Detached;
+            throw new InvalidOperationException($"The database must generate the ids of {Name}, or records would lose their order. If the model uses Hi/Lo, "
+                + $"exempt this table: modelBuilder.Entity(\"{Name}\").Property(\"{Id}\").UseIdentityColumn().");
+        }
+    }
+
+    /// <summary>Reads the next records in order, without the refused ones, those with the key of a refused one, and those of <paramref name="exceptTopics"/>.</summary>
+    public static Task<List<OutboxRow>> ReadAsync(DbContext context, int count, string[] exceptTopics, CancellationToken cancellation) => ReadAsync(
+        exceptTopics.Length == 0 ? Sendable(context) : Sendable(context).Where(row => !Enumerable.Contains(exceptTopics, EF.Property<string>(row, Topic))),
+        count,
+        cancellation);
+
+    public static Task<List<OutboxRow>> ReadFirstAsync(DbContext context, string topic, CancellationToken cancellation) =>
+        ReadAsync(Sendable(context).Where(row => EF.Property<string>(row, Topic) == topic), 1, cancellation);
+
+    /// <summary>Deletes nothing if the lease is lost: the next relay may be sending these rows again, and must not stop halfway through a key's records.</summary>
+    public static Task<int> DeleteAsync(DbContext context, long[] ids, string holder, CancellationToken cancellation) =>
+        WhileHeld(context, holder).Where(row => Enumerable.Contains(ids, EF.Property<long>(row, Id))).ExecuteDeleteAsync(cancellation);
+
+    public static Task<int> RefuseAsync(DbContext context, long id, ErrorCode code, string message, string holder, CancellationToken cancellation)
+    {
+        string error = message[..Math.Min(message.Length, MaxErrorLength)];
+        return WhileHeld(context, holder).Where(row => EF.Property<long>(row, Id) == id).ExecuteUpdateAsync(
+            set => set.SetProperty(row => EF.Property<int>(row, Code), (int)code).SetProperty(row => EF.Property<string>(row, Error), error), cancellation);
+    }
+
+    public static Task<int> CountRefusedAsync(DbContext context, CancellationToken cancellation) => Refused(context).CountAsync(cancellation);
+
+    /// <summary>When the first record that is not refused was added; null if there is none.</summary>
+    public static Task<long?> OldestAsync(DbContext context, CancellationToken cancellation) => Of(context)
+        .Where(static row => EF.Property<int>(row, Code) == 0)
+        .OrderBy(static row => EF.Property<long>(row, Id))
+        .Select(static row => (long?)EF.Property<long>(row, AddedAt))
+        .FirstOrDefaultAsync(cancellation);
+
+    /// <summary>"Greater than" can use the index, unlike "not equal".</summary>
+    private static IQueryable<Row> Refused(DbContext context) => Of(context).Where(static row => EF.Property<int>(row, Code) > 0);
+
+    private static IQueryable<Row> Sendable(DbContext context)
+    {
+        IQueryable<long> blocked = Refused(context).Select(static row => EF.Property<long>(row, KeyHash)).Where(static hash => hash != Unordered);
+        return Of(context).Where(row => EF.Property<int>(row, Code) == 0 && !blocked.Contains(EF.Property<long>(row, KeyHash)));
+    }
+
+    private static IQueryable<Row> WhileHeld(DbContext context, string holder)
+    {
+        IQueryable<Row> lease = LeaseTable.HeldBy(context, holder);
+        return Of(context).Where(_ => lease.Any());
+    }
+
+    private static async Task<List<OutboxRow>> ReadAsync(IQueryable<Row> rows, int count, CancellationToken cancellation)
+    {
+        IQueryable<OutboxRow> query = rows.OrderBy(static row => EF.Property<long>(row, Id)).Take(count).Select(static row => new OutboxRow(
+            EF.Property<long>(row, Id),
+            EF.Property<string>(row, Topic),
+            EF.Property<int?>(row, Partition),
+            EF.Property<long>(row, Timestamp),
+            EF.Property<byte[]?>(row, Key),
+            EF.Property<byte[]?>(row, Value),
+            EF.Property<byte[]>(row, Headers)));
+        List<OutboxRow> batch = [];
+        long bytes = 0;
+        await foreach (OutboxRow row in query.AsAsyncEnumerable().WithCancellation(cancellation).ConfigureAwait(false))
+        {
+            batch.Add(row);
+            bytes += row.Size;
+            if (bytes >= MaxBatchBytes)
+            {
+                break;
+            }
+        }
+
+        return batch;
+    }
+
+    /// <summary>Identifies the records whose order matters to each other: those of a topic with the same key, or without one, the same partition.</summary>
+    private static long HashOf(ProducerRecord<byte[]?, byte[]?> record) => record is { Key: null, Partition: null }
+        ? Unordered
+        : BinaryPrimitives.ReadInt64BigEndian(
+            SHA256.HashData([.. Encoding.UTF8.GetBytes($"{record.Topic}/{(record.Key is null ? record.Partition : null)}/"), .. record.Key ?? []])) | 1;
+}

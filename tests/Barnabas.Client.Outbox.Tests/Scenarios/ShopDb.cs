@@ -1,0 +1,21 @@
+using Microsoft.EntityFrameworkCore;
+
+namespace Barnabas.Client.Outbox.Tests.Scenarios;
+
+public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options)
+{
+    public DbSet<Order> Orders => Set<Order>();
+
+    protected override void OnModelCreating(ModelBuilder modelBuilder)
+    {
+        modelBuilder.Entity<Order>().Property(static order => order.Version).IsConcurrencyToken();
+        modelBuilder.AddKafkaOutbox();
+    }
+}
+
+public sealed class Order
+{
+    public required string Id { get; init; }
+
+    public int Version { get; set; }
+}
