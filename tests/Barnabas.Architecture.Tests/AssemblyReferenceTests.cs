@@ -19,11 +19,13 @@ public sealed class AssemblyReferenceTests
         ["Broker"] = ["Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination"],
         ["Client"] = ["Protocol", "Network"],
         ["Client.Hosting"] = ["Protocol", "Network", "Client"],
+        ["Client.Outbox"] = ["Protocol", "Network", "Client", "Client.Hosting"],
         ["Monitoring"] = ["Network", "Broker"],
         ["Console"] = ["Monitoring", "Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Broker", "Client"],
         ["Testing"] = ["Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Broker", "Client"],
         ["Tools"] = ["Protocol", "Network", "Metadata", "Client"],
         ["Cli"] = ["Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Broker", "Client", "Client.Hosting", "Monitoring", "Console", "Testing", "Tools"],
+        ["Aspire.Hosting"] = ["Cli"],
     };
 
     /// <summary>The packages that each assembly uses, listed so that a new dependency of our users is a deliberate step. Any assembly may gain one.</summary>
@@ -43,6 +45,10 @@ public sealed class AssemblyReferenceTests
             "Microsoft.Extensions.Configuration.Abstractions", "Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks",
             "Microsoft.Extensions.Diagnostics.HealthChecks.Abstractions", "Microsoft.Extensions.Hosting.Abstractions", "Microsoft.Extensions.Logging.Abstractions",
         ],
+        ["Client.Outbox"] =
+        [
+            "Microsoft.EntityFrameworkCore", "Microsoft.EntityFrameworkCore.Relational", "Microsoft.Extensions.*.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks",
+        ],
         ["Monitoring"] = ["Microsoft.Extensions.Logging.Abstractions", "OpenTelemetry", "OpenTelemetry.Api", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "Prometheus.NetStandard"],
         ["Console"] = ["Microsoft.AspNetCore.*", "Microsoft.Extensions.Features", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options", "Microsoft.Extensions.Primitives"],
         ["Testing"] = ["Microsoft.Extensions.Logging.Abstractions"],
@@ -54,8 +60,13 @@ public sealed class AssemblyReferenceTests
         ],
     };
 
-    public static TheoryData<string> Assemblies() =>
-        [.. Directory.GetDirectories(Path.Combine(Repository.Root, "src"), "Barnabas.*").Select(path => Path.GetFileName(path)["Barnabas.".Length..])];
+    private static IEnumerable<string> Names =>
+        Directory.GetDirectories(Path.Combine(Repository.Root, "src"), "Barnabas.*").Select(path => Path.GetFileName(path)["Barnabas.".Length..]);
+
+    public static TheoryData<string> Projects() => [.. Names];
+
+    /// <summary>The first tier does not build the package for Aspire.</summary>
+    public static TheoryData<string> Assemblies() => [.. Names.Except(["Aspire.Hosting"])];
 
     [Theory]
     [MemberData(nameof(Assemblies))]
@@ -77,7 +88,7 @@ public sealed class AssemblyReferenceTests
     }
 
     [Theory]
-    [MemberData(nameof(Assemblies))]
+    [MemberData(nameof(Projects))]
     public void A_project_refers_only_to_those_below_it(string name)
     {
         string project = Repository.Read($"src/Barnabas.{name}/Barnabas.{name}.csproj");

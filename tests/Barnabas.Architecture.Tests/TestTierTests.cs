@@ -34,6 +34,10 @@ public sealed partial class TestTierTests
     }
 
     [Fact]
+    public void The_first_tier_does_not_download_Aspire() =>
+        Assert.DoesNotContain(FirstTier, static project => Repository.Read(project).Contains("Aspire.", StringComparison.Ordinal));
+
+    [Fact]
     public void The_solution_of_all_tiers_has_every_project() =>
         Assert.Equal(Sources.Files("Barnabas.*.csproj").Order(StringComparer.Ordinal), Paths("tests/All.slnx", "Project", "Path").Order(StringComparer.Ordinal));
 

@@ -11,7 +11,7 @@ internal static class DotNet
 
     /// <summary>Gives what it has printed.</summary>
     /// <exception cref="InvalidOperationException">It ended with another code than 0; the message has what it has printed.</exception>
-    public static async Task<string> RunAsync(string file, string directory, string[] arguments)
+    public static async Task<string> RunAsync(string file, string directory, string[] arguments, Dictionary<string, string?>? environment = null)
     {
         var start = new ProcessStartInfo(file, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
         // No process of the build outlives it.
@@ -21,6 +21,11 @@ internal static class DotNet
         start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
         // A cache of its own: the user's would keep these packages for good.
         start.Environment["NUGET_PACKAGES"] = Path.Combine(directory, "unpacked");
+        foreach (var (name, value) in environment ?? [])
+        {
+            start.Environment[name] = value;
+        }
+
         using var process = Process.Start(start)!;
         using var bound = new CancellationTokenSource(Bound);
         var output = process.StandardOutput.ReadToEndAsync(bound.Token);

@@ -13,8 +13,8 @@ public sealed class PublicApiTests
     {
         using JsonDocument packed = JsonDocument.Parse(Repository.Read("Packages.slnf"));
         return [.. packed.RootElement.GetProperty("solution").GetProperty("projects").EnumerateArray().Select(project => Path.GetFileNameWithoutExtension(project.GetString()!.Replace('\\', '/')))
-            // The package of the tool offers commands, no library.
-            .Where(static name => name != "Barnabas.Cli")];
+            // The package of the tool offers commands, no library. Barnabas.Packages.Tests checks the one for Aspire.
+            .Where(static name => name is not ("Barnabas.Cli" or "Barnabas.Aspire.Hosting"))];
     }
 
     /// <summary>They became public by accident, and go on working; a new one is internal.</summary>
