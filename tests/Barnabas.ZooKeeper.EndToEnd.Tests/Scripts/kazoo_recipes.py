@@ -159,7 +159,13 @@ class Watcher:
     def __init__(self, client):
         self.client, self.value, self.members = client, 0, []
         client.DataWatch("/value", self.on_value)
-        client.ChildrenWatch("/members", self.on_members)
+        self.children_watch = client.ChildrenWatch("/members", self.on_members)
+        client.add_listener(self.on_state)
+
+    def on_state(self, state):
+        # If the connection drops right after a response, kazoo's ChildrenWatch can take its watch for set, and then never reads again.
+        if state == KazooState.CONNECTED and self.children_watch._watch_established:
+            self.client.handler.spawn(self.children_watch._get_children)
 
     def on_value(self, data, stat, event):
         check(int(data) >= self.value, f"a watcher went back from {self.value} to {data}")
