@@ -120,7 +120,7 @@ internal sealed class RecordAccumulator
         bytes = Math.Max(bytes, reserved);
         reserved = 0;
         ProducerBatch batch = Rent();
-        batch.Start(queue, _buffers.Rent(bytes), bytes, bytes, _nowMs());
+        batch.Start(queue, _buffers.Rent(bytes), bytes, bytes, record.QueuedMs ?? _nowMs());
         return batch;
     }
 
