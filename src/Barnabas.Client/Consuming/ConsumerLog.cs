@@ -20,7 +20,7 @@ internal static partial class ConsumerLog
     [LoggerMessage(5, LogLevel.Information, "The fetch of {Partition} from broker {Node} was refused: {Error}")]
     public static partial void FetchRefused(ILogger logger, TopicPartition partition, int node, ErrorCode error);
 
-    [LoggerMessage(6, LogLevel.Information, "The offset lookup for {Partition} returned {Offset} ({Error})")]
+    [LoggerMessage(6, LogLevel.Debug, "The offset lookup for {Partition} returned {Offset} ({Error})")]
     public static partial void Found(ILogger logger, TopicPartition partition, long offset, ErrorCode error);
 
     [LoggerMessage(7, LogLevel.Warning, "There is no topic {Topic} yet: this consumer waits for it")]

@@ -39,6 +39,9 @@ public sealed record KafkaClusterOptions
     /// <summary>Receives the log of the broker and of the clients that the cluster creates.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 
+    /// <summary>Whether the broker logs routine events, such as each step of a rebalance, at Information as a server does. By default they are Debug.</summary>
+    public bool LogsBrokerDetails { get; init; }
+
     /// <summary>Whether to keep the logs in memory instead of a temporary directory. In both cases they survive a restart.</summary>
     public bool InMemoryDisk { get; init; }
 

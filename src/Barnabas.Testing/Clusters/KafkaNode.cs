@@ -115,7 +115,7 @@ public sealed class KafkaNode
         var options = new BrokerOptions
         {
             Configuration = BrokerConfiguration.Parse(NodeProperties.Of(Id, _options, _port, DataDirectory, Security)),
-            Logging = _options.Logging,
+            Logging = _options.LogsBrokerDetails ? _options.Logging : new BriefBrokerLogging(_options.Logging),
             Time = _time,
             Disk = Disk,
             Decorate = _tap.Decorate,

@@ -51,7 +51,7 @@ public sealed class TargetBroker(BrokerKind kind, params (string Key, string Val
         var properties = PropertiesReader.ReadFile(_process.WriteConfiguration());
         // Clients should see Kafka's default, not the embedded cluster's.
         properties.TryAdd("log.retention.ms", "");
-        _embedded = await KafkaCluster.StartAsync(new KafkaClusterOptions { Configuration = properties, Logging = _log });
+        _embedded = await KafkaCluster.StartAsync(new KafkaClusterOptions { Configuration = properties, Logging = _log, LogsBrokerDetails = true });
     }
 
     public async ValueTask DisposeAsync()

@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Hosting.Consuming;
+using Barnabas.Client.Producing;
+using Barnabas.Testing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Client.Hosting.Tests.Registration;
+
+public sealed class StartAndStopLogTests
+{
+    [Theory]
+    [InlineData(false, 8)]
+    [InlineData(true, 12)]
+    public async Task Application_of_the_guide_logs_few_lines(bool embedsBroker, int mostLines)
+    {
+        using Lines log = new();
+        using ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddProvider(log));
+        await using (var kafka = await KafkaCluster.StartAsync(embedsBroker ? new KafkaClusterOptions { Logging = logging } : new()))
+        {
+            await kafka.CreateTopicAsync("orders", 3);
+            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new());
+            builder.Configuration["ConnectionStrings:kafka"] = kafka.BootstrapServers;
+            builder.Logging.AddProvider(log).AddFilter("Microsoft", LogLevel.Warning);
+            builder.Services.AddKafkaProducer<string, string>().AddKafkaProducer<string, string>("audit").AddKafkaAdmin();
+            builder.Services.AddKafkaConsumerService<Handler, string, string>(
+                new() { Topics = ["orders"] }, static options => options with { GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest });
+            using IHost host = builder.Build();
+            await host.StartAsync();
+            await host.Services.GetRequiredService<IKafkaProducer<string, string>>().SendAsync(new("orders", "alice", "a book"));
+            await kafka.ConsumedAsync("billing", "orders", Cluster.Bound);
+            await host.StopAsync();
+        }
+
+        Assert.Contains(log.All, static line => line.StartsWith("Consumer of Barnabas", StringComparison.Ordinal) && line.Contains("group.id = billing"));
+        Assert.True(log.All.Count <= mostLines, string.Join('\n', log.All));
+    }
+
+    private sealed class Handler : IRecordHandler<string, string>
+    {
+        public Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation) => Task.CompletedTask;
+    }
+
+    private sealed class Lines : ILoggerProvider, ILogger
+    {
+        public ConcurrentQueue<string> All { get; } = [];
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Array.ForEach(formatter(state, exception).Split('\n'), All.Enqueue);
+
+        public void Dispose()
+        {
+            // It holds only memory.
+        }
+    }
+}
