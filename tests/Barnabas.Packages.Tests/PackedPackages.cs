@@ -62,7 +62,7 @@ public sealed class PackedPackages : IAsyncLifetime
         string copy = Directory.CreateDirectory(Path.Combine(_work.FullName, name)).FullName;
         foreach (string file in Directory.EnumerateFiles(Path.Combine(Repository.Root, "tests", "packages", name)))
         {
-            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)), overwrite: true);
         }
 
         return copy;

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Xml.Linq;
 using Barnabas.Samples.Tests.Compilation;
 using Barnabas.Samples.Tests.Running;
 using Barnabas.Testing;
@@ -28,8 +29,10 @@ public sealed class ClientPageTests
     }
 
     [Fact]
-    public void Namespaces_that_the_code_needs_stand_in_the_guide() =>
-        Assert.Contains($"```cs\n{PageContext.Usings}```\n", Repository.Read(Guide), StringComparison.Ordinal);
+    public void Namespaces_that_the_code_needs_are_those_that_the_packages_import() => Assert.Equal(
+        PageContext.Usings,
+        string.Concat(XDocument.Parse(Repository.Read("packaging/usings/Usings.targets")).Descendants("_BarnabasNamespace")
+            .Select(static item => $"global using {item.Attribute("Include")!.Value};\n")));
 
     [Fact]
     public void Fixture_on_the_page_is_the_one_of_the_tests() =>

@@ -3,7 +3,7 @@ namespace Barnabas.Samples.Tests.Documentation;
 /// <summary>What code on a page takes for granted: namespaces, and a few names.</summary>
 internal static class PageContext
 {
-    /// <summary>Stands in the guide: who copies code from a page needs it.</summary>
+    /// <summary>The namespaces that the packages import.</summary>
     public const string Usings = """
         global using Barnabas.Client;
         global using Barnabas.Client.Administration;

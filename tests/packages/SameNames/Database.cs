@@ -1,0 +1,5 @@
+using System.Data;
+
+namespace Shop;
+
+public sealed record Database(IsolationLevel Isolation);

@@ -1,0 +1,2 @@
+// Earlier versions of the guide asked for such lines.
+global using Barnabas.Client.Administration;
