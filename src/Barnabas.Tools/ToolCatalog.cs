@@ -11,6 +11,7 @@ using Barnabas.Tools.Measuring;
 using Barnabas.Tools.Offsets;
 using Barnabas.Tools.Producing;
 using Barnabas.Tools.Quorum;
+using Barnabas.Tools.Redriving;
 using Barnabas.Tools.Replicas;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Tokens;
@@ -54,6 +55,7 @@ public static class ToolCatalog
         "verifiable-consumer",
         "top",
         "why",
+        "redrive",
     ];
 
     /// <summary>The tool with this name, or null if there is none.</summary>
@@ -86,6 +88,7 @@ public static class ToolCatalog
         "verifiable-consumer" => new VerifiableConsumerTool(),
         "top" => new TopTool(),
         "why" => new WhyTool(),
+        "redrive" => new RedriveTool(),
         _ => null,
     };
 }

@@ -22,6 +22,7 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
     private readonly EventStreams _streams = new(time);
     private readonly SessionTable _sessions = new(address.HasTls, broker, time, logger);
     private readonly ReadBudget _budget = new(time);
+    private readonly RedriveApi _redrives = new();
 
     private KafkaBroker Node => broker() ?? throw new Refusal("The node is starting. Try again in a moment.", HttpStatusCode.ServiceUnavailable);
 
@@ -113,6 +114,8 @@ internal sealed class ConsoleSite(HttpAddress address, HttpsLayer? tls, Func<Kaf
         "PUT /topic/config" => ChangeAsync(call, TopicApi.AlterConfigAsync),
         "POST /records/search" => RecordApi.SearchAsync(call, _budget),
         "POST /records" => RecordApi.ProduceAsync(call, time),
+        "POST /redrive/preview" => _redrives.PreviewAsync(call),
+        "POST /redrive" => _redrives.RunAsync(call),
         "GET /groups" => GroupApi.ListAsync(call),
         "GET /group" => GroupApi.DescribeAsync(call, time),
         "DELETE /group" => ChangeAsync(call, GroupApi.DeleteAsync),

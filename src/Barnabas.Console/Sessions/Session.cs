@@ -11,6 +11,7 @@ internal sealed class Session : IAsyncDisposable
     public Session(string? user, int nodeId, AdminOptions options, OwnBroker? own = null)
     {
         User = user;
+        Options = options;
         Began = LastUsed = options.Time.GetTimestamp();
         Brokers = new(nodeId, options, own);
         Surveys = new(Brokers, options.Time);
@@ -25,6 +26,9 @@ internal sealed class Session : IAsyncDisposable
 
     /// <summary>Guarded by the lock of the <see cref="SessionTable"/>.</summary>
     public long LastUsed { get; set; }
+
+    /// <summary>The address and the login, for further clients of this user.</summary>
+    public AdminOptions Options { get; }
 
     public BrokerCalls Brokers { get; }
 

@@ -7,6 +7,7 @@ import { Badge, Notice } from "../page/layout";
 import { Table, text } from "../page/table";
 import { bytes, time, visible } from "../page/words";
 import { coloured, isJson } from "./colours";
+import { failureOf } from "./deadletters";
 import { download } from "./download";
 import type { KafkaRecord } from "./search";
 
@@ -57,6 +58,7 @@ export function RecordDetail({ topic, record, decoders }: { topic: string; recor
         <Dialog title={`Partition ${record.partition}, offset ${record.offset}`}>
             <p class="muted">{time(record.timestamp)}</p>
             <Notice tone="warn">{record.transaction && `Consumers with read_committed do not see this record: it is ${record.transaction}.`}</Notice>
+            <Notice tone="warn">{failureOf(record)?.full}</Notice>
             {section("Key", "key")}
             {section("Value", "value")}
             {record.headers.length > 0 && (

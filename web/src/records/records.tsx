@@ -3,9 +3,10 @@ import { decoderOf, type Decoders } from "../formats/decode";
 import { Field, Opens, optionalNumber, submitting, valuesOf, type Values } from "../page/forms";
 import { Badge, Gaps, Notice } from "../page/layout";
 import { parameter, setParameters } from "../page/route";
-import { amount, minor, Table } from "../page/table";
+import { amount, minor, Table, text } from "../page/table";
 import { bytes, count, time } from "../page/words";
 import { coloured } from "./colours";
+import { failureOf } from "./deadletters";
 import { downloadCsv, downloadJson } from "./download";
 import { Formats, savedFormats } from "./formats";
 import { RecordDetail } from "./record";
@@ -123,7 +124,13 @@ function RecordTable({ topic, records, decoders, empty }: { topic: string; recor
     }
 
     const rows = useMemo(
-        () => records.map((record) => ({ ...record, shownKey: preview(record, "key"), shownValue: preview(record, "value") })),
+        () =>
+            records.map((record) => ({
+                ...record,
+                failure: failureOf(record)?.brief.slice(0, previewLength),
+                shownKey: preview(record, "key"),
+                shownValue: preview(record, "value"),
+            })),
         [records, decoders],
     );
     return (
@@ -159,6 +166,7 @@ function RecordTable({ topic, records, decoders, empty }: { topic: string; recor
                         </>
                     ),
                 },
+                ...(rows.some((row) => row.failure) ? [text<(typeof rows)[number]>("Failure", (row) => row.failure ?? "", "prose wide minor")] : []),
             ]}
         />
     );

@@ -8,6 +8,7 @@ import { useResource } from "../page/live";
 import { parameter } from "../page/route";
 import { actions, amount, minor, Table, text } from "../page/table";
 import { bytes, count } from "../page/words";
+import { holdsDeadLetters, Redrive } from "../records/deadletters";
 import { Produce } from "../records/produce";
 import { Records } from "../records/records";
 import { Configuration } from "./configuration";
@@ -37,6 +38,7 @@ export function Topic() {
                         Delete topic
                     </Opens>
                 )}
+                {resource.data && holdsDeadLetters(topic) && <Opens dialog={<Redrive topic={topic} />}>Redrive</Opens>}
                 {resource.data?.summary.isInternal === false && (
                     <Opens style="primary" dialog={<Produce topic={topic} />}>
                         Produce a record

@@ -1,0 +1,54 @@
+using System.Net;
+using Barnabas.Client.Redriving;
+using Barnabas.WebConsole.Serving;
+
+namespace Barnabas.WebConsole.Records;
+
+/// <summary>The calls that put dead letters back. They run clients inside the node, so only one runs at a time, and its size is limited. Thread-safe.</summary>
+internal sealed class RedriveApi
+{
+    private const int MostRecords = 10_000, MostBytes = 64 << 20, LargestBatch = 32 << 20;
+
+    private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly SemaphoreSlim _turn = new(1);
+
+    public Task<object> PreviewAsync(ApiCall call) => InTurnAsync(call, async redrive =>
+    {
+        var plan = await redrive.PlanAsync(call.Aborted);
+        var kinds = plan.Kinds.Select(static kind => new { kind.Failure, kind.Topic, kind.Records });
+        return new { target = plan.DefaultTarget, plan.Ends, plan.Records, plan.Strays, plan.Old, plan.IsCut, kinds };
+    });
+
+    /// <summary>Takes the topic and the ends that the user saw in the preview.</summary>
+    public async Task<object> RunAsync(ApiCall call)
+    {
+        var confirmed = await call.ReadAsync<Confirmation>();
+        return await InTurnAsync(call, async redrive =>
+        {
+            await redrive.RunAsync(confirmed.Ends, confirmed.Target, call.Aborted);
+            call.Session.Surveys.Outdate();
+            return new { records = redrive.Copied };
+        });
+    }
+
+    private async Task<object> InTurnAsync(ApiCall call, Func<Redrive, Task<object>> work)
+    {
+        Redrive redrive = new(call.Admin, call.Session.Options, call["topic"]) { Limit = (MostRecords, MostBytes), MaxBatchBytes = LargestBatch };
+        if (!await _turn.WaitAsync(TurnTimeout, call.Aborted))
+        {
+            throw new Refusal("This node is busy with another redrive. Try again later.", HttpStatusCode.ServiceUnavailable);
+        }
+
+        try
+        {
+            return await work(redrive);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private sealed record Confirmation(string Target, Dictionary<int, long> Ends);
+}

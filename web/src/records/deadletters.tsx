@@ -1,0 +1,89 @@
+import { useLayoutEffect, useState } from "preact/hooks";
+import { detect } from "../formats/decode";
+import { call, change, messageOf, url, type Loaded } from "../page/api";
+import { Dialog, Field, type Values } from "../page/forms";
+import { Await, Notice } from "../page/layout";
+import { amount, Table, text } from "../page/table";
+import { count, visible } from "../page/words";
+import type { KafkaRecord } from "./search";
+
+interface Preview {
+    target: string | null;
+    ends: Record<number, number>;
+    records: number;
+    strays: number;
+    old: number;
+    isCut: boolean;
+    kinds: { failure: string; topic: string; records: number }[];
+}
+
+export const holdsDeadLetters = (topic: string) => topic.endsWith(".dead-letter");
+
+/** Why a hosted consumer gave up on a record, by the headers that it added; undefined for other records. */
+export function failureOf({ headers }: KafkaRecord) {
+    function header(name: string) {
+        const found = headers.filter(({ key }) => key === `barnabas-${name}`).pop();
+        return found ? visible(detect(found.value).text ?? "") : "?";
+    }
+    if (!headers.some(({ key }) => key === "barnabas-exception-type")) return undefined;
+    const [type, message, attempts] = ["exception-type", "exception-message", "attempts"].map(header);
+    const verb = header("reason") === "deserialization" ? "deserialize" : "handle";
+    const origin = `offset ${header("original-offset")} of ${header("original-topic")}-${header("original-partition")}`;
+    return {
+        brief: `${type.split(".").pop()}: ${message}`,
+        full: `${header("group")} could not ${verb} ${origin} in ${attempts} ${attempts === "1" ? "attempt" : "attempts"}. ${type}: ${message}`,
+    };
+}
+
+export function Redrive({ topic }: { topic: string }) {
+    const [preview, setPreview] = useState<Loaded<Preview>>({});
+    useLayoutEffect(() => {
+        const closed = new AbortController();
+        call<Preview>("POST", url("redrive/preview", { topic }), {}, closed.signal).then(
+            (data) => setPreview({ data }),
+            (failure) => setPreview({ error: messageOf(failure) }),
+        );
+        return () => closed.abort();
+    }, [topic]);
+
+    return (
+        <Dialog
+            title="Put the dead letters back"
+            action="Put back"
+            isReady={() => !!preview.data?.records}
+            submit={({ target }: Values) => change("POST", url("redrive", { topic }), { target, ends: preview.data!.ends })}
+        >
+            <Await resource={preview}>
+                {({ target, records, strays, old, isCut, kinds }) =>
+                    records === 0 ? (
+                        <Notice tone="good">No records are waiting to be put back.</Notice>
+                    ) : (
+                        <>
+                            <p>
+                                {count(records, "record")} will be copied, and will also stay in this topic.{" "}
+                                {isCut && "More are waiting: repeat this afterwards, or use barnabas redrive."}
+                            </p>
+                            <Table<Preview["kinds"][number]>
+                                label="Dead letters"
+                                rows={kinds}
+                                columns={[
+                                    text("Failure", (kind) => kind.failure, "prose"),
+                                    text("Named topic", (kind) => kind.topic, "prose"),
+                                    amount("Records", (kind) => kind.records),
+                                ]}
+                            />
+                            <Notice tone="warn">
+                                {strays > 0 && `The headers of ${count(strays, "record")} do not name ${target}. All records go to the topic below.`}
+                            </Notice>
+                            <Notice tone="warn">
+                                {old > 0 &&
+                                    `An earlier redrive may have put back ${count(old, "record")} older than 7 days: its offsets expire after that time.`}
+                            </Notice>
+                            <Field label="Into the topic" name="target" initial={target ?? ""} required />
+                        </>
+                    )
+                }
+            </Await>
+        </Dialog>
+    );
+}
