@@ -8,7 +8,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace Barnabas.ClientLoad;
 
-/// <summary>A hosted consumer whose handler waits 1 ms reads records with random keys, first sequentially and then in parallel. Checks the keys' order.</summary>
+/// <summary>
+/// A hosted consumer whose handler waits 1 ms reads records with random keys, first sequentially and then in parallel. Checks the keys' order.
+/// </summary>
 internal sealed class HostedLoad(string servers, int partitions, int keys)
 {
     /// <summary>A third of these are the warm-up.</summary>
@@ -25,7 +27,8 @@ internal sealed class HostedLoad(string servers, int partitions, int keys)
             await FillAsync(concurrency * RecordsPerHandler);
             double sequential = await RateAsync(1), parallel = await RateAsync(concurrency);
             return string.Create(
-                CultureInfo.InvariantCulture, $"sequential {sequential:0} records/s, {concurrency} by key {parallel:0} records/s, ratio {parallel / sequential:0.0}");
+                CultureInfo.InvariantCulture,
+                $"sequential {sequential:0} records/s, {concurrency} by key {parallel:0} records/s, ratio {parallel / sequential:0.0}");
         }
         finally
         {

@@ -68,7 +68,8 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         var deserializer = new RecordDeserializer<TKey, TValue>(context.Consumer);
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
         // Dead letters need the original bytes, so records are deserialized after the poll.
-        var consumer = new KafkaConsumer<byte[]?, byte[]?>(context.Consumer with { KeyDeserializer = null, ValueDeserializer = null, EarliestTopics = topics.Read });
+        var consumer = new KafkaConsumer<byte[]?, byte[]?>(
+            context.Consumer with { KeyDeserializer = null, ValueDeserializer = null, EarliestTopics = topics.Read });
         var commits = new ServiceCommits<byte[]?, byte[]?>(consumer, transactions: null, context);
         var processor = new RecordProcessor<TKey, TValue>(handlers, deserializer, topics, service.DeadLetters ? new(topics, context) : null, context);
         return new(consumer, new RecordDispatcher(processor, topics, context), commits, topics.Read, listener, context);

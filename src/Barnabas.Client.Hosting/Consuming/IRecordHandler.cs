@@ -26,7 +26,8 @@ public interface IRecordHandler<TKey, TValue>
     /// <param name="failure">The exception.</param>
     /// <param name="attempt">Number of consecutive failures, starting at 1.</param>
     /// <param name="cancellation">As for <see cref="HandleAsync"/>.</param>
-    ValueTask<AfterFailure> OnFailureAsync(ConsumerRecords<TKey, TValue> records, Exception failure, int attempt, CancellationToken cancellation) => new(AfterFailure.Stop);
+    ValueTask<AfterFailure> OnFailureAsync(ConsumerRecords<TKey, TValue> records, Exception failure, int attempt, CancellationToken cancellation) =>
+        new(AfterFailure.Stop);
 
     /// <summary>
     /// Decides what to do about a record whose key or value cannot be read. The default is to stop. A retry makes sense if the deserializer depends on another

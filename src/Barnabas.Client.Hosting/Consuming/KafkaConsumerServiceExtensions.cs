@@ -80,7 +80,8 @@ public static class KafkaConsumerServiceExtensions
                 services.AddKeyedSingleton(service.Name, static (_, _) => new ConsumerServiceControl());
             }
 
-            return services.AddSingleton(provider => create(new(provider, service, () => configure(provider, ClientDefaults.HostedConsumer(provider, section)))));
+            return services.AddSingleton(
+                provider => create(new(provider, service, () => configure(provider, ClientDefaults.HostedConsumer(provider, section)))));
         }
     }
 }

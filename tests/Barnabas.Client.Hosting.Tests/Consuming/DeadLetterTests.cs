@@ -3,6 +3,7 @@ using System.Globalization;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Records;
+using Barnabas.Client.Serialization;
 using Barnabas.Testing;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -68,11 +69,13 @@ public sealed class DeadLetterTests(Cluster cluster)
         Assert.Equal(
             [
                 "source=web", $"barnabas-original-topic={topic}", "barnabas-original-partition=0", "barnabas-original-offset=1",
-                $"barnabas-original-timestamp={timestamp}", $"barnabas-group={_group}", "barnabas-reason=handler", "barnabas-exception-type=System.IO.IOException",
+                $"barnabas-original-timestamp={timestamp}", $"barnabas-group={_group}", "barnabas-reason=handler",
+                "barnabas-exception-type=System.IO.IOException",
                 "barnabas-exception-message=The database is down.", "barnabas-attempts=6", $"barnabas-failed-at={failedAt}",
                 $"barnabas-redrive-topic={topic}.{_group}.redrive",
             ],
-            dead.Headers.Where(static header => !header.Key.StartsWith("trace", StringComparison.Ordinal)).Select(static header => $"{header.Key}={header.Text}"));
+            dead.Headers.Where(static header => !header.Key.StartsWith("trace", StringComparison.Ordinal))
+                .Select(static header => $"{header.Key}={header.Text}"));
         Assert.Single(await _kafka.ReadAsync<string>($"{topic}.{_group}.retry-2", 1));
 
         await producer.SendAsync(new(dead.Headers.GetText("barnabas-redrive-topic")!, null, null, dead.Key, dead.Value, new(dead.Headers)));
@@ -104,13 +107,27 @@ public sealed class DeadLetterTests(Cluster cluster)
     }
 
     [Fact]
+    public async Task An_asynchronous_deserializer_is_retried_and_sees_the_original_topic_and_headers()
+    {
+        string topic = await cluster.NewTopicAsync();
+        await using var producer = _kafka.CreateProducer<string, string>();
+        await producer.SendAsync(new(topic, null, null, "key", "0", new() { { "schema", "7" } }));
+        await using var service = new Instance(_kafka, _group) { Consumer = static options => options with { ValueDeserializer = new FlakyRegistry() } };
+        await service.StartAsync(
+            Instance.Reading(topic) with { Retries = 1, RetryTopicDelays = [TimeSpan.Zero], DeadLetters = true }, (record, _) => _ledger.Add(service, record));
+
+        await Poll.UntilAsync("the record is handled", Cluster.Bound, () => _ledger.Of(service).Length > 0);
+        Assert.Equal($"schema 7 of {topic}", _ledger.Of(service)[0].Value);
+    }
+
+    [Fact]
     public async Task A_failure_that_is_not_worth_retrying_goes_straight_to_the_dead_letters()
     {
         string topic = await cluster.NewTopicAsync();
         await _kafka.FillAsync(topic, 1);
         await using var service = new Instance(_kafka, _group);
         await service.StartAsync(
-            Instance.Reading(topic) with { Retries = 5, RetryTopicDelays = [TimeSpan.FromHours(1)], DeadLetters = true, RetryIf = static e => e is IOException },
+            Instance.Reading(topic) with { Retries = 5, RetryTopicDelays = [TimeSpan.FromHours(1)], DeadLetters = true, RetryIf = e => e is IOException },
             static (_, _) => throw new FormatException(new string('x', 5000)));
 
         await _kafka.ConsumedAsync(_group, topic, Cluster.Bound);
@@ -147,9 +164,10 @@ public sealed class DeadLetterTests(Cluster cluster)
     }
 
     [Theory]
-    [InlineData("latest")]
-    [InlineData("none")]
-    public async Task Retry_topics_are_read_from_their_beginning_whatever_auto_offset_reset_says(string reset)
+    [InlineData("latest", false)]
+    [InlineData("none", false)]
+    [InlineData("latest", true)]
+    public async Task Retry_topics_are_read_from_their_beginning_whatever_auto_offset_reset_says(string reset, bool isOutOfRange)
     {
         string topic = await cluster.NewTopicAsync(), retries = $"{topic}.{_group}.retry-1";
         await _kafka.CreateTopicAsync(retries);
@@ -157,13 +175,17 @@ public sealed class DeadLetterTests(Cluster cluster)
         await using (var consumer = _kafka.CreateConsumer<string, string>(_group))
         {
             await consumer.CommitAsync(new Dictionary<TopicPartition, OffsetAndMetadata> { [new(topic, 0)] = new(0) });
+            if (isOutOfRange)
+            {
+                await consumer.CommitAsync(new Dictionary<TopicPartition, OffsetAndMetadata> { [new(retries, 0)] = new(50) });
+            }
         }
 
         await using var service = new Instance(_kafka, _group) { Consumer = options => options with { AutoOffsetReset = AutoOffsetReset.Parse(reset) } };
         await service.StartAsync(
             Instance.Reading(topic) with { RetryTopicDelays = [TimeSpan.FromHours(1)], DeadLetters = true }, (record, _) => _ledger.Add(service, record));
 
-        await _kafka.ConsumedAsync(_group, retries, Cluster.Bound);
+        await _kafka.CommittedIsAsync(_group, retries, 2);
         Assert.Equal([0, 1], _ledger.Numbers);
     }
 
@@ -195,5 +217,19 @@ public sealed class DeadLetterTests(Cluster cluster)
         await kafka.CreateTopicAsync(topics[1]);
 
         Assert.Single(await kafka.ReadAsync<string>(topics[2], 1));
+    }
+
+    /// <summary>Fails twice, and takes its header away each time.</summary>
+    private sealed class FlakyRegistry : IAsyncDeserializer<string>
+    {
+        private int _calls;
+
+        public async ValueTask<string> DeserializeAsync(ReadOnlyMemory<byte> bytes, bool isNull, SerializationContext context)
+        {
+            string? schema = context.Headers!.GetText("schema");
+            context.Headers!.Remove("schema");
+            await Task.Yield();
+            return ++_calls > 2 ? $"schema {schema} of {context.Topic}" : throw new IOException("The registry is down.");
+        }
     }
 }

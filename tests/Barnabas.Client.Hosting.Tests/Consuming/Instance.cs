@@ -50,7 +50,8 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
     public Task<Instance> StartAsync(ConsumerServiceOptions service, Func<ConsumerRecord<string, string>, CancellationToken, Task> handle) =>
         StartAsync<string>(service, handlers => handlers.Handle((record, _, cancellation) => handle(record, cancellation)));
 
-    public Task<Instance> StartAsync<TValue>(ConsumerServiceOptions service, Action<ConsumerServiceBuilder<string, TValue>> add, Action<IServiceCollection>? more = null) =>
+    public Task<Instance> StartAsync<TValue>(
+        ConsumerServiceOptions service, Action<ConsumerServiceBuilder<string, TValue>> add, Action<IServiceCollection>? more = null) =>
         StartAsync(services =>
         {
             add(services.AddKafkaConsumerService<string, TValue>(WithProducer(service), Configure));
@@ -67,7 +68,9 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
         (await Host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["kafka-consumers"];
 
     public Task HealthIsAsync(HealthStatus status, string text = "") => Poll.UntilAsync(
-        $"the service is {status}: {text}", Cluster.Bound, async () => await HealthAsync() is var health && health.Status == status && health.Description!.Contains(text));
+        $"the service is {status}: {text}",
+        Cluster.Bound,
+        async () => await HealthAsync() is var health && health.Status == status && health.Description!.Contains(text));
 
     /// <summary>A side effect of a handler. A dead process has none.</summary>
     public void Do(Action effect)
@@ -156,15 +159,23 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
     private ConsumerServiceOptions WithProducer(ConsumerServiceOptions service) =>
         Transactions is null ? service : service with { TransactionalProducer = _ => Producer };
 
-    private ConsumerOptions Configure(ConsumerOptions options) => Consumer(
-        options with { GroupId = group, GroupInstanceId = member, ClientId = group, AutoOffsetReset = AutoOffsetReset.Earliest, HeartbeatIntervalMs = 200, Dialer = this });
+    private ConsumerOptions Configure(ConsumerOptions options) => Consumer(options with
+    {
+        GroupId = group,
+        GroupInstanceId = member,
+        ClientId = group,
+        AutoOffsetReset = AutoOffsetReset.Earliest,
+        HeartbeatIntervalMs = 200,
+        Dialer = this,
+    });
 
     private sealed class Batches(Func<ConsumerRecords<string, string>, CancellationToken, Task> handle, Func<Exception, AfterFailure> answer)
         : IRecordHandler<string, string>
     {
         public Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation) => handle(records, cancellation);
 
-        public ValueTask<AfterFailure> OnFailureAsync(ConsumerRecords<string, string> records, Exception failure, int attempt, CancellationToken cancellation) =>
+        public ValueTask<AfterFailure> OnFailureAsync(
+            ConsumerRecords<string, string> records, Exception failure, int attempt, CancellationToken cancellation) =>
             new(answer(failure));
     }
 }

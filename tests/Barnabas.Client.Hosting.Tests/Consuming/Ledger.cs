@@ -40,7 +40,8 @@ internal sealed class Ledger
     public void AssertOrder(Func<ConsumerRecord<string, string>, object> keyOf)
     {
         var entries = Entries;
-        Assert.All(entries.DistinctBy(static entry => entry.Record.Value).GroupBy(entry => keyOf(entry.Record), static entry => entry.Record.Offset), AssertRising);
+        Assert.All(
+            entries.DistinctBy(static entry => entry.Record.Value).GroupBy(entry => keyOf(entry.Record), static entry => entry.Record.Offset), AssertRising);
         Assert.All(entries.GroupBy(entry => (entry.By, keyOf(entry.Record)), static entry => entry.Record.Offset), AssertRising);
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Consuming.Assignors;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Testing;
 
@@ -42,7 +43,8 @@ public sealed class ParallelHandlingTests(Cluster cluster)
         string topic = await cluster.NewTopicAsync(partitions: 3);
         await _kafka.FillAsync(topic, Count, keys: 40);
         await using Instance first = new(_kafka, _group), second = new(_kafka, _group);
-        Task StartAsync(Instance instance) => instance.StartAsync(Instance.Reading(topic) with { Concurrency = 16, Ordering = ordering }, async (record, cancellation) =>
+        ConsumerServiceOptions options = Instance.Reading(topic) with { Concurrency = 16, Ordering = ordering };
+        Task StartAsync(Instance instance) => instance.StartAsync(options, async (record, cancellation) =>
         {
             await Task.Delay(instance == first && record.Offset == 300 ? Timeout.Infinite : record.Offset % 7 == 0 ? 2 : 0, cancellation);
             await _ledger.Add(instance, record);
@@ -83,14 +85,24 @@ public sealed class ParallelHandlingTests(Cluster cluster)
     }
 
     [Theory]
-    [InlineData(GroupProtocol.Classic)]
-    [InlineData(GroupProtocol.Consumer)]
-    public async Task Rebalances_and_a_shutdown_wait_for_running_handlers_and_repeat_nothing(GroupProtocol protocol)
+    [InlineData(GroupProtocol.Classic, false)]
+    [InlineData(GroupProtocol.Classic, true)]
+    [InlineData(GroupProtocol.Consumer, false)]
+    public async Task Rebalances_and_a_shutdown_wait_for_running_handlers_and_repeat_nothing(GroupProtocol protocol, bool isCooperative)
     {
-        await using var kafka = await KafkaCluster.StartAsync(("group.consumer.heartbeat.interval.ms", "100"), ("group.consumer.min.heartbeat.interval.ms", "100"));
+        await using var kafka = await KafkaCluster.StartAsync(
+            ("group.consumer.heartbeat.interval.ms", "100"), ("group.consumer.min.heartbeat.interval.ms", "100"));
         await kafka.CreateTopicAsync("orders", 4);
         ConcurrentDictionary<string, bool> running = [];
-        Instance New() => new(kafka, "billing") { Consumer = options => options with { GroupInstanceId = null, GroupProtocol = protocol } };
+        Instance New() => new(kafka, "billing")
+        {
+            Consumer = options => options with
+            {
+                GroupInstanceId = null,
+                GroupProtocol = protocol,
+                PartitionAssignmentStrategy = isCooperative ? [new CooperativeStickyConsumerAssignor()] : options.PartitionAssignmentStrategy,
+            },
+        };
         await using Instance first = New(), second = New();
         Task StartAsync(Instance instance) => instance.StartAsync(Instance.Reading("orders") with { Concurrency = 8 }, async (record, cancellation) =>
         {
@@ -142,5 +154,23 @@ public sealed class ParallelHandlingTests(Cluster cluster)
         Assert.Equal([0, 1, 2], _ledger.Numbers.Distinct());
         Assert.Contains(first.Log, static line => line.Contains("are cancelled"));
         Assert.Empty(await _kafka.ReadAsync<string>($"{topic}.{_group}.dead-letter", 0));
+    }
+
+    [Fact]
+    public async Task A_member_that_the_group_has_removed_cancels_its_handlers_and_joins_again()
+    {
+        string topic = await cluster.NewTopicAsync();
+        await _kafka.FillAsync(topic, 3);
+        var hangs = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var service = new Instance(_kafka, _group);
+        await service.StartAsync(
+            Instance.Reading(topic) with { Concurrency = 4 },
+            (record, cancellation) => record.Offset == 0 && hangs.TrySetResult() ? Task.Delay(Timeout.Infinite, cancellation) : _ledger.Add(service, record));
+        await hangs.Task.WaitAsync(Cluster.Bound);
+
+        (await _kafka.Admin.RemoveMembersFromConsumerGroupAsync(_group)).EnsureSuccess();
+
+        await _kafka.ConsumedAsync(_group, topic, Cluster.Bound);
+        Assert.Equal([0, 1, 2], _ledger.Numbers);
     }
 }

@@ -110,9 +110,11 @@ public sealed class SingleRecordHandlerTests(Cluster cluster)
         static Task IgnoreAsync(object record, IServiceProvider services, CancellationToken cancellation) => Task.CompletedTask;
         await AssertRefusedAsync("has no handler", service => service.StartAsync<string>(options, static _ => { }));
         await AssertRefusedAsync(
-            "Placed would never be called", service => service.StartAsync<OrderEvent>(options, static all => all.Handle(IgnoreAsync).Handle<Placed>(IgnoreAsync)));
+            "Placed would never be called",
+            service => service.StartAsync<OrderEvent>(options, static all => all.Handle(IgnoreAsync).Handle<Placed>(IgnoreAsync)));
         await AssertRefusedAsync(
-            "DeadLetters needs a handler of single records", service => service.StartBatchesAsync(options with { DeadLetters = true }, static (_, _) => Task.CompletedTask));
+            "DeadLetters needs a handler of single records",
+            service => service.StartBatchesAsync(options with { DeadLetters = true }, static (_, _) => Task.CompletedTask));
         await AssertRefusedAsync("Give each a name of its own", service => service.StartAsync<string>(
             options, static all => all.Handle(IgnoreAsync), services => services.AddKafkaConsumerService<string, string>(options, static same => same)));
     }
@@ -129,7 +131,8 @@ public sealed class SingleRecordHandlerTests(Cluster cluster)
         Assert.Contains(message, (await Assert.ThrowsAsync<ClientConfigurationException>(() => start(service))).Message);
     }
 
-    private Instance NewInstance() => new(_kafka, _group) { Consumer = static options => options with { ValueDeserializer = Deserializers.Json<OrderEvent>() } };
+    private Instance NewInstance() =>
+        new(_kafka, _group) { Consumer = static options => options with { ValueDeserializer = Deserializers.Json<OrderEvent>() } };
 
     private async Task<string> SendAsync(params OrderEvent?[] events)
     {

@@ -17,7 +17,9 @@ internal static class Topics
     public static int Number(this ConsumerRecord<string, string> record) => int.Parse(record.Value, CultureInfo.InvariantCulture);
 
     public static async Task<long?> CommittedAsync(this KafkaCluster kafka, string group, string topic, int partition = 0) =>
-        (await kafka.Admin.ListConsumerGroupOffsetsAsync(group)).TryGetValue(new(topic, partition), out var found) && found.IsSuccess ? found.Value?.Offset : null;
+        (await kafka.Admin.ListConsumerGroupOffsetsAsync(group)).TryGetValue(new(topic, partition), out var found) && found.IsSuccess
+            ? found.Value?.Offset
+            : null;
 
     public static Task CommittedIsAsync(this KafkaCluster kafka, string group, string topic, long offset) =>
         Poll.UntilAsync($"{group} has committed {topic}@{offset}", Cluster.Bound, async () => await kafka.CommittedAsync(group, topic) == offset);

@@ -3,6 +3,7 @@ using System.Text;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming;
+using Barnabas.Client.Hosting.Tests.Consuming;
 using Barnabas.Client.Records;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -53,6 +54,19 @@ public sealed class TracingTests(Cluster cluster)
         Assert.Contains("messaging.batch.message_count=1", Tags(poll));
         Assert.Contains("messaging.operation.type=process", Tags(process));
         Assert.Contains("messaging.consumer.group.name=" + topic, Tags(process));
+    }
+
+    [Fact]
+    public async Task A_single_record_is_handled_in_a_span_that_links_to_its_send()
+    {
+        string topic = await cluster.NewTopicAsync();
+        using var spans = new Spans();
+        await cluster.Kafka.FillAsync(topic, 1);
+        await using var service = new Instance(cluster.Kafka, topic);
+        await service.StartAsync(Instance.Reading(topic), static (_, _) => Task.CompletedTask);
+
+        Activity send = await spans.NamedAsync("send " + topic), process = await spans.NamedAsync("process " + topic);
+        Assert.Equal(send.SpanId, Assert.Single(process.Links).Context.SpanId);
     }
 
     [Fact]

@@ -24,6 +24,8 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     /// <summary>The part of a transaction's timeout that its handler may use. The rest is for the abort.</summary>
     private const double TransactionShare = 0.8;
 
+    private static readonly Trouble TooSlow = new("has spent more than max.poll.interval.ms on a batch");
+
     private readonly BatchSizer _sizer = new(
         context.Consumer.MaxPollRecords, transactions?.Timeout is { } timeout && timeout < context.MaxPollInterval ? timeout : context.MaxPollInterval);
 
@@ -39,9 +41,8 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     private long _handlingSince = NotHandling;
     private volatile Trouble? _trouble;
 
-    public Trouble? Trouble => Volatile.Read(ref _handlingSince) is not NotHandling and var since && context.Time.GetElapsedTime(since) > context.MaxPollInterval
-        ? new("has spent more than max.poll.interval.ms on a batch")
-        : _trouble;
+    public Trouble? Trouble =>
+        Volatile.Read(ref _handlingSince) is not NotHandling and var since && context.Time.GetElapsedTime(since) > context.MaxPollInterval ? TooSlow : _trouble;
 
     private TimeSpan PauseLeft => _pause == TimeSpan.Zero ? TimeSpan.Zero : _pause - context.Time.GetElapsedTime(_failedAt);
 
@@ -49,7 +50,8 @@ internal sealed class BatchDispatcher<TKey, TValue>(
 
     public bool Accepts(TopicPartition partition) => _backlog.Count == 0 && _pause == TimeSpan.Zero;
 
-    public void Add(ConsumerRecords<TKey, TValue> records) => _backlog = _backlog.Count == 0 ? records : records.Count == 0 ? _backlog : new([.. _backlog, .. records]);
+    public void Add(ConsumerRecords<TKey, TValue> records) =>
+        _backlog = _backlog.Count == 0 ? records : records.Count == 0 ? _backlog : new([.. _backlog, .. records]);
 
     public void HoldBack(Dictionary<TopicPartition, OffsetAndMetadata> positions) => HoldBack(positions, finished: 0);
 
@@ -118,7 +120,8 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         {
             IRecordHandler<TKey, TValue> handler = handlerOf(scope.ServiceProvider);
             // A transaction that times out fences its producer. A single record is left to finish, because there is no smaller batch to try.
-            using CancellationTokenSource? late = transactions is not null && batch.Count > 1 ? new(transactions.Timeout * TransactionShare, context.Time) : null;
+            using CancellationTokenSource? late =
+                transactions is not null && batch.Count > 1 ? new(transactions.Timeout * TransactionShare, context.Time) : null;
             using CancellationTokenRegistration abort = late is null ? default : context.Abort.Register(late.Cancel);
             try
             {
@@ -153,7 +156,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         {
             // The consumer has left its group, so the commit will be refused.
             ConsumerServiceLog.TooSlow(context.Logger, batch.Count, (long)elapsed.TotalMilliseconds, context.Consumer.MaxPollIntervalMs);
-            (_trouble, _failedAt) = (new("has spent more than max.poll.interval.ms on a batch"), context.Time.GetTimestamp());
+            (_trouble, _failedAt) = (TooSlow, context.Time.GetTimestamp());
         }
 
         Volatile.Write(ref _handlingSince, NotHandling);
@@ -174,7 +177,8 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         if (isLate)
         {
             _sizer.Restart();
-            failure = new KafkaTimeoutException($"The batch came close to transaction.timeout.ms, which is {transactions!.Timeout.TotalMilliseconds}.", failure);
+            failure = new KafkaTimeoutException(
+                $"The batch came close to transaction.timeout.ms, which is {transactions!.Timeout.TotalMilliseconds}.", failure);
         }
 
         ConsumerServiceLog.Aborted(context.Logger, failure, batch.Count, OnFailed(ref _aborts, failure));

@@ -5,8 +5,8 @@ using Barnabas.Client.Records;
 namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 
 /// <summary>
-/// The headers that say why, when and from where a record came to a retry or dead-letter topic. All are UTF-8 text. Tools and later releases read them, so their
-/// names and formats must not change. Stateless.
+/// The headers that say why, when and from where a record came to a retry or dead-letter topic. All are UTF-8 text. Tools and later releases read them, so
+/// their names and formats must not change. Stateless.
 /// </summary>
 internal static class FailureHeaders
 {
@@ -25,7 +25,8 @@ internal static class FailureHeaders
     private const int LongestMessage = 1000;
 
     /// <summary>The record's own headers, followed by those about the failure, which replace any about an earlier one.</summary>
-    public static Headers Of(ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts, DateTimeOffset now, string group, string redriveTopic)
+    public static Headers Of(
+        ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts, DateTimeOffset now, string group, string redriveTopic)
     {
         Exception cause = failure.IsUnreadable ? failure.Exception.InnerException ?? failure.Exception : failure.Exception;
         return new Headers(original.Headers)

@@ -4,8 +4,8 @@ using Barnabas.Client.Errors;
 namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 
 /// <summary>
-/// The retry, dead-letter and redrive topics of a hosted consumer; none unless it has dead letters. Their names include the group, because other groups must not
-/// see a record again that only this one has failed to handle. Immutable.
+/// The retry, dead-letter and redrive topics of a hosted consumer; none unless it has dead letters. Their names include the group, because other groups must
+/// not see a record again that only this one has failed to handle. Immutable.
 /// </summary>
 internal sealed class FailureTopics
 {
@@ -36,8 +36,8 @@ internal sealed class FailureTopics
         if (All.FirstOrDefault(static name => name.Length > LongestName || !name.All(IsAllowed)) is { } invalid)
         {
             throw new ClientConfigurationException(
-                $"DeadLetters needs the topic '{invalid}', which is not a valid name. Choose a group.id that consists of ASCII letters, digits, '.', '_' and '-', "
-                + $"and keeps the name within {LongestName} characters.");
+                $"DeadLetters needs the topic '{invalid}', which is not a valid name. "
+                + $"Choose a group.id that consists of ASCII letters, digits, '.', '_' and '-', and keeps the name within {LongestName} characters.");
         }
     }
 
@@ -60,7 +60,8 @@ internal sealed class FailureTopics
     /// <summary>When a record may be handled. It waits no longer than its topic's delay from now, even if another member's clock is ahead.</summary>
     public DateTimeOffset DueTime(ConsumerRecord<byte[]?, byte[]?> record, DateTimeOffset now)
     {
-        if (!_stages.TryGetValue(record.Topic, out var from) || from.Stage == 0 || FailureHeaders.TimeOf(record.Headers, FailureHeaders.FailedAt) is not { } failed)
+        if (!_stages.TryGetValue(record.Topic, out var from) || from.Stage == 0
+            || FailureHeaders.TimeOf(record.Headers, FailureHeaders.FailedAt) is not { } failed)
         {
             return DateTimeOffset.MinValue;
         }
@@ -68,7 +69,9 @@ internal sealed class FailureTopics
         return (failed < now ? failed : now) + _delays[from.Stage - 1];
     }
 
-    /// <summary>The failed attempts in earlier topics. Headers in the application's topics do not count, because a handler may have copied them there.</summary>
+    /// <summary>
+    /// The failed attempts in earlier topics. Headers in the application's topics do not count, because a handler may have copied them there.
+    /// </summary>
     public int EarlierAttempts(ConsumerRecord<byte[]?, byte[]?> record) =>
         _stages.ContainsKey(record.Topic) ? (int)Math.Clamp(FailureHeaders.NumberOf(record.Headers, FailureHeaders.Attempts) ?? 0, 0, int.MaxValue / 2) : 0;
 

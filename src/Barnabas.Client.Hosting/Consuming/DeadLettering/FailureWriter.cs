@@ -26,7 +26,8 @@ internal sealed class FailureWriter(FailureTopics topics, ServiceContext context
         var admin = new AdminClient(Connect(new AdminOptions(), context.Consumer));
         await using (admin.ConfigureAwait(false))
         {
-            await context.RetryAsync("create its retry and dead-letter topics", () => CreateMissingAsync(admin, cancellation), cancellation).ConfigureAwait(false);
+            await context.RetryAsync("create its retry and dead-letter topics", () => CreateMissingAsync(admin, cancellation), cancellation)
+                .ConfigureAwait(false);
         }
     }
 

@@ -4,7 +4,9 @@ using Barnabas.Client.Hosting.Consuming.Polling;
 
 namespace Barnabas.Client.Hosting.Consuming.Handling;
 
-/// <summary>Runs handlers of single records within the batch of a transaction. A failure aborts the transaction, so a retry repeats the batch. Stateless.</summary>
+/// <summary>
+/// Runs handlers of single records within the batch of a transaction. A failure aborts the transaction, so a retry repeats the batch. Stateless.
+/// </summary>
 internal sealed class RecordByRecordHandler<TKey, TValue>(HandlerTable<TKey, TValue> handlers, ServiceContext context) : IRecordHandler<TKey, TValue>
 {
     public async Task HandleAsync(ConsumerRecords<TKey, TValue> records, CancellationToken cancellation)

@@ -40,7 +40,8 @@ internal sealed class RecordProcessor<TKey, TValue>(
 
             return true;
         }
-        catch (Exception e) when (delivery.Cancellation.IsCancellationRequested || (e is OperationCanceledException && delivery.Leaving.IsCancellationRequested))
+        catch (Exception e)
+            when (delivery.Cancellation.IsCancellationRequested || (e is OperationCanceledException && delivery.Leaving.IsCancellationRequested))
         {
             ConsumerServiceLog.Interrupted(context.Logger, e, original.TopicPartition, original.Offset);
             return false;

@@ -50,7 +50,9 @@ internal sealed class PollLoop<TKey, TValue>(
             while (true)
             {
                 stopping.ThrowIfCancellationRequested();
-                wait = await TryPollAsync(wait, stopping).ConfigureAwait(false) ? await dispatcher.DispatchAsync(stopping).ConfigureAwait(false) : TimeSpan.Zero;
+                wait = await TryPollAsync(wait, stopping).ConfigureAwait(false)
+                    ? await dispatcher.DispatchAsync(stopping).ConfigureAwait(false)
+                    : TimeSpan.Zero;
             }
         }
         catch (Exception failure) when (context.Abort.IsCancellationRequested)
@@ -217,7 +219,8 @@ internal sealed class PollLoop<TKey, TValue>(
             return;
         }
 
-        await dispatcher.DrainAsync(partitions, reason, reason == DrainReason.Lost ? static () => { } : () => commits.BeginIfDue(Progress)).ConfigureAwait(false);
+        await dispatcher.DrainAsync(partitions, reason, reason == DrainReason.Lost ? static () => { } : () => commits.BeginIfDue(Progress))
+            .ConfigureAwait(false);
         if (reason != DrainReason.Lost)
         {
             await commits.FlushAsync(Progress(), isClosing: false).ConfigureAwait(false);
@@ -266,6 +269,8 @@ internal sealed class PollLoop<TKey, TValue>(
         }
 
         TopicPartition[] leaderless = [.. consumer.Assignment.Where(partition => view.FindPartition(partition) is { LeaderId: < 0 })];
-        return leaderless.Length > 0 ? new($"waits for a leader of {leaderless[0]}") : _isKeptOut ? new($"cannot join the group {context.Consumer.GroupId}") : null;
+        return leaderless.Length > 0 ? new($"waits for a leader of {leaderless[0]}")
+            : _isKeptOut ? new($"cannot join the group {context.Consumer.GroupId}")
+            : null;
     }
 }

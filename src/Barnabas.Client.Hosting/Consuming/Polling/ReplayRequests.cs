@@ -53,5 +53,6 @@ internal sealed class ReplayRequests
 
     private static InvalidOperationException Stopped() => new("The hosted consumer has stopped, so it cannot replay.");
 
-    internal sealed record Request(DateTimeOffset From, TaskCompletionSource<IReadOnlyDictionary<TopicPartition, long>> Outcome, CancellationToken Cancellation);
+    internal sealed record Request(
+        DateTimeOffset From, TaskCompletionSource<IReadOnlyDictionary<TopicPartition, long>> Outcome, CancellationToken Cancellation);
 }

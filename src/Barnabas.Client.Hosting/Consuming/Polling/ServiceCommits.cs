@@ -55,7 +55,9 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
         }
     }
 
-    /// <summary>Runs the work and then commits: in one transaction with what the work has sent if the service is exactly-once, else in the background.</summary>
+    /// <summary>
+    /// Runs the work and then commits: in one transaction with what the work has sent if the service is exactly-once, else in the background.
+    /// </summary>
     public async Task CompleteAsync(Func<Task> work, Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation)
     {
         if (transactions is null)

@@ -9,7 +9,12 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 
 /// <summary>What the parts of one hosted consumer share. Owned by its poll loop. Thread-safe.</summary>
 internal sealed class ServiceContext(
-    ConsumerServiceOptions service, ConsumerOptions consumer, ConsumerServiceControl control, IServiceScopeFactory scopes, ILogger logger, CancellationToken abort)
+    ConsumerServiceOptions service,
+    ConsumerOptions consumer,
+    ConsumerServiceControl control,
+    IServiceScopeFactory scopes,
+    ILogger logger,
+    CancellationToken abort)
     : IDisposable
 {
     /// <summary>How long each of the last requests (abort, commit, leave) may take once the host's shutdown timeout has expired.</summary>

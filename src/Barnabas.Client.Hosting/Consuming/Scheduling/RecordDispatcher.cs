@@ -9,8 +9,8 @@ using Barnabas.Client.Hosting.Health;
 namespace Barnabas.Client.Hosting.Consuming.Scheduling;
 
 /// <summary>
-/// Runs handlers of single records on the thread pool, as a <see cref="RecordSchedule{T}"/> allows, while the poll loop goes on. A worker that finishes a record
-/// takes the next one itself. After a failure that nothing absorbs, no more records start, and the poll loop gets the exception.
+/// Runs handlers of single records on the thread pool, as a <see cref="RecordSchedule{T}"/> allows, while the poll loop goes on. A worker that finishes a
+/// record takes the next one itself. After a failure that nothing absorbs, no more records start, and the poll loop gets the exception.
 /// </summary>
 internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics topics, ServiceContext context) : IDispatcher<byte[]?, byte[]?>
 {
@@ -117,8 +117,8 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
     }
 
     /// <summary>
-    /// For the first half of the time that a handover may take, records still start if they close a gap, so that the next owner repeats nothing. The second half
-    /// is for those that run. Cancelled handlers are awaited too, because the partition may come back to this consumer.
+    /// For the first half of the time that a handover may take, records still start if they close a gap, so that the next owner repeats nothing. The second
+    /// half is for those that run. Cancelled handlers are awaited too, because the partition may come back to this consumer.
     /// </summary>
     public async Task DrainAsync(IReadOnlyCollection<TopicPartition> partitions, DrainReason reason, Action onProgress)
     {
