@@ -27,6 +27,7 @@ internal sealed class ServiceLoad(ServiceOptions options)
         using CancellationTokenSource sending = new(), reading = new();
         Task consumers = Task.WhenAll(Enumerable.Range(0, Groups).Select(group => Task.Run(() => traffic.ConsumeAsync($"group-{group}", reading.Token))));
         Task producers = Task.WhenAll(Enumerable.Range(0, Producers).Select(seed => traffic.ProduceAsync(seed, (double)options.Rate / Producers, sending.Token)));
+        await UntilAsync("both groups to begin reading", () => Task.FromResult(consumers.IsCompleted || producers.IsCompleted || traffic.Arrived > (Groups - 1) * traffic.Acknowledged));
         await Task.Delay(options.WarmUp, TimeProvider.System);
         long from = Stopwatch.GetTimestamp();
         double cpu = await MeasureCpuAsync();
