@@ -11,7 +11,7 @@ public sealed partial class ApacheFixesTests
     public void Every_row_has_a_test_or_a_reason()
     {
         Assert.NotEmpty(Verdicts);
-        Assert.All(Verdicts, static verdict => Assert.Matches(@"^(`\w+\.\w+`|Cannot happen: .|Open: .)", verdict));
+        Assert.All(Verdicts, static verdict => Assert.Matches(@"^(`\w+\.\w+`|Cannot happen: .)", verdict));
     }
 
     [Fact]
