@@ -1,4 +1,5 @@
 using Barnabas.Broker.Fetching;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Partitions;
 
@@ -85,9 +86,14 @@ internal sealed class PartitionWatchers
             }
         }
 
-        first?.End();
-        more?.ForEach(static wait => wait.End());
+        if (first is not null)
+        {
+            Wake(first);
+            more?.ForEach(Wake);
+        }
     }
+
+    private static void Wake(FetchWait wait) => WakeUps.Run(static wait => ((FetchWait)wait).End(), wait);
 
     /// <summary>Collects waits without allocating for the first.</summary>
     private static FetchWait Keep(FetchWait? first, FetchWait next, ref List<FetchWait>? more)

@@ -99,8 +99,10 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
 
     public void Completed(InboundRequest request, RequestOutcome outcome)
     {
+        bool hasHeldEnough;
         lock (_gate)
         {
+            hasHeldEnough = _holding;
             request.Outcome = outcome;
             if (!_aborted)
             {
@@ -114,13 +116,18 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
             }
         }
 
-        if (request is null)
+        if (request is not null)
+        {
+            request.DisposeResponse();
+        }
+        else if (hasHeldEnough)
         {
             _ = SendAsync();
         }
         else
         {
-            request.DisposeResponse();
+            // A follower's fetch may commit several requests of this connection, whose responses then leave together.
+            WakeUps.Run(static queue => _ = ((ResponseQueue)queue).SendAsync(), this);
         }
     }
 

@@ -20,6 +20,9 @@ internal sealed class ServerConnection
     /// <summary>The same limit in bytes. A producer of large requests may never let its socket run empty, and 64 of them take a tenth of a second.</summary>
     private const int BytesBeforeYield = 256 * 1024;
 
+    /// <summary>A wake-up is postponed for at most this many requests, so that followers and consumers work while a long burst is being handled.</summary>
+    private const int FramesBeforeWakeUps = 16;
+
     /// <summary>Responses are not held back for a request larger than this, because it takes too long to arrive.</summary>
     private const int LargestRequestToHoldFor = 32 * 1024;
 
@@ -32,11 +35,13 @@ internal sealed class ServerConnection
     private readonly FrameReader _reader;
     private readonly CancellationTokenSource _closed = new();
     private readonly Completion _ended;
+    private readonly WakeUps _wakeUps = new();
     private readonly ILogger _logger;
     private readonly bool _isOverRate;
     private long _framesReceived;
     private int _framesWithoutWait;
     private long _bytesWithoutWait;
+    private int _framesSinceWakeUp;
     private int _isClosed;
     private volatile bool _stopping;
 
@@ -76,7 +81,14 @@ internal sealed class ServerConnection
         {
             if (await AdmitAsync().ConfigureAwait(false))
             {
-                await ReceiveAsync().ConfigureAwait(false);
+                try
+                {
+                    await ReceiveAsync().ConfigureAwait(false);
+                }
+                finally
+                {
+                    _wakeUps.Release();
+                }
             }
 
             // The peer may have closed only its sending side and still wait for responses.
@@ -216,11 +228,12 @@ internal sealed class ServerConnection
 
             if (length > LargestRequestToHoldFor)
             {
-                Responses.Release();
+                Release();
             }
 
             if (Responses.WaitForRoom() is { } room)
             {
+                Release();
                 await room.ConfigureAwait(false);
             }
 
@@ -303,6 +316,7 @@ internal sealed class ServerConnection
         Responses.Enqueue(request);
         try
         {
+            using var gathering = _wakeUps.Gather();
             _server.Processor.Process(request);
         }
         catch (Exception e)
@@ -310,11 +324,18 @@ internal sealed class ServerConnection
             Close(CloseCause.ProcessorFailed, e.Message, e);
             request.Release();
         }
+
+        _framesSinceWakeUp = _wakeUps.IsEmpty ? 0 : _framesSinceWakeUp + 1;
+        if (_framesSinceWakeUp >= FramesBeforeWakeUps)
+        {
+            _framesSinceWakeUp = 0;
+            _wakeUps.Release();
+        }
     }
 
     private Task WaitForBudgetAsync(Task granted)
     {
-        Responses.Release();
+        Release();
         _server.BudgetExhausted();
         return granted;
     }
@@ -322,6 +343,14 @@ internal sealed class ServerConnection
     private void BeforeWait()
     {
         (_framesWithoutWait, _bytesWithoutWait) = (0, 0);
+        Release();
+    }
+
+    /// <summary>Ends a burst of requests: wakes whoever waits for their effects, and sends the responses that were held back.</summary>
+    private void Release()
+    {
+        _framesSinceWakeUp = 0;
+        _wakeUps.Release();
         Responses.Release();
     }
 
