@@ -11,7 +11,7 @@ namespace Barnabas.ClientLoad;
 /// <summary>
 /// A hosted consumer whose handler waits 1 ms reads records with random keys, first sequentially and then in parallel. Checks the keys' order.
 /// </summary>
-internal sealed class HostedLoad(string servers, int partitions, int keys)
+internal sealed class HostedLoad(string servers, int partitions, int keys, bool blocks)
 {
     /// <summary>A third of these are the warm-up.</summary>
     private const int RecordsPerHandler = 3000;
@@ -20,6 +20,11 @@ internal sealed class HostedLoad(string servers, int partitions, int keys)
 
     public async Task<string> RunAsync(int concurrency)
     {
+        if (blocks)
+        {
+            ThreadPool.SetMinThreads(concurrency + Environment.ProcessorCount, 1);
+        }
+
         await using var admin = new AdminClient(new() { BootstrapServers = servers });
         (await admin.CreateTopicsAsync([new(_topic, partitions)])).EnsureSuccess();
         try
@@ -34,6 +39,18 @@ internal sealed class HostedLoad(string servers, int partitions, int keys)
         {
             (await admin.DeleteTopicsAsync([_topic])).EnsureSuccess();
         }
+    }
+
+    /// <summary>.NET's timers follow a coarse clock, so a delay of 1 ms may take 4 ms or more. A sleeping thread is more exact.</summary>
+    private Task WaitAsync(CancellationToken cancellation)
+    {
+        if (!blocks)
+        {
+            return Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, cancellation);
+        }
+
+        Thread.Sleep(1);
+        return Task.CompletedTask;
     }
 
     private async Task FillAsync(int count)
@@ -56,7 +73,7 @@ internal sealed class HostedLoad(string servers, int partitions, int keys)
                 options => options with { BootstrapServers = servers, GroupId = $"{_topic}-{Guid.NewGuid():N}", AutoOffsetReset = AutoOffsetReset.Earliest })
             .Handle(async (record, _, cancellation) =>
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, cancellation);
+                await WaitAsync(cancellation);
                 if (Interlocked.Exchange(ref lastOfKey[record.Key], record.Value) > record.Value)
                 {
                     elapsed.TrySetException(new InvalidOperationException($"Key {record.Key} is out of order at offset {record.Offset}."));

@@ -94,13 +94,14 @@ service.SetAction(async (parsed, _) =>
 
 var concurrency = new Option<int>("--concurrency") { Description = "How many records are handled at a time.", DefaultValueFactory = _ => 64 };
 var keys = new Option<int>("--keys") { Description = "How many different keys the records have.", DefaultValueFactory = _ => 1000 };
-var hosted = new Command("hosted", "Compares a hosted consumer's parallel handling by key with sequential handling, in a temporary topic. The handler waits 1 ms.")
+var blocks = new Option<bool>("--block") { Description = "The handler waits with Thread.Sleep instead of Task.Delay." };
+var hosted = new Command("hosted", "Compares parallel handling by key with sequential handling, in a temporary topic. The handler waits 1 ms.")
 {
-    bootstrap, partitions, concurrency, keys,
+    bootstrap, partitions, concurrency, keys, blocks,
 };
 hosted.SetAction(async (parsed, _) =>
 {
-    var load = new HostedLoad(parsed.GetValue(bootstrap)!, parsed.GetValue(partitions), parsed.GetValue(keys));
+    var load = new HostedLoad(parsed.GetValue(bootstrap)!, parsed.GetValue(partitions), parsed.GetValue(keys), parsed.GetValue(blocks));
     Console.WriteLine(await load.RunAsync(parsed.GetValue(concurrency)));
     return 0;
 });
