@@ -89,7 +89,7 @@ internal sealed class BrokerLogs(SimulatedBroker broker, SimulatedCluster cluste
         Disk.Files.MakeRoom();
         foreach (var (index, log) in _logs)
         {
-            int end = cluster.Ledgers[index].EndAfterPowerCut(broker, random);
+            int end = cluster.Ledgers[index].EndAfterPowerCut(broker, log.RecoveryPoint, random);
             if (cluster.Settings.Has(Situations.TornWrites) && end > log.LogStartOffset)
             {
                 Tear(log, end, random);

@@ -117,10 +117,11 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
     }
 
     /// <summary>Returns where the log of a broker may end after its power has failed.</summary>
-    public int EndAfterPowerCut(SimulatedBroker broker, Random random)
+    public int EndAfterPowerCut(SimulatedBroker broker, long recoveryPoint, Random random)
     {
+        // A log that was flushed by a clean stop may not have been observed since.
         var replica = ReplicaOf(broker);
-        int end = random.Next(replica.Flushed, replica.End + 1);
+        int end = random.Next(Math.Clamp((int)recoveryPoint, replica.Flushed, replica.End), replica.End + 1);
         while (end < replica.End && end > 0 && end > replica.Start && !replica[end - 1].IsLastOfBatch)
         {
             end++;
