@@ -1,0 +1,55 @@
+using Aspire.Hosting;
+using Barnabas.Architecture.Tests.Releases;
+
+namespace Barnabas.Packages.Tests;
+
+public sealed class AspireTests(PackedPackages packages)
+{
+    [Fact]
+    public async Task AppHost_that_has_only_the_packages_runs_brokers_and_a_service_that_waits_for_one()
+    {
+        string program = await packages.MakeAsync("AppHost", "build"), made = Path.GetDirectoryName(program)!;
+        using var temporary = new TemporaryDirectory();
+        string printed = await DotNet.RunAsync(program, made, [], new Dictionary<string, string?>
+        {
+            // Neither Docker nor dotnet is in the path.
+            ["PATH"] = temporary.Path,
+            ["DOCKER_HOST"] = $"unix://{temporary.Path}/none",
+            ["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../..")),
+            ["TMPDIR"] = temporary.Path,
+            ["HOME"] = temporary.Path,
+            ["no_proxy"] = "localhost,127.0.0.1",
+            ["ASPIRE_VERSION_CHECK_DISABLED"] = "true",
+            ["ASPIRE_CLI_TELEMETRY_OPTOUT"] = "true",
+            ["ASPIRE_DASHBOARD_TELEMETRY_OPTOUT"] = "true",
+            ["OTEL_SDK_DISABLED"] = "true",
+        });
+
+        TestContext.Current.TestOutputHelper!.WriteLine(printed);
+        Assert.Equal(
+            ["> service: 0", "> read: hello", "> console: text/html", "> temporary directories: 1"],
+            printed.Split('\n', StringSplitOptions.TrimEntries).Where(static line => line.StartsWith('>')));
+        Assert.Empty(Directory.GetDirectories(temporary.Path, "barnabas-aspire-*"));
+        Assert.True(File.Exists(Path.Combine(made, "..", "AppHost", "kept data", "meta.properties")));
+
+        // Windows needs its own build of this library, in the place that the broker's dependency file names.
+        Assert.NotEmpty(Directory.GetFiles(Path.Combine(made, "barnabas-broker/runtimes/win/lib/net10.0"), "System.ServiceProcess.ServiceController.dll"));
+    }
+
+    [Fact]
+    public void Ports_can_be_chosen_but_listeners_cannot_be_set()
+    {
+        var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
+        var kafka = builder.AddBarnabas("kafka", port: 19092, consolePort: 19080);
+        Assert.Equal((19092, 19080), (kafka.Resource.PrimaryEndpoint.TargetPort, kafka.Resource.ConsoleEndpoint.TargetPort));
+        Assert.Contains("AddBarnabas", Assert.Throws<ArgumentException>(() => kafka.WithSetting("listeners", "PLAINTEXT://localhost:1")).Message);
+    }
+
+    /// <summary>The architecture tests do this for the other packages, but the first tier does not build this one.</summary>
+    [Fact]
+    public void What_the_package_offered_it_still_offers()
+    {
+        PublicApi today = PublicApi.Of(typeof(BarnabasBuilderExtensions).Assembly);
+        Released.Compare("api/Barnabas.Aspire.Hosting.txt", today.ToString(), released => ApiBreaks.Between(PublicApi.Parse(released), today));
+    }
+}
