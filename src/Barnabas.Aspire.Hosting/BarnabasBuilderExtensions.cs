@@ -78,7 +78,8 @@ public static class BarnabasBuilderExtensions
             settings["log.dirs"] = context.ExecutionContext.Services.GetRequiredKeyedService<TemporaryData>(broker).Path;
         }
 
-        string[] arguments = [BrokerAssembly(), "server", "start", .. settings.SelectMany(static setting => (string[])["--override", $"{setting.Key}={setting.Value}"])];
+        string[] arguments =
+            [BrokerAssembly(), "server", "start", .. settings.SelectMany(static setting => (string[])["--override", $"{setting.Key}={setting.Value}"])];
         foreach (string argument in arguments)
         {
             context.Args.Add(argument);
@@ -95,7 +96,8 @@ public static class BarnabasBuilderExtensions
     /// <summary>The <c>dotnet</c> of the runtime that runs the AppHost, which need not be in the path.</summary>
     private static string DotNetHost()
     {
-        string path = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"));
+        string path = Path.GetFullPath(
+            Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"));
         return File.Exists(path) ? path : "dotnet";
     }
 

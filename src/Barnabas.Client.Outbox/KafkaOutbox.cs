@@ -34,8 +34,8 @@ public sealed class KafkaOutbox<TKey, TValue>
     }
 
     /// <summary>
-    /// Serializes a record and adds it to the context. Nothing is written before <c>SaveChanges</c>. The record gets the header <c>outbox.id</c>, a GUID by which
-    /// consumers can recognize duplicates, the current trace context, and the current time unless it has a timestamp.
+    /// Serializes a record and adds it to the context. Nothing is written before <c>SaveChanges</c>. The record gets the header <c>outbox.id</c>, a GUID by
+    /// which consumers can recognize duplicates, the current trace context, and the current time unless it has a timestamp.
     /// </summary>
     /// <param name="context">Its model must have the outbox: see <see cref="KafkaOutboxModelBuilderExtensions.AddKafkaOutbox"/>.</param>
     /// <param name="record">The record to send.</param>

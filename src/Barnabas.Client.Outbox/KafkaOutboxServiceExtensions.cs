@@ -15,8 +15,8 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class KafkaOutboxServiceExtensions
 {
     /// <summary>
-    /// Runs a relay that sends the records of <typeparamref name="TContext"/>'s outbox and then deletes them. Any number of instances may run one: a single relay
-    /// is active, and the others stand by.
+    /// Runs a relay that sends the records of <typeparamref name="TContext"/>'s outbox and then deletes them. Any number of instances may run one: a single
+    /// relay is active, and the others stand by.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     /// <exception cref="InvalidOperationException">A relay for this context has already been added.</exception>

@@ -84,7 +84,8 @@ public sealed class KilledRelayTests(PostgresServer server) : OutboxFixture
             _thirdCommit.SetResult();
             return FakeReply.When(_commitAllowed.Task);
         });
-        string program = Path.Combine(AppContext.BaseDirectory.Replace("Barnabas.Client.Outbox.EndToEnd.Tests", "Barnabas.OutboxRelay"), "Barnabas.OutboxRelay");
+        string program = Path.Combine(
+            AppContext.BaseDirectory.Replace("Barnabas.Client.Outbox.EndToEnd.Tests", "Barnabas.OutboxRelay"), "Barnabas.OutboxRelay");
         _relay = Process.Start(Tool.Describe(program, [_database, Kafka.BootstrapServers], null))!;
         await _thirdCommit.Task.WaitAsync(Bound);
         return _relay;

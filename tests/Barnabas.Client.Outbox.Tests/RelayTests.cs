@@ -52,7 +52,10 @@ public sealed class RelayTests : OutboxFixture
     {
         await SaveAsync("1", "2");
         Kafka.Replies.Next(ApiKey.EndTxn, FakeReply.LoseAnswer);
-        var faults = new DatabaseFaults { Before = static sql => sql.StartsWith("DELETE", StringComparison.Ordinal) ? throw new IOException("disk gone") : Task.CompletedTask };
+        var faults = new DatabaseFaults
+        {
+            Before = static sql => sql.StartsWith("DELETE", StringComparison.Ordinal) ? throw new IOException("disk gone") : Task.CompletedTask,
+        };
         await using Instance instance = await StartAsync(Quick, faults);
         await instance.BecomesAsync(HealthStatus.Degraded, "disk gone");
         faults.Before = static _ => Task.CompletedTask;
@@ -65,7 +68,8 @@ public sealed class RelayTests : OutboxFixture
     public async Task Stop_finishes_the_batch_and_releases_the_lease()
     {
         await SaveAsync(Numbers(1, 4));
-        TaskCompletionSource committing = new(TaskCreationOptions.RunContinuationsAsynchronously), stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource committing = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Kafka.Replies.Next(ApiKey.EndTxn, _ =>
         {
             committing.SetResult();
@@ -136,7 +140,8 @@ public sealed class RelayTests : OutboxFixture
         });
         await Kafka.CreateTopicAsync("audit");
         await SaveRecordsAsync(new("audit", "a", "1"), new("orders", "a", "flows"), new("audit", "a", "2"));
-        await using Instance instance = await StartAsync(Quick with { Producer = static options => options with { TransactionalId = "shop-outbox" } }, user: "shop");
+        await using Instance instance = await StartAsync(
+            Quick with { Producer = static options => options with { TransactionalId = "shop-outbox" } }, user: "shop");
         await RowsLeftAsync(2);
         await instance.BecomesAsync(HealthStatus.Degraded, "The records for audit are waiting");
 

@@ -33,7 +33,8 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
         // Mistakes in the code or the configuration keep the host from starting.
         await database.RunAsync(static context => Task.FromResult(RecordTable.Of(context))).ConfigureAwait(false);
         _producer = _producer with { MaxBlockMs = Math.Min(_producer.MaxBlockMs, MaxBlockMs), TransactionalId = null };
-        _producer = (options.Producer?.Invoke(_producer) ?? _producer) with { KeySerializer = null, ValueSerializer = null, Acks = Acks.All, EnableIdempotence = true };
+        _producer = options.Producer?.Invoke(_producer) ?? _producer;
+        _producer = _producer with { KeySerializer = null, ValueSerializer = null, Acks = Acks.All, EnableIdempotence = true };
         await new KafkaProducer<byte[]?, byte[]?>(_producer).CloseAsync(TimeSpan.FromMilliseconds(MaxBlockMs)).ConfigureAwait(false);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }

@@ -155,7 +155,8 @@ internal sealed class RelayTerm(
             {
                 await _producer.PartitionsForAsync(row.Topic, cancellation).ConfigureAwait(false);
             }
-            catch (KafkaException failure) when (failure is KafkaTimeoutException || failure.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.InvalidTopicException)
+            catch (KafkaException failure)
+                when (failure is KafkaTimeoutException || failure.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.InvalidTopicException)
             {
                 await SetAsideAsync(row, failure, cancellation).ConfigureAwait(false);
                 return false;

@@ -48,9 +48,11 @@ internal static class LeaseTable
         UpdateAsync(context.Set<Row>(Name).Where(row => EF.Property<long>(row, Heartbeat) == seen.Heartbeat), holder, cancellation);
 
     /// <summary>Returns false if the lease is lost.</summary>
-    public static Task<bool> RenewAsync(DbContext context, string holder, CancellationToken cancellation) => UpdateAsync(HeldBy(context, holder), holder, cancellation);
+    public static Task<bool> RenewAsync(DbContext context, string holder, CancellationToken cancellation) =>
+        UpdateAsync(HeldBy(context, holder), holder, cancellation);
 
-    public static Task<bool> ReleaseAsync(DbContext context, string holder, CancellationToken cancellation) => UpdateAsync(HeldBy(context, holder), null, cancellation);
+    public static Task<bool> ReleaseAsync(DbContext context, string holder, CancellationToken cancellation) =>
+        UpdateAsync(HeldBy(context, holder), null, cancellation);
 
     public static IQueryable<Row> HeldBy(DbContext context, string holder) => context.Set<Row>(Name).Where(row => EF.Property<string>(row, Holder) == holder);
 

@@ -79,7 +79,7 @@ internal static class RecordTable
         }
     }
 
-    /// <summary>Reads the next records in order, without the refused ones, those with the key of a refused one, and those of <paramref name="exceptTopics"/>.</summary>
+    /// <summary>Reads the next records in order, leaving out refused ones, their keys, and <paramref name="exceptTopics"/>.</summary>
     public static Task<List<OutboxRow>> ReadAsync(DbContext context, int count, string[] exceptTopics, CancellationToken cancellation) => ReadAsync(
         exceptTopics.Length == 0 ? Sendable(context) : Sendable(context).Where(row => !Enumerable.Contains(exceptTopics, EF.Property<string>(row, Topic))),
         count,
@@ -88,7 +88,7 @@ internal static class RecordTable
     public static Task<List<OutboxRow>> ReadFirstAsync(DbContext context, string topic, CancellationToken cancellation) =>
         ReadAsync(Sendable(context).Where(row => EF.Property<string>(row, Topic) == topic), 1, cancellation);
 
-    /// <summary>Deletes nothing if the lease is lost: the next relay may be sending these rows again, and must not stop halfway through a key's records.</summary>
+    /// <summary>Deletes nothing if the lease is lost: the next relay may have begun to repeat these rows, and must repeat them all.</summary>
     public static Task<int> DeleteAsync(DbContext context, long[] ids, string holder, CancellationToken cancellation) =>
         WhileHeld(context, holder).Where(row => Enumerable.Contains(ids, EF.Property<long>(row, Id))).ExecuteDeleteAsync(cancellation);
 

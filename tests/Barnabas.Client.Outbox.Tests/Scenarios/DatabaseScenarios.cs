@@ -29,7 +29,8 @@ public abstract class DatabaseScenarios : OutboxFixture
         Assert.Equal(1234, records[0].Timestamp);
         Assert.Equal([("größe", "a"), ("größe", ""), ("none", null)], records[0].Headers.Take(3).Select(static header => (header.Key, header.Text)));
         Assert.StartsWith("00-0af7651916cd43dd8448eb211c80319c-", records[0].Headers.GetText("traceparent"));
-        Assert.Equal(2, records.Select(static record => Guid.Parse(record.Headers.Single(static header => header.Key == "outbox.id").Text!)).Distinct().Count());
+        Assert.Equal(
+            2, records.Select(static record => Guid.Parse(record.Headers.Single(static header => header.Key == "outbox.id").Text!)).Distinct().Count());
     }
 
     [Fact]
@@ -75,7 +76,8 @@ public abstract class DatabaseScenarios : OutboxFixture
     {
         await Kafka.CreateTopicAsync("small", 1, ("max.message.bytes", "1000"));
         string large = new('x', 2000);
-        await SaveRecordsAsync(new("small", "a", "a1"), new("small", "a", large), new("small", "b", "b1"), new("small", "a", "a3"), new("orders", "a", "other topic"));
+        await SaveRecordsAsync(
+            new("small", "a", "a1"), new("small", "a", large), new("small", "b", "b1"), new("small", "a", "a3"), new("orders", "a", "other topic"));
         await using Instance instance = await StartAsync(Steady);
         await RowsLeftAsync(2);
         await instance.BecomesAsync(HealthStatus.Degraded, "Refused records: 1.");
@@ -134,7 +136,8 @@ public abstract class DatabaseScenarios : OutboxFixture
         TaskCompletionSource reached = new(TaskCreationOptions.RunContinuationsAsynchronously), over = new(TaskCreationOptions.RunContinuationsAsynchronously);
         var faults = new DatabaseFaults
         {
-            Before = sql => reached.Task.IsCompleted || (sql.StartsWith("DELETE", StringComparison.Ordinal) && reached.TrySetResult()) ? over.Task : Task.CompletedTask,
+            Before = sql => reached.Task.IsCompleted
+                || (sql.StartsWith("DELETE", StringComparison.Ordinal) && reached.TrySetResult()) ? over.Task : Task.CompletedTask,
         };
         await using Instance paused = await StartAsync(Steady with { MaxBatchRecords = 2 }, faults);
         await reached.Task.WaitAsync(Bound);

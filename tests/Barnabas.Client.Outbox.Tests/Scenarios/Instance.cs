@@ -9,7 +9,8 @@ public sealed class Instance(IHost host) : IAsyncDisposable
 {
     public IHost Host => host;
 
-    public async Task<HealthReportEntry> HealthAsync() => (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["kafka-outbox"];
+    public async Task<HealthReportEntry> HealthAsync() =>
+        (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["kafka-outbox"];
 
     public Task BecomesAsync(HealthStatus status, string saying = "") => Poll.UntilAsync(
         $"the outbox is {status}: {saying}",

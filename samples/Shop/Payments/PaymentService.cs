@@ -1,0 +1,30 @@
+using Barnabas.Client.Hosting.Consuming;
+using Microsoft.EntityFrameworkCore;
+
+namespace Shop.Payments;
+
+/// <summary>Charges for orders: many customers at a time, and each customer's orders one after the other.</summary>
+public static class PaymentService
+{
+    public static void AddPayments(this IHostApplicationBuilder builder)
+    {
+        builder.Services.AddSingleton<PaymentGateway>();
+        builder.Services.AddDbContext<PaymentsDb>(options => options.UseSqlite(builder.Configuration.GetConnectionString("payments")));
+        builder.Services.AddKafkaOutboxRelay<PaymentsDb>();
+        builder.Services.AddHealthChecks().AddKafkaOutbox<PaymentsDb>("payments-outbox");
+
+        // Retries are in place, because a retry topic would let a customer's later orders overtake.
+        builder.Services.AddKafkaConsumerService<string, ShopEvent>(
+                new()
+                {
+                    Topics = [Topics.Orders],
+                    Concurrency = 16,
+                    Ordering = RecordOrdering.ByKey,
+                    Retries = 5,
+                    RetryPause = TimeSpan.FromMilliseconds(200),
+                    DeadLetters = true,
+                },
+                options => options.InGroup("payments"))
+            .Handle<OrderPlaced, ChargeHandler>();
+    }
+}

@@ -1,0 +1,85 @@
+using System.Net;
+using System.Net.Http.Json;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Outbox.Tests.Scenarios;
+using Barnabas.Client.Producing;
+using Barnabas.Client.Records;
+using Barnabas.Client.Serialization;
+using Barnabas.Testing;
+using Microsoft.AspNetCore.Builder;
+using Shop;
+using Shop.Orders;
+
+namespace Barnabas.Client.Outbox.Tests;
+
+/// <summary>The shop in <c>samples/</c> does what its README says.</summary>
+public sealed class ShopSampleTests
+{
+    [Fact]
+    public async Task Orders_are_paid_and_mailed_despite_an_outage_failures_and_a_duplicate()
+    {
+        using var data = new TemporaryDirectory();
+        await using KafkaCluster kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { InMemoryDisk = true });
+        await kafka.CreateTopicAsync("orders");
+        await kafka.CreateTopicAsync("payments");
+        await using WebApplication shop = await ShopApplication.CreateAsync(
+        [
+            "--Urls=http://127.0.0.1:0",
+            "--Logging:LogLevel:Default=None",
+            "--Logging:LogLevel:Shop=None",
+            "--Logging:LogLevel:Microsoft.Hosting.Lifetime=None",
+            $"--ConnectionStrings:kafka={kafka.BootstrapServers}",
+            $"--ConnectionStrings:orders=Data Source={data.Path}/orders.db;Pooling=False",
+            $"--ConnectionStrings:payments=Data Source={data.Path}/payments.db;Pooling=False",
+        ]);
+        await shop.StartAsync();
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(shop.Urls.Single()) };
+
+        kafka.Pause();
+        Assert.Equal(HttpStatusCode.BadRequest, await OrderAsync("ada@example.org", "nothing", 0));
+        Assert.Equal(HttpStatusCode.Accepted, await OrderAsync("ada@example.org", "a book", 13));
+        await OrderAsync("ada@example.org", "a piano", 5000);
+        await OrderAsync("bob@busy.example", "a pen", 2);
+        await OrderAsync("nobody", "a hat", 30);
+        kafka.Resume();
+
+        await Poll.UntilAsync("three mails are sent", OutboxFixture.Bound, async () => (await MailsAsync()).Length >= 3);
+        Assert.Equal(
+            [
+                "ada@example.org: Thank you for paying 13 for a book.",
+                "ada@example.org: Your payment for a piano was declined.",
+                "bob@busy.example: Thank you for paying 2 for a pen.",
+            ],
+            (await MailsAsync()).OrderBy(static mail => mail[0]));
+        await Poll.UntilAsync(
+            "no order is open", OutboxFixture.Bound, async () => (await OrdersAsync()).All(static order => order.Status != OrderStatus.Placed));
+        Assert.Equal("a piano", Assert.Single(await OrdersAsync(), static order => order.Status == OrderStatus.Declined).Item);
+        Assert.Equal("bob@busy.example", (await FirstAsync("payments.mail.retry-1")).Key);
+        var dead = await FirstAsync("payments.mail.dead-letter");
+        Assert.Equal(("nobody", "System.FormatException"), (dead.Key, dead.Headers.GetText("barnabas-exception-type")));
+
+        // A duplicate is neither charged nor mailed again: the customer's next mail is for the next order.
+        Shop.Orders.Order book = (await OrdersAsync()).Single(static order => order.Item == "a book");
+        await using var producer = kafka.CreateProducer<string, ShopEvent>(new ProducerOptions { ValueSerializer = Serializers.Json<ShopEvent>() });
+        await producer.SendAsync(new("orders", book.Customer, new OrderPlaced(book.Id, book.Item, book.Amount)));
+        await OrderAsync(book.Customer, "a lamp", 40);
+        await Poll.UntilAsync("the fourth mail is sent", OutboxFixture.Bound, async () => (await MailsAsync()).Length >= 4);
+        Assert.Equal(["ada@example.org: Thank you for paying 40 for a lamp."], (await MailsAsync()).Skip(3));
+        await Poll.UntilAsync("the shop is healthy", OutboxFixture.Bound, async () => await http.GetStringAsync("/health") == "Healthy");
+        await shop.StopAsync();
+
+        async Task<HttpStatusCode> OrderAsync(string customer, string item, decimal amount) =>
+            (await http.PostAsJsonAsync("/orders", new { customer, item, amount })).StatusCode;
+
+        async Task<string[]> MailsAsync() => (await http.GetFromJsonAsync<string[]>("/mails"))!;
+
+        async Task<Shop.Orders.Order[]> OrdersAsync() => (await http.GetFromJsonAsync<Shop.Orders.Order[]>("/orders"))!;
+
+        async Task<ConsumerRecord<string, string>> FirstAsync(string topic)
+        {
+            await using var consumer = kafka.CreateConsumer<string, string>();
+            consumer.Assign([new(topic, 0)]);
+            return (await consumer.PollAsync(OutboxFixture.Bound))[0];
+        }
+    }
+}
