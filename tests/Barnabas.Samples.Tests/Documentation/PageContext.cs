@@ -11,6 +11,7 @@ internal static class PageContext
         global using Barnabas.Client.Consuming;
         global using Barnabas.Client.Errors;
         global using Barnabas.Client.Hosting.Consuming;
+        global using Barnabas.Client.Outbox;
         global using Barnabas.Client.Producing;
         global using Barnabas.Client.Records;
         global using Barnabas.Client.Serialization;
