@@ -30,7 +30,7 @@ public sealed class SimulateScriptTests : IDisposable
     public async Task A_seed_that_fails_or_crashes_is_printed_with_its_command_and_the_others_go_on()
     {
         ScriptResult result = await FinishAsync(Start("all --minutes 0 --jobs 7 --first 40", """
-            moves) printf 'seed 40 0a ok\nseed 41 0b A record is lost:\n  offset 7\nseed 42 0c ok\n' ;;
+            moves) printf 'seed 40 0a ok\nseed 41 0b FAILED A record is lost:\n  offset 7\nseed 42 0c ok\n' ;;
             nodes) echo 'Unhandled exception.' >&2; exit 134 ;;
             """));
 

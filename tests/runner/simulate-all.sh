@@ -38,7 +38,7 @@ start_turn() {
 # report KIND SEED TEXT
 report() {
     ((failed[$1] += 1))
-    echo "FAILED ${kinds[$1]} seed $2 $3"
+    echo "FAILED ${kinds[$1]} seed $2 ${3/FAILED /}"
     echo "    ${CONFIGURATION:+CONFIGURATION=$CONFIGURATION }./simulate.sh ${kinds[$1]} --first $2 --seeds 1 --trace"
 }
 

@@ -175,7 +175,8 @@ class Watcher:
         self.members = names
 
     def __repr__(self):
-        return f"<value {self.value}, members {self.members}, watches {[*self.client._data_watchers, *self.client._child_watchers]}>"
+        watches = [*self.client._data_watchers, *self.client._child_watchers]
+        return f"<value {self.value}, members {self.members}, watches {watches}, stopped by a missing znode: {self.children_watch._stopped}>"
 
 
 def crash_with_lock():
