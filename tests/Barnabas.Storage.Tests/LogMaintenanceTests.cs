@@ -242,7 +242,7 @@ public sealed class LogMaintenanceTests : IDisposable
     }
 
     [Fact]
-    public void Quiet_logs_cost_a_tick_no_memory()
+    public void Quiet_logs_cost_a_tick_and_the_cleaner_no_memory()
     {
         using LogManager manager = Open();
         Fill(manager, 0, LogConfig.Default);
@@ -255,8 +255,10 @@ public sealed class LogMaintenanceTests : IDisposable
         long AllocatedByTick()
         {
             Tick(manager, 1000);
+            manager.CompactNext(CompactionOptions.Default, TestContext.Current.CancellationToken);
             long before = GC.GetAllocatedBytesForCurrentThread();
             Tick(manager, 1000);
+            manager.CompactNext(CompactionOptions.Default, TestContext.Current.CancellationToken);
             return GC.GetAllocatedBytesForCurrentThread() - before;
         }
     }

@@ -183,6 +183,7 @@ public sealed class LogManager : IDisposable
     {
         long now = _context.Now;
         IEnumerable<(PartitionLog Log, DirtyRange Dirty)> dirtiest = CurrentLogs
+            .Where(static log => log.Config.IsCompacted)
             .Select(log => (Log: log, Dirty: log.Dirty(now)))
             .Where(static candidate => candidate.Dirty is not null)
             .Select(static candidate => (candidate.Log, candidate.Dirty!.Value))
