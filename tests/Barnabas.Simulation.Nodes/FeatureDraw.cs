@@ -9,7 +9,8 @@ namespace Barnabas.Simulation.Nodes;
 internal readonly record struct FeatureDraw(Features With = Features.None, Features Without = Features.None)
 {
     /// <summary>ZooKeeper mode cannot tell which replicas have shut down uncleanly, and has neither KIP-848 nor a metadata log.</summary>
-    private const Features OnlyInKRaft = Features.ConsumerGroups | Features.SeparateMetadataDisk | Features.UnflushedRecords | Features.DuplicateProcesses;
+    private const Features OnlyInKRaft =
+        Features.ConsumerGroups | Features.ShortMetadataLog | Features.SeparateMetadataDisk | Features.UnflushedRecords | Features.DuplicateProcesses;
 
     public Features Of(int seed, MetadataHome home = MetadataHome.KRaft)
     {
@@ -22,7 +23,7 @@ internal readonly record struct FeatureDraw(Features With = Features.None, Featu
 
         features &= ~Without;
         features = home == MetadataHome.KRaft ? features : (features & ~OnlyInKRaft) | Features.OldTransactions;
-        return features & ~(Unless(Features.SeveralDirectories, Features.DirectoryMoves)
+        return features & ~(Unless(Features.SeveralDirectories, Features.DirectoryMoves | Features.FailedDisks)
             | Unless(Features.Transactions, Features.OldTransactions)
             | Unless(Features.ConsumerGroups | Features.ClassicGroups, Features.MixedGroups));
 

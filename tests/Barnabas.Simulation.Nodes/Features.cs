@@ -59,5 +59,14 @@ internal enum Features
     /// <summary>See <see cref="Settings.HasPlainBroker"/>.</summary>
     DuplicateProcesses = 1 << 21,
 
-    All = (1 << 22) - 1,
+    /// <summary>The second log directory fails every write, until it is repaired and its broker is restarted.</summary>
+    FailedDisks = 1 << 22,
+
+    /// <summary>The metadata log loses its old segments at once, so a node that was away needs a snapshot.</summary>
+    ShortMetadataLog = 1 << 23,
+
+    /// <summary>A producer with sequence numbers repeats each batch until it is acknowledged.</summary>
+    IdempotentWrites = 1 << 24,
+
+    All = (1 << 25) - 1,
 }

@@ -56,6 +56,7 @@ internal sealed class Machines
         TwoWayCut,
         Isolation,
         FullDisk,
+        FailedDisk,
         ZooKeeperPowerCut,
         CutToZooKeeper,
         CutFromZooKeeper,
@@ -73,7 +74,7 @@ internal sealed class Machines
         foreach (Node node in _nodes)
         {
             node.Rest(TimeSpan.Zero);
-            node.FullDirectory = null;
+            (node.FullDirectory, node.FailedDirectory) = (null, null);
             foreach (Node other in _nodes)
             {
                 _network.Mend(node.Name, other.Name);
@@ -122,11 +123,12 @@ internal sealed class Machines
         FaultKind.Crash or FaultKind.PowerCut or FaultKind.PowerCutWhileWriting => settings.Has(Features.Crashes),
         FaultKind.Pause => settings.Has(Features.Pauses),
         FaultKind.OneWayCut or FaultKind.TwoWayCut or FaultKind.Isolation => settings.Has(Features.CutLinks),
+        FaultKind.FailedDisk => settings.Has(Features.FailedDisks),
         FaultKind.FullDisk => settings.Has(Features.FullDisks),
         _ => settings.Home != MetadataHome.KRaft && settings.Has(kind == FaultKind.ZooKeeperPowerCut ? Features.Crashes : Features.CutLinks),
     });
 
-    /// <summary>Starts each node that does not run and may, soon after it has ended.</summary>
+    /// <summary>Starts each node that does not run and may, soon after it has ended, and restarts one whose disk was repaired.</summary>
     private void Supervise()
     {
         foreach (Node node in _nodes)
@@ -134,6 +136,10 @@ internal sealed class Machines
             if (!node.IsRunning && node != _dead && node.MayStart)
             {
                 node.Start();
+            }
+            else if (node.NeedsRestart)
+            {
+                node.Stop();
             }
         }
 
@@ -159,7 +165,7 @@ internal sealed class Machines
         switch (_faults[_random.Next(_faults.Length)])
         {
             // A full disk may end the process too.
-            case FaultKind.PowerCut or FaultKind.PowerCutWhileWriting or FaultKind.Crash or FaultKind.FullDisk when !node.MayCrash:
+            case FaultKind.PowerCut or FaultKind.PowerCutWhileWriting or FaultKind.Crash or FaultKind.FullDisk or FaultKind.FailedDisk when !node.MayCrash:
             case FaultKind.Stop:
                 node.Rest(duration);
                 node.Stop();
@@ -192,6 +198,10 @@ internal sealed class Machines
                 break;
             case FaultKind.FullDisk:
                 Fill(node, 2 * duration);
+                break;
+            case FaultKind.FailedDisk:
+                node.FailedDirectory = _settings.LogDirectories[^1];
+                _network.In(2 * duration, () => node.FailedDirectory = null);
                 break;
             case FaultKind.ZooKeeperPowerCut:
                 _zooKeeper!.Kill(duration);

@@ -37,6 +37,7 @@ internal sealed class Node
     private readonly int _id;
     private PowerCutDisk _disk;
     private Process? _process;
+    private ProcessDisk? _processDisk;
     private Witness? _witness;
     private KafkaBroker? _broker;
 
@@ -100,6 +101,23 @@ internal sealed class Node
         }
     }
 
+    /// <summary>The directory whose disk has failed, if any.</summary>
+    public string? FailedDirectory
+    {
+        get;
+        set
+        {
+            if (field != value)
+            {
+                Log(value is null ? $"has {field} repaired" : $"cannot write to {value}");
+                field = value;
+            }
+        }
+    }
+
+    /// <summary>A directory that went offline comes back only with a restart.</summary>
+    public bool NeedsRestart => _processDisk?.HasFailed == true && FailedDirectory is null;
+
     /// <summary>Changes the handlers of each process, after <see cref="Settings.Decorate"/>.</summary>
     public Func<IApiHandler, IApiHandler> Tap { get; set; } = static handler => handler;
 
@@ -128,7 +146,8 @@ internal sealed class Node
         var process = _process = new Process(_world, _id, Name, new Random(_random.Next()));
         var time = new SimulatedTime(process, _clock);
         var dialer = new Dialer(_network, process, time);
-        var disk = new FillableDisk(_settings.WithRules(_disk, time, _random), () => process == _process ? FullDirectory : null);
+        var disk = _processDisk = new ProcessDisk(
+            _settings.WithRules(_disk, time, _random), () => process == _process ? FullDirectory : null, () => process == _process ? FailedDirectory : null);
         var witness = _witness = new Witness(process, _ledger, _settings, _clock, disk);
         _isMigrated |= _hasServed && _ledger.HasMigrated && _random.Next(2) == 0;
         var options = new BrokerOptions
@@ -269,7 +288,7 @@ internal sealed class Node
         }
     }
 
-    private async Task RunAsync(Process process, Witness witness, FillableDisk disk, BrokerOptions options)
+    private async Task RunAsync(Process process, Witness witness, ProcessDisk disk, BrokerOptions options)
     {
         KafkaBroker? broker = null;
         try

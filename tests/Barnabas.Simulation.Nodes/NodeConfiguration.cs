@@ -45,6 +45,14 @@ internal sealed class NodeConfiguration(Settings settings, int id)
             properties["log.roll.ms"] = "2000";
         }
 
+        if (settings.Has(Features.ShortMetadataLog))
+        {
+            properties["metadata.log.max.record.bytes.between.snapshots"] = "2000";
+            properties["internal.metadata.log.segment.bytes"] = "16384";
+            properties["metadata.log.segment.ms"] = "1000";
+            properties["metadata.max.retention.bytes"] = "1";
+        }
+
         if (settings.Has(Features.ClockJumps))
         {
             // A broker whose clock is behind would rightly refuse records from the future.

@@ -8,7 +8,7 @@ using Barnabas.Simulation.Nodes.ZooKeeperMode;
 namespace Barnabas.Simulation.Nodes;
 
 /// <summary>Watches one process of a node: passes its metadata on to the ledger, and checks its replicas of the topics that get records.</summary>
-internal sealed class Witness(Process process, Ledger ledger, Settings settings, WallClock clock, FillableDisk disk) : IMetadataPublisher
+internal sealed class Witness(Process process, Ledger ledger, Settings settings, WallClock clock, ProcessDisk disk) : IMetadataPublisher
 {
     private ReplicaCheck[] _checks = [];
     private bool _mayHaveNewReplicas = true;

@@ -5,13 +5,17 @@ using Barnabas.Simulation.Nodes.Transactions;
 
 namespace Barnabas.Simulation.Nodes.Groups;
 
-/// <summary>A member with the protocol of KIP-848. It leaves, outlasts its session, and joins again with the same id.</summary>
+/// <summary>A member with the protocol of KIP-848. It leaves, outlasts its session, and joins again with the same id. Some members are static, or subscribe with a regex.</summary>
 internal sealed class ConsumerMember(string name, Client client, Routes routes, Func<Producer>? producer, OffsetLedger ledger) : Member(name, client, routes, producer, ledger)
 {
     private const int JoinEpoch = 0;
     private const int LeaveEpoch = -1;
+    private const int StaticLeaveEpoch = -2;
+
+    private static readonly string?[] Assignors = [null, "uniform", "range"];
 
     private Guid _topicId;
+    private (bool IsStatic, bool HasRegex, string? Assignor)? _style;
 
     protected override async Task BeatAsync()
     {
@@ -21,12 +25,13 @@ internal sealed class ConsumerMember(string name, Client client, Routes routes, 
             Partitions = [];
         }
 
-        await HeartbeatAsync(leaves ? LeaveEpoch : Epoch);
+        await HeartbeatAsync(!leaves ? Epoch : _style?.IsStatic == true && Client.Chance(50) ? StaticLeaveEpoch : LeaveEpoch);
         await RestAsync(isAway: leaves);
     }
 
     private async Task HeartbeatAsync(int epoch)
     {
+        var (isStatic, hasRegex, assignor) = _style ??= (Client.Chance(30), Client.Chance(30), Assignors[Client.Random.Next(Assignors.Length)]);
         long askedAt = Client.NowMs;
         var response = await Client.AskAsync(Coordinator, ApiKey.ConsumerGroupHeartbeat, new ConsumerGroupHeartbeatRequest
         {
@@ -34,12 +39,15 @@ internal sealed class ConsumerMember(string name, Client client, Routes routes, 
             MemberId = MemberId,
             MemberEpoch = epoch,
             RebalanceTimeoutMs = SessionMs,
-            SubscribedTopicNames = [Routes.Topic],
+            InstanceId = isStatic ? Name : null,
+            ServerAssignor = assignor,
+            SubscribedTopicNames = hasRegex ? [] : [Routes.Topic],
+            SubscribedTopicRegex = hasRegex ? $"{Routes.Topic[..3]}.*" : null,
             TopicPartitions = Partitions.Count == 0 ? [] : [new() { TopicId = _topicId, Partitions = Partitions }],
         });
 
         // The group is not found if its last member of this protocol was removed, and it has become a classic group again.
-        if (epoch == LeaveEpoch || response?.ErrorCode is ErrorCode.FencedMemberEpoch or ErrorCode.UnknownMemberId or ErrorCode.GroupIdNotFound)
+        if (epoch < JoinEpoch || response?.ErrorCode is ErrorCode.FencedMemberEpoch or ErrorCode.UnknownMemberId or ErrorCode.GroupIdNotFound)
         {
             (Epoch, Partitions) = (JoinEpoch, []);
         }

@@ -9,7 +9,7 @@ namespace Barnabas.Simulation.Nodes.Records;
 /// Checks that no checkpoint is ahead of a log that is new or was truncated. The next start would discard records below the old start offset, and never compact those
 /// below the old cleaner offset.
 /// </summary>
-internal sealed class CheckpointCheck(Process process, FillableDisk disk)
+internal sealed class CheckpointCheck(Process process, ProcessDisk disk)
 {
     /// <summary>How long a process may take to repeat a write that a full disk has refused.</summary>
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(3);

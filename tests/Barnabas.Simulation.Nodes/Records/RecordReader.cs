@@ -19,6 +19,11 @@ internal sealed class RecordReader(World world, Client client, TopicPlan topic, 
         {
             if (await ReadAsync(() => route.ReplicasOf(partition).Contains(node) ? node : null, expected.Keys.LastOrDefault(-1) + 1) is var (start, records))
             {
+                if (records.Values.CountBy(static value => value).FirstOrDefault(static count => count.Value > 1) is { Value: > 1 } doubled)
+                {
+                    world.Fail($"{Node.NameOf(node)} has record {doubled.Key} twice in {topic.Name}-{partition}.");
+                }
+
                 foreach (var (offset, value) in expected.Where(record => record.Key >= start))
                 {
                     if (records.TryGetValue(offset, out int found) ? found != value : !IsCompactedAway(offset, value, records))

@@ -15,6 +15,10 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
 
     private readonly TopicRoute _route = new(client, topic);
     private readonly SortedDictionary<long, int>[] _acknowledged = [.. Enumerable.Range(0, topic.Partitions).Select(static _ => new SortedDictionary<long, int>())];
+
+    /// <summary>The values that an idempotent writer has sent to each partition without an acknowledgement.</summary>
+    private readonly int[]?[] _pending = new int[topic.Partitions][];
+    private long _producerId = -1;
     private int _records;
 
     /// <summary>Whether a DeleteRecords got no response. It names its topic, so it could rightly hit a successor.</summary>
@@ -42,6 +46,13 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
     private async Task RunAsync()
     {
         await _route.CreateAsync();
+        while (topic.IsIdempotent && _producerId < 0)
+        {
+            await client.PauseAsync(TimeSpan.FromMilliseconds(300));
+            var started = await client.AskAsync(client.AnyNode(), ApiKey.InitProducerId, new InitProducerIdRequest { TransactionalId = null });
+            _producerId = started?.ErrorCode == ErrorCode.None ? started.ProducerId : -1;
+        }
+
         while (!MustRead)
         {
             await client.PauseAsync(TimeSpan.FromMilliseconds(300));
@@ -70,9 +81,10 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
 
     private async Task WriteAsync(int partition)
     {
-        int[] values = [.. Enumerable.Range(_records, client.Random.Next(1, MostRecords + 1))];
+        int[] values = _pending[partition] ?? [.. Enumerable.Range(_records, client.Random.Next(1, MostRecords + 1))];
         _records += values.Length;
-        using var batch = new RecordBatchBuilder(new RecordBatchOptions());
+        _pending[partition] = topic.IsIdempotent ? values : null;
+        using var batch = new RecordBatchBuilder(topic.IsIdempotent ? new() { ProducerId = _producerId, ProducerEpoch = 0, BaseSequence = AcknowledgedIn(partition) } : new());
         foreach (int value in values)
         {
             byte[] bytes = [.. BitConverter.GetBytes(value), .. topic.IsRecreated ? _route.Id.ToByteArray() : []];
@@ -88,13 +100,26 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
 
         // A late request that names the topic could rightly land in its successor.
         short version = topic.IsRecreated || client.Chance(50) ? short.MaxValue : TopicRoute.LastVersionWithNames;
-        if (_route.LeaderOf(partition) is not (> 0 and var leader)
-            || await client.AskAsync(leader - 1, ApiKey.Produce, request, version) is not { Responses: [{ PartitionResponses: [{ ErrorCode: ErrorCode.None } written] }] })
+        var response = _route.LeaderOf(partition) is > 0 and var leader ? await client.AskAsync(leader - 1, ApiKey.Produce, request, version) : null;
+        var written = response?.Responses[0].PartitionResponses[0];
+        if (written?.ErrorCode is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId or ErrorCode.InvalidProducerEpoch)
+        {
+            world.Fail($"The next batch of {topic.Name}-{partition} is refused with {written.ErrorCode}: {written.ErrorMessage}");
+        }
+
+        if (written?.ErrorCode != ErrorCode.None)
         {
             await _route.RefreshAsync();
             return;
         }
 
+        // A response may be lost, too.
+        if (topic.IsIdempotent && client.Chance(10))
+        {
+            return;
+        }
+
+        _pending[partition] = null;
         foreach (var (index, value) in values.Index())
         {
             if (!_acknowledged[partition].TryAdd(written.BaseOffset + index, value) && !topic.IsUnclean)

@@ -18,6 +18,9 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
     /// <summary>Whether its writer sends DeleteRecords.</summary>
     public bool IsTrimmed { get; init; }
 
+    /// <summary>Whether its writer has sequence numbers, and repeats batches.</summary>
+    public bool IsIdempotent { get; init; }
+
     public bool IsRecreated { get; init; }
 
     /// <summary>Whether it allows unclean elections. It then promises only that its replicas agree in the end.</summary>
@@ -36,7 +39,7 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
     /// <summary>Returns the topics that get a <see cref="RecordWriter"/>.</summary>
     public static IEnumerable<TopicPlan> OfWriters(Settings settings, Random random)
     {
-        yield return new(Lasting) { IsCompacted = settings.Has(Features.Compaction) };
+        yield return new(Lasting) { IsCompacted = settings.Has(Features.Compaction), IsIdempotent = settings.Has(Features.IdempotentWrites) };
         if (settings.Has(Features.Retention))
         {
             yield return Any("expiring") with
