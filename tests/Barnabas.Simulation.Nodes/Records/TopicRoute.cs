@@ -11,14 +11,14 @@ internal sealed class TopicRoute(Client client, TopicPlan topic)
     public const short LastVersionWithNames = 12;
 
     private readonly HashSet<Guid> _deleted = [];
-    private (int Leader, List<int> Replicas)[] _partitions = [];
+    private MetadataResponse.MetadataResponsePartition[] _partitions = [];
 
     /// <summary>Empty while the topic is not known to exist.</summary>
     public Guid Id { get; private set; }
 
-    public int LeaderOf(int partition) => _partitions[partition].Leader;
+    public int LeaderOf(int partition) => _partitions[partition].LeaderId;
 
-    public List<int> ReplicasOf(int partition) => _partitions[partition].Replicas;
+    public List<int> ReplicasOf(int partition) => _partitions[partition].ReplicaNodes;
 
     public async Task CreateAsync()
     {
@@ -64,8 +64,11 @@ internal sealed class TopicRoute(Client client, TopicPlan topic)
         if (await client.AskAsync(client.AnyNode(), ApiKey.Metadata, request, LastVersionWithNames) is { Topics: [{ ErrorCode: ErrorCode.None } found] }
             && !_deleted.Contains(found.TopicId) && found.Partitions.Count == topic.Partitions)
         {
+            // Like a real client, it never goes back to an earlier leader, which would judge sequence numbers by its old log.
+            bool isKnown = Id == found.TopicId;
+            _partitions = [.. found.Partitions.OrderBy(static partition => partition.PartitionIndex)
+                .Select((partition, index) => isKnown && _partitions[index].LeaderEpoch > partition.LeaderEpoch ? _partitions[index] : partition)];
             Id = found.TopicId;
-            _partitions = [.. found.Partitions.OrderBy(static partition => partition.PartitionIndex).Select(static partition => (partition.LeaderId, partition.ReplicaNodes))];
         }
     }
 }
