@@ -22,6 +22,9 @@ internal sealed class Node
     /// <summary>A part of the message with which a process has to stop if its id was taken.</summary>
     private const string TakenId = "node.id";
 
+    /// <summary>A start may fail while a fault lasts. So many failures in a row take longer than any fault.</summary>
+    private const int MostFailedStarts = 100;
+
     /// <summary>How long a process may go on that cannot write any more.</summary>
     private static readonly TimeSpan LongestAgony = TimeSpan.FromMilliseconds(500);
 
@@ -45,6 +48,7 @@ internal sealed class Node
     private Process? _replaced;
 
     private long _restsUntil;
+    private int _failedStarts;
     private bool _hasServed;
     private bool _isMigrated;
 
@@ -295,7 +299,7 @@ internal sealed class Node
         {
             broker = await KafkaBroker.StartAsync(options);
             Log("serves clients");
-            (_broker, _hasServed) = (broker, true);
+            (_broker, _hasServed, _failedStarts) = (broker, true, 0);
             process.AfterEvent = () => witness.CheckReplicas(broker);
             await broker.Failed;
         }
@@ -311,7 +315,7 @@ internal sealed class Node
         }
         catch (Exception failure)
         {
-            OnFailure(failure, isExcused: failure is BrokerStartException || disk.HasRefused(_settings.MetadataDirectory));
+            OnFailure(failure, isExcused: (failure is BrokerStartException && ++_failedStarts < MostFailedStarts) || disk.HasRefused(_settings.MetadataDirectory));
         }
     }
 
