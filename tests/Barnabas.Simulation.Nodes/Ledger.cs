@@ -17,6 +17,7 @@ internal sealed class Ledger(World world, MetadataHome home, IReadOnlyList<Topic
     private readonly Dictionary<string, long> _appeared = [];
     private readonly List<string> _acknowledged = [];
     private readonly Dictionary<(string Topic, int Partition, Guid TopicId), PartitionHistory> _histories = [];
+    private readonly HashSet<(string Partition, int Broker)> _movedAway = [];
     private readonly PartitionLedger _partitions = new(world);
     private readonly SortedDictionary<string, MetadataImage> _latest = new(StringComparer.Ordinal);
 
@@ -82,6 +83,15 @@ internal sealed class Ledger(World world, MetadataHome home, IReadOnlyList<Topic
             _appeared.TryAdd(topic.Name, 0);
         }
     }
+
+    public void NoteMoves(MetadataChange change) => _movedAway.UnionWith(
+        from topic in change.Delta.Topics?.ChangedTopics.Values ?? []
+        from partition in topic.PartitionChanges
+        from broker in topic.Image?.Partition(partition.Key)?.Replicas.Except(partition.Value.Replicas) ?? []
+        select ($"{topic.Name}-{partition.Key}", broker));
+
+    /// <summary>Whether a partition was ever moved away from a broker.</summary>
+    public bool HasLeft(string partition, int broker) => _movedAway.Contains((partition, broker));
 
     /// <summary>Returns the newest state of a partition that any node has published.</summary>
     public PartitionRegistration? Find(string topic, int partition) =>

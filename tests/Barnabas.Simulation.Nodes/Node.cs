@@ -49,6 +49,7 @@ internal sealed class Node
 
     private long _restsUntil;
     private int _failedStarts;
+    private bool _hasHadFailedDisk;
     private bool _hasServed;
     private bool _isMigrated;
 
@@ -114,7 +115,7 @@ internal sealed class Node
             if (field != value)
             {
                 Log(value is null ? $"has {field} repaired" : $"cannot write to {value}");
-                field = value;
+                (field, _hasHadFailedDisk) = (value, true);
             }
         }
     }
@@ -313,11 +314,27 @@ internal sealed class Node
         {
             _world.Fail($"The replaced process of {Name} has failed without saying that its id was taken: {failure}");
         }
+        catch (BrokerStartException failure) when (FindOutdatedLog(failure.Message) is { } outdated)
+        {
+            Log($"has {outdated} removed by its operator");
+            Kill();
+            _disk.DeleteDirectory(outdated);
+            _disk.SyncDirectory(_settings.LogDirectories[^1]);
+        }
         catch (Exception failure)
         {
             OnFailure(failure, isExcused: (failure is BrokerStartException && ++_failedStarts < MostFailedStarts) || disk.HasRefused(_settings.MetadataDirectory));
         }
     }
+
+    /// <summary>
+    /// A partition that was moved away and back while its directory was offline has a second log when the directory returns. Like Apache Kafka, the broker then
+    /// refuses to start until the old one is removed.
+    /// </summary>
+    private string? FindOutdatedLog(string refusal) =>
+        _hasHadFailedDisk && refusal.Split(" is in two log directories") is [var partition, _] && _ledger.HasLeft(partition, _id)
+            ? Path.Combine(_settings.LogDirectories[^1], partition)
+            : null;
 
     private void OnFailure(Exception failure, bool isExcused)
     {

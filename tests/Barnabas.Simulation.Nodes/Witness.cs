@@ -18,6 +18,7 @@ internal sealed class Witness(Process process, Ledger ledger, Settings settings,
     public void OnMetadataChange(MetadataChange change)
     {
         _mayHaveNewReplicas = true;
+        ledger.NoteMoves(change);
         if (settings.Home == MetadataHome.KRaft)
         {
             ledger.OnImage(process.Name, change.Image);
