@@ -103,7 +103,7 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
         }
     }
 
-    /// <summary>Stops watching the partitions. Takes the gate itself.</summary>
+    /// <summary>Stops watching the partitions, and ends a request that waits for them. Takes the gate itself.</summary>
     internal void Close()
     {
         lock (Gate)
@@ -114,6 +114,8 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
                 End(partition);
             }
         }
+
+        Watch.Close();
     }
 
     /// <summary>A quiet partition would go on vouching for the follower with every request of the session.</summary>

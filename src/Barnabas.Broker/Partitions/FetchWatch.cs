@@ -1,4 +1,5 @@
 using Barnabas.Broker.Fetching;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Partitions;
 
@@ -16,6 +17,7 @@ internal sealed class FetchWatch
     private long _changesAtLastRead;
     private long _bytes;
     private long _lastFetchMs = Follower.Never;
+    private bool _isClosed;
 
     /// <summary>Adds partitions as due, after all others. Those that it has already are skipped.</summary>
     public void Add(params ReadOnlySpan<FetchedPartition> partitions)
@@ -137,19 +139,19 @@ internal sealed class FetchWatch
     /// <summary>Lets a long poll wait for more bytes than a read has found. Ends it at once if they have arrived since that read began.</summary>
     public void Await(FetchWait wait, in FetchRound round)
     {
-        FetchWait? overtaken = null;
+        FetchWait? ended = null;
         bool isSatisfied;
         lock (_gate)
         {
             isSatisfied = wait.Gain(_bytes - round.Bytes);
             if (!isSatisfied)
             {
-                (overtaken, _wait) = (_wait, wait);
+                (ended, _wait) = _isClosed ? (wait, null) : (_wait, wait);
             }
         }
 
-        // A client has sent the session's next request without waiting for the response.
-        overtaken?.Expire();
+        // The session is closed, or a client has sent its next request without waiting for the response.
+        ended?.Expire();
         if (isSatisfied)
         {
             wait.End();
@@ -161,6 +163,21 @@ internal sealed class FetchWatch
         lock (_gate)
         {
             _wait = _wait == wait ? null : _wait;
+        }
+    }
+
+    /// <summary>Ends the long poll of a session that has been closed, because no partition will wake it any more.</summary>
+    public void Close()
+    {
+        FetchWait? waiting;
+        lock (_gate)
+        {
+            (_isClosed, waiting, _wait) = (true, _wait, null);
+        }
+
+        if (waiting is not null)
+        {
+            WakeUps.Run(static wait => ((FetchWait)wait).Expire(), waiting);
         }
     }
 

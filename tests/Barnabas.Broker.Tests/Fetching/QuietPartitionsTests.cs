@@ -17,6 +17,7 @@ namespace Barnabas.Broker.Tests.Fetching;
 public sealed class QuietPartitionsTests : IDisposable
 {
     private const int Leader = 1, Replica = 2, Consumer = -1;
+    private const int Slots = 10;
     private const long MaxLagMs = 30_000;
 
     private static readonly Guid TopicId = Guid.NewGuid();
@@ -35,7 +36,7 @@ public sealed class QuietPartitionsTests : IDisposable
         _logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(_time, new Random(1)) { Disk = new MemoryDisk(_time) } });
         var converter = new FetchDownConverter(NullLogger<FetchDownConverter>.Instance);
         var throttle = new ReplicationThrottle(new(samples: 11, sampleMs: 1000), _time);
-        _handler = new(new(_table), new(10, _time, new Random(1)), converter, new(ActiveEpochOf), throttle, new(static () => MetadataImage.Empty), int.MaxValue, _time);
+        _handler = new(new(_table), new(Slots, _time, new Random(1)), converter, new(ActiveEpochOf), throttle, new(static () => MetadataImage.Empty), int.MaxValue, _time);
     }
 
     [Theory]
@@ -201,6 +202,26 @@ public sealed class QuietPartitionsTests : IDisposable
         int size = Append(0);
 
         Assert.Equal(size, Only(await response).Records.Length);
+    }
+
+    /// <summary>Nothing else would wake it, because the session no longer watches its partitions.</summary>
+    [Fact]
+    public async Task Long_poll_ends_when_its_session_is_evicted()
+    {
+        Host(2, replicas: [Leader]);
+        var session = await OpenAsync(Consumer, 1);
+        Pass(FetchSessionCache.EvictionMs + 1);
+        for (int i = 1; i < Slots; i++)
+        {
+            await OpenAsync(Consumer, 2);
+        }
+
+        var response = session.AskAsync(session.Next(waitMs: 60_000));
+        Assert.False(response.IsCompleted);
+
+        await OpenAsync(Consumer, 2);
+
+        await response.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
     }
 
     [Fact]
