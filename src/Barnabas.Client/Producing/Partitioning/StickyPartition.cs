@@ -97,7 +97,8 @@ internal sealed class StickyPartition(BatchTarget target, Random random)
 
     private int Choose(TopicView topic)
     {
-        if (_load is { } load && load.Choose(random) is var loaded && loaded < topic.Partitions.Length)
+        // The weights may be older than the metadata.
+        if (_load is { } load && load.Choose(random) is var loaded && loaded < topic.Partitions.Length && topic.Partitions[loaded].LeaderId >= 0)
         {
             return loaded;
         }

@@ -93,6 +93,20 @@ public sealed class PartitionerTests
         Assert.Equal(0, chosen[2]);
     }
 
+    /// <summary>The weights of a topic are not updated while it has nothing to send.</summary>
+    [Fact]
+    public void Sticky_avoids_a_partition_that_has_lost_its_leader_since_it_was_weighed()
+    {
+        var sticky = new StickyPartition(new(1000), new Random(3)) { Load = PartitionLoad.Of([0, 1, 2], [0, 0, 1], 3) };
+        TopicView topic = Topic(3, leaderless: 1);
+        for (int i = 0; i < 100; i++)
+        {
+            int partition = sticky.Current(topic);
+            Assert.NotEqual(1, partition);
+            sticky.OnAppended(partition, 1000, endsBatch: true, topic);
+        }
+    }
+
     [Fact]
     public void Load_that_is_even_does_not_count() => Assert.Null(PartitionLoad.Of([0, 1, 2], [2, 2, 2], 3));
 
