@@ -281,7 +281,9 @@ public sealed class LogManager : IDisposable
     {
         _checkpoints.RefreshOutdated();
         ReleaseFailed(_context.Background);
-        _upkeep.Run(Moving.IsEmpty ? CurrentLogs : AllLogs, now, uptime);
+
+        // Not a copy: a log that is created after the copy is made would have its timed work overlooked.
+        _upkeep.Run(Moving.IsEmpty ? CurrentLogs : CurrentLogs.Concat(Moving.All), now, uptime);
     }
 
     private void Load()
