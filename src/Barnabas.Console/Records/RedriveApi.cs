@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Client.Errors;
 using Barnabas.Client.Redriving;
 using Barnabas.WebConsole.Serving;
 
@@ -43,6 +44,11 @@ internal sealed class RedriveApi
         try
         {
             return await work(redrive);
+        }
+        catch (RecordDeserializationException unreadable)
+        {
+            throw new Refusal(
+                $"The console cannot read offset {unreadable.Offset} of {unreadable.TopicPartition}; try barnabas redrive. {unreadable.InnerException?.Message}");
         }
         finally
         {
