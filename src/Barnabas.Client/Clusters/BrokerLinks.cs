@@ -76,6 +76,15 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
         }
     }
 
+    /// <inheritdoc cref="BrokerLink.IsUnreachable"/>
+    public bool IsUnreachable(int id)
+    {
+        lock (_gate)
+        {
+            return _links.GetValueOrDefault(id) is { IsUnreachable: true };
+        }
+    }
+
     /// <summary>Closes the connection to a broker; the next request opens another one.</summary>
     public void Abandon(int id)
     {

@@ -76,6 +76,9 @@ public sealed class ClusterClient : IAsyncDisposable
     /// <summary>Closes the connection to a broker that does not respond. Requests that wait for it fail.</summary>
     internal void Abandon(int broker) => _links.Abandon(broker);
 
+    /// <inheritdoc cref="BrokerLinks.IsUnreachable"/>
+    internal bool IsUnreachable(int broker) => _links.IsUnreachable(broker);
+
     /// <summary>Adds topics to those that the metadata covers.</summary>
     public void AddTopics(IEnumerable<string> topics) => _metadata.AddTopics(topics);
 

@@ -14,6 +14,9 @@ namespace Barnabas.Network.Brokers;
 /// </summary>
 internal sealed class BrokerLink : IAsyncDisposable
 {
+    /// <summary>A caller that still wants a broker tries again within this time.</summary>
+    private const long WantedMs = 10_000;
+
     private readonly BrokerLinkOptions _options;
     private readonly Backoff _backoff;
     private readonly Backoff _connectTimes;
@@ -72,6 +75,18 @@ internal sealed class BrokerLink : IAsyncDisposable
                     : _connecting is not null ? LinkState.Connecting
                     : _notBeforeMs > Now ? LinkState.Paused
                     : LinkState.Idle;
+            }
+        }
+    }
+
+    /// <summary>Whether the broker is wanted, and attempts to connect keep failing. One failure says nothing, because brokers close idle connections.</summary>
+    public bool IsUnreachable
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _failures > 1 && (_connecting is not null || Now - _lastUsedMs < WantedMs);
             }
         }
     }

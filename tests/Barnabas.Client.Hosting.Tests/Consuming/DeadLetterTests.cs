@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Records;
@@ -215,6 +217,22 @@ public sealed class DeadLetterTests(Cluster cluster)
 
         await kafka.CreateTopicAsync(topics[2]);
         await kafka.CreateTopicAsync(topics[1]);
+
+        Assert.Single(await kafka.ReadAsync<string>(topics[2], 1));
+    }
+
+    [Fact]
+    public async Task A_service_that_may_not_write_to_any_topic_is_degraded_until_it_may()
+    {
+        string[] topics = ["orders", "orders.billing.redrive", "orders.billing.dead-letter"];
+        await using var kafka = await KafkaCluster.StartSecureAsync(new TestUser("bob").Reads(topics[0]).Reads(topics[1]).Reads(topics[2]));
+        await Task.WhenAll(topics.Select(topic => kafka.CreateTopicAsync(topic)));
+        await kafka.FillAsync(topics[0], 1);
+        await using var service = new Instance(kafka, "billing") { Settings = kafka.ClientProperties("bob") };
+        await service.StartAsync(Instance.Reading(topics[0]) with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+        await service.HealthIsAsync(HealthStatus.Degraded, $"cannot write to {topics[2]}");
+
+        (await kafka.Admin.CreateAclsAsync([new(AclResourceType.Topic, topics[2], "User:bob", AclOperation.Write)])).EnsureSuccess();
 
         Assert.Single(await kafka.ReadAsync<string>(topics[2], 1));
     }

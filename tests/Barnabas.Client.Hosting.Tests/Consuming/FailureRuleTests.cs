@@ -217,4 +217,86 @@ public sealed class FailureRuleTests(Cluster cluster)
         await kafka.StartAgainAsync();
         await service.HealthIsAsync(HealthStatus.Healthy);
     }
+
+    [Fact]
+    public async Task A_service_that_cannot_connect_to_one_leader_is_degraded()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(brokers: 2, ("offsets.topic.num.partitions", "1"));
+        // Creates the offsets topic. The service can reach its coordinator, and the other broker leads its partition.
+        Assert.Null(await kafka.CommittedAsync("mail", "orders"));
+        KafkaNode leader = kafka.Node(3 - (await kafka.LeaderAsync(new("__consumer_offsets", 0))).Id);
+        (await kafka.Admin.CreateTopicsAsync([new("orders") { Assignments = [[leader.Id]] }])).EnsureSuccess();
+        await kafka.FillAsync("orders", 1);
+
+        await using var service = new Instance(kafka, "mail") { Unreachable = leader.Address };
+        await service.StartAsync(Instance.Reading("orders"), (record, _) => _ledger.Add(service, record));
+        await service.HealthIsAsync(HealthStatus.Degraded, $"cannot connect to {leader.Address}, the leader of orders-0");
+
+        service.Unreachable = null;
+        await _ledger.HasAsync(1);
+        await service.HealthIsAsync(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_batch_is_retried_if_a_rebalance_breaks_a_transaction_of_the_handler()
+    {
+        string topic = await cluster.NewTopicAsync();
+        await _kafka.FillAsync(topic, 1);
+        await using var producer = _kafka.CreateProducer<string, string>(new() { TransactionalId = cluster.NewName("own") });
+        await producer.InitTransactionsAsync();
+        await using var service = new Instance(_kafka, _group);
+        int calls = 0;
+        await service.StartBatchesAsync(
+            Instance.Reading(topic),
+            async (records, cancellation) =>
+            {
+                if (++calls == 1)
+                {
+                    await using var transaction = producer.BeginTransaction();
+                    await transaction.SendOffsetsAsync(records.NextOffsets, new(_group, 7, "removed"), cancellation);
+                }
+
+                await _ledger.Add(service, records);
+            },
+            static _ => AfterFailure.Skip);
+
+        await _kafka.CommittedIsAsync(_group, topic, 1);
+        Assert.Equal(2, calls);
+        Assert.Equal([0], _ledger.Numbers);
+    }
+
+    [Fact]
+    public async Task Commits_do_not_pile_up_while_batches_finish_faster()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("orders");
+        await kafka.FillAsync("orders", 1000);
+        var commits = new CommitCounter();
+        await using var service = new Instance(kafka, "billing") { Consumer = options => options with { MaxPollRecords = 1, Interceptors = [commits] } };
+        await service.StartBatchesAsync(Instance.Reading("orders"), (records, _) =>
+        {
+            // One fetch has brought all records.
+            if (records[0].Offset == 0)
+            {
+                kafka.Pause();
+            }
+
+            return _ledger.Add(service, records);
+        });
+        await _ledger.HasAsync(1000);
+
+        kafka.Resume();
+
+        await kafka.CommittedIsAsync("billing", "orders", 1000);
+        Assert.InRange(commits.Count, 1, 200);
+    }
+
+    private sealed class CommitCounter : IConsumerInterceptor<string, string>
+    {
+        public int Count { get; private set; }
+
+        public ConsumerRecords<string, string> OnConsume(ConsumerRecords<string, string> records) => records;
+
+        public void OnCommit(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets) => Count++;
+    }
 }

@@ -33,6 +33,9 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
     /// <summary>Makes the service exactly-once.</summary>
     public Func<ProducerOptions, ProducerOptions>? Transactions { get; init; }
 
+    /// <summary>The address of a broker to which this instance cannot connect.</summary>
+    public string? Unreachable { get; set; }
+
     public ConcurrentQueue<string> Log { get; } = [];
 
     public IHost Host => _host!;
@@ -114,6 +117,11 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
 
     async Task<KafkaConnection> IBrokerDialer.ConnectAsync(string host, int port, KafkaConnectionOptions options, CancellationToken cancellation)
     {
+        if ($"{host}:{port}" == Unreachable)
+        {
+            throw new IOException("No route to the host.");
+        }
+
         KafkaConnection connection = await KafkaConnection.ConnectAsync(host, port, options, TimeProvider.System, cancellation);
         lock (_gate)
         {

@@ -130,7 +130,8 @@ internal sealed class BatchDispatcher<TKey, TValue>(
             catch (Exception failure) when (!context.Abort.IsCancellationRequested && transactions is not { CanBegin: false })
             {
                 bool isLate = late is { IsCancellationRequested: true };
-                if (isLate || (transactions is not null && TransientFailures.Includes(failure)))
+                // A handler may also run transactions of its own.
+                if (isLate || ((transactions is not null || failure is TransactionException) && TransientFailures.Includes(failure)))
                 {
                     OnAborted(batch, failure, isLate);
                     return;

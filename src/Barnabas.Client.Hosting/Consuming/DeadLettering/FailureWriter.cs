@@ -42,7 +42,7 @@ internal sealed class FailureWriter(FailureTopics topics, ServiceContext context
         var record = new ProducerRecord<byte[]?, byte[]?>(topic, null, null, original.Key, original.Value, headers);
         try
         {
-            await context.RetryAsync($"write to {topic}", () => _producer.SendAsync(record, cancellation), leaving).ConfigureAwait(false);
+            await context.RetryAsync($"write to {topic}", () => _producer.SendAsync(record, cancellation), leaving, IsTransient).ConfigureAwait(false);
         }
         catch (KafkaException refusal)
         {
@@ -60,6 +60,9 @@ internal sealed class FailureWriter(FailureTopics topics, ServiceContext context
         await _producer.CloseAsync(TimeSpan.Zero).ConfigureAwait(false);
         await _producer.DisposeAsync().ConfigureAwait(false);
     }
+
+    /// <summary>A client that may not write to any topic gets no producer id, and that missing ACL is reported as one on the cluster.</summary>
+    private static bool IsTransient(KafkaException failure) => failure.Code == ErrorCode.ClusterAuthorizationFailed || TransientFailures.Includes(failure);
 
     /// <summary>Lists the topics first, because a client that may not create topics is refused even if they exist.</summary>
     private async Task CreateMissingAsync(AdminClient admin, CancellationToken cancellation)

@@ -268,9 +268,19 @@ internal sealed class PollLoop<TKey, TValue>(
             return new($"waits for the topic {missing}, which does not exist");
         }
 
-        TopicPartition[] leaderless = [.. consumer.Assignment.Where(partition => view.FindPartition(partition) is { LeaderId: < 0 })];
-        return leaderless.Length > 0 ? new($"waits for a leader of {leaderless[0]}")
-            : _isKeptOut ? new($"cannot join the group {context.Consumer.GroupId}")
-            : null;
+        foreach (TopicPartition partition in consumer.Assignment)
+        {
+            if (view.FindPartition(partition) is { LeaderId: < 0 })
+            {
+                return new($"waits for a leader of {partition}");
+            }
+
+            if (view.LeaderOf(partition) is { } leader && consumer.Cluster.IsUnreachable(leader.Id))
+            {
+                return new($"cannot connect to {leader.Host}:{leader.Port}, the leader of {partition}");
+            }
+        }
+
+        return _isKeptOut ? new($"cannot join the group {context.Consumer.GroupId}") : null;
     }
 }

@@ -10,6 +10,9 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 /// </summary>
 internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> consumer, ServiceTransactions? transactions, ServiceContext context)
 {
+    /// <summary>Commits are sent one at a time, so they pile up if batches finish faster. Beyond this number, a later commit covers the batch.</summary>
+    private const int MostInFlight = 100;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>For commits that can wait: after a failed one, during a handover, and transactions without records.</summary>
@@ -63,7 +66,11 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
         if (transactions is null)
         {
             await work().ConfigureAwait(false);
-            Begin(offsets);
+            if (_inFlight < MostInFlight)
+            {
+                Begin(offsets);
+            }
+
             return;
         }
 
