@@ -2,6 +2,7 @@ using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Network.Brokers;
+using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Raft;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
@@ -75,10 +76,19 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     public void Replay(IReadOnlyList<VersionedRecord> records, long baseOffset, int epoch, long timestamp, long bytes)
     {
         _bytesSinceSnapshot += bytes;
-        if (_replay.Replay(records, baseOffset, epoch, timestamp) is { } change)
+
+        // Apache Kafka's controller merges decisions into one batch. The records before a transaction take effect even if it is aborted.
+        int start = 0;
+        for (int i = 1; i < records.Count; i++)
         {
-            Publish(change);
+            if (records[i].Message is BeginTransactionRecord)
+            {
+                ReplayPart([.. records.Take(start..i)], baseOffset + start, epoch, timestamp);
+                start = i;
+            }
         }
+
+        ReplayPart(start == 0 ? records : [.. records.Skip(start)], baseOffset + start, epoch, timestamp);
     }
 
     /// <summary>Publishes everything that is committed as one change from the empty image, and every later change as it happens.</summary>
@@ -103,6 +113,14 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
             _lastSnapshotMs = Now;
             MetadataImage image = _image;
             Snapshots = options.Threads.Run("metadata snapshot", () => WriteSnapshot(image));
+        }
+    }
+
+    private void ReplayPart(IReadOnlyList<VersionedRecord> records, long baseOffset, int epoch, long timestamp)
+    {
+        if (_replay.Replay(records, baseOffset, epoch, timestamp) is { } change)
+        {
+            Publish(change);
         }
     }
 
