@@ -41,6 +41,22 @@ public sealed class DynamicConfigurationTests
         await Wait.UntilAsync(async () => await ProducersAsync(broker) == 0, () => broker.Time.Advance(TimeSpan.FromSeconds(10)), mostMoves: 2880);
     }
 
+    [Theory]
+    [InlineData("log.retention.minutes", 60_000L)]
+    [InlineData("log.retention.hours", 3_600_000L)]
+    public async Task Retention_in_another_unit_survives_the_change_of_an_unrelated_key(string key, long unitMs)
+    {
+        await using var broker = await EmbeddedBroker.StartAsync(("log.retention.ms", ""), (key, "100000"));
+        await broker.CreateTopicAsync("orders");
+        await broker.ProduceAsync("orders", "a");
+        Assert.Equal(ErrorCode.None, broker.Broker.Partitions.FindReplica("orders", 0, out var partition));
+
+        await SetAsync(broker, "message.max.bytes", "5000");
+        await Wait.UntilAsync(() => Task.FromResult(partition!.Log.Config.MaxMessageBytes == 5000));
+
+        Assert.Equal(100_000 * unitMs, partition!.Log.Config.RetentionMs);
+    }
+
     private static async Task SetAsync(EmbeddedBroker broker, string key, string value)
     {
         var response = await broker.CallAsync(

@@ -207,12 +207,25 @@ public sealed class FollowerLogTests : IDisposable
         Assert.Equal((2, 0), (_partition.Log.LogEndOffset, _partition.HighWatermark));
     }
 
+    [Fact]
+    public void Follower_drops_a_whole_epoch_that_the_leader_never_had()
+    {
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        Take(followed, highWatermark: 0, [.. Batch(0, 3, epoch: 1), .. Batch(3, 1, epoch: 3), .. Batch(4, 2, epoch: 3)]);
+
+        // The leader wrote offset 3 in epoch 2, which this follower never saw.
+        FollowerLog.Take(_partition, followed, new() { HighWatermark = 4, LogStartOffset = 0, DivergingEpoch = new() { Epoch = 2, EndOffset = 4 } });
+        Proceed(followed);
+
+        Assert.Equal((3, 3, 1), (_partition.Log.LogEndOffset, followed.Offset, followed.LastEpoch));
+    }
+
     /// <summary>Messages of format 1, each in a batch of its own.</summary>
     private static byte[] Old(long offset, int count) => LegacyConverter.DownConvert(Batch(offset, count), magic: 1, fetchOffset: 0, maxBytes: 1000);
 
-    private static byte[] Batch(long baseOffset, int count, CompressionCodec codec = CompressionCodec.None)
+    private static byte[] Batch(long baseOffset, int count, CompressionCodec codec = CompressionCodec.None, int epoch = Epoch)
     {
-        using var batch = new RecordBatchBuilder(new() { BaseOffset = baseOffset, PartitionLeaderEpoch = Epoch, Codec = codec });
+        using var batch = new RecordBatchBuilder(new() { BaseOffset = baseOffset, PartitionLeaderEpoch = epoch, Codec = codec });
         for (int i = 0; i < count; i++)
         {
             batch.Append(1, null, new byte[5]);

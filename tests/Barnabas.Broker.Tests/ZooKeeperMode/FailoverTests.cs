@@ -75,8 +75,10 @@ public sealed class FailoverTests
         Assert.Equal(1, await site.ProduceAsync(2, "moved"));
     }
 
-    [Fact]
-    public async Task A_new_controller_notices_a_dead_leader_and_elects_uncleanly_once_that_is_allowed()
+    [Theory]
+    [InlineData("/config/topics/orders")]
+    [InlineData("/config/brokers/<default>")]
+    public async Task A_new_controller_notices_a_dead_leader_and_elects_uncleanly_once_that_is_allowed(string settings)
     {
         await using var site = await ZooKeeperSite.StartAsync(brokers: 2);
         await site.CreateTopicAsync("orders", 2, 1);
@@ -88,7 +90,7 @@ public sealed class FailoverTests
 
         await site.StartBrokerAsync(1);
         await ZooKeeperSite.UntilAsync(() => site[1].Image.Topics.Partition("orders", 0) is { Leader: -1 });
-        await site.SetAsync("/config/topics/orders", """{"version":1,"config":{"unclean.leader.election.enable":"true"}}""");
+        await site.SetAsync(settings, """{"version":1,"config":{"unclean.leader.election.enable":"true"}}""");
 
         Assert.Equal(1, await site.ProduceAsync(1, "orders"));
     }
