@@ -237,6 +237,20 @@ public sealed class DeadLetterTests(Cluster cluster)
         Assert.Single(await kafka.ReadAsync<string>(topics[2], 1));
     }
 
+    [Fact]
+    public async Task A_clean_stop_does_not_warn_of_lost_records()
+    {
+        string topic = await cluster.NewTopicAsync();
+        await _kafka.FillAsync(topic, 1);
+        await using var service = new Instance(_kafka, _group);
+        await service.StartAsync(Instance.Reading(topic) with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+        await _kafka.CommittedIsAsync(_group, topic, 1);
+
+        await service.StopAsync();
+
+        Assert.DoesNotContain(service.Log, static line => line.Contains("could not send all records"));
+    }
+
     /// <summary>Fails twice, and takes its header away each time.</summary>
     private sealed class FlakyRegistry : IAsyncDeserializer<string>
     {

@@ -16,6 +16,9 @@ internal sealed class FailureWriter(FailureTopics topics, ServiceContext context
     /// <summary>The topic's <c>max.message.bytes</c> should decide what is too large, not the producer.</summary>
     private const int LargestRecord = 100 * 1024 * 1024;
 
+    /// <summary>A producer that gets no time to close warns of lost records, even if it has none.</summary>
+    private static readonly TimeSpan CloseTime = TimeSpan.FromSeconds(5);
+
     // The original may have fitted into its topic only because it was compressed.
     private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(Connect(
         new ProducerOptions { LingerMs = 0, CompressionType = CompressionCodec.Lz4, MaxRequestSize = LargestRecord, BufferMemory = LargestRecord },
@@ -57,7 +60,7 @@ internal sealed class FailureWriter(FailureTopics topics, ServiceContext context
     /// <summary>Records that are still unsent belong to cancelled deliveries, which were not committed.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _producer.CloseAsync(TimeSpan.Zero).ConfigureAwait(false);
+        await _producer.CloseAsync(context.Abort.IsCancellationRequested ? TimeSpan.Zero : CloseTime).ConfigureAwait(false);
         await _producer.DisposeAsync().ConfigureAwait(false);
     }
 
