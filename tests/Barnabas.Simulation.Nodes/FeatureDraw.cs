@@ -24,7 +24,8 @@ internal readonly record struct FeatureDraw(Features With = Features.None, Featu
         features &= ~Without;
         features = home == MetadataHome.KRaft ? features : (features & ~OnlyInKRaft) | Features.OldTransactions;
         return features & ~(Unless(Features.SeveralDirectories, Features.DirectoryMoves | Features.FailedDisks)
-            | Unless(Features.Transactions, Features.OldTransactions)
+            | Unless(Features.SeveralDirectories | Features.DirectoryMoves, Features.SlowMoves)
+            | Unless(Features.Transactions, Features.OldTransactions | Features.ExpiringIds)
             | Unless(Features.ConsumerGroups | Features.ClassicGroups, Features.MixedGroups));
 
         Features Unless(Features needed, Features dependent) => features.HasFlag(needed) ? Features.None : dependent;
@@ -34,7 +35,7 @@ internal readonly record struct FeatureDraw(Features With = Features.None, Featu
     {
         Features.Crashes or Features.Pauses or Features.CutLinks or Features.FullDisks or Features.DirectoryMoves => 75,
         Features.Transactions or Features.UnflushedRecords or Features.ClockJumps => 33,
-        Features.OldTransactions or Features.DuplicateProcesses => 25,
+        Features.OldTransactions or Features.ExpiringIds or Features.DuplicateProcesses => 25,
         _ => 50,
     };
 }

@@ -68,5 +68,11 @@ internal enum Features
     /// <summary>A producer with sequence numbers repeats each batch until it is acknowledged.</summary>
     IdempotentWrites = 1 << 24,
 
-    All = (1 << 25) - 1,
+    /// <summary>Moves between directories are throttled, so that faults hit them.</summary>
+    SlowMoves = 1 << 25,
+
+    /// <summary>A transactional id expires after two idle seconds.</summary>
+    ExpiringIds = 1 << 26,
+
+    All = (1 << 27) - 1,
 }

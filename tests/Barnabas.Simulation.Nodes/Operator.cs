@@ -19,7 +19,8 @@ internal sealed class Operator(Client client, Settings settings, IReadOnlyList<T
         Repeat(Features.BrokerMoves, MoveBetweenBrokersAsync);
         Repeat(Features.BrokerMoves, ElectPreferredLeadersAsync);
         Repeat(Features.DirectoryMoves, MoveBetweenDirectoriesAsync);
-        Repeat(Features.SettingChanges, () => _changer.ChangeAsync(AnyTopic()), last: _changer.RemoveThrottlesAsync);
+        Repeat(Features.UncleanElections, ElectUncleanLeadersAsync);
+        Repeat(Features.SettingChanges | Features.SlowMoves, () => _changer.ChangeAsync(AnyTopic()), last: _changer.RemoveThrottlesAsync);
     }
 
     public void Stop() => _isStopped = true;
@@ -61,6 +62,19 @@ internal sealed class Operator(Client client, Settings settings, IReadOnlyList<T
         {
             TimeoutMs = Client.TimeoutMs,
             TopicPartitions = client.Chance(20) ? null : [new() { Topic = topic.Name, Partitions = [client.Random.Next(topic.Partitions)] }],
+        };
+        await client.AskAsync(client.AnyNode(), ApiKey.ElectLeaders, request);
+    }
+
+    private async Task ElectUncleanLeadersAsync()
+    {
+        const sbyte Unclean = 1;
+        TopicPlan topic = topics.First(static topic => topic.IsUnclean);
+        var request = new ElectLeadersRequest
+        {
+            ElectionType = Unclean,
+            TimeoutMs = Client.TimeoutMs,
+            TopicPartitions = [new() { Topic = topic.Name, Partitions = [client.Random.Next(topic.Partitions)] }],
         };
         await client.AskAsync(client.AnyNode(), ApiKey.ElectLeaders, request);
     }

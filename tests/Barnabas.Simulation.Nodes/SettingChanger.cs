@@ -12,8 +12,9 @@ internal sealed class SettingChanger(Client client, Settings settings)
     private const sbyte BrokerResource = 4;
     private const sbyte Set = 0;
     private const sbyte Delete = 1;
+    private const string MoveThrottle = "replica.alter.log.dirs.io.max.bytes.per.second";
 
-    private static readonly string[] Throttles = ["leader.replication.throttled.rate", "follower.replication.throttled.rate", "replica.alter.log.dirs.io.max.bytes.per.second"];
+    private static readonly string[] Throttles = ["leader.replication.throttled.rate", "follower.replication.throttled.rate", MoveThrottle];
 
     /// <summary>Keys with their values. Null deletes the key.</summary>
     private static readonly (string Key, string?[] Values)[] OfBrokers =
@@ -40,6 +41,12 @@ internal sealed class SettingChanger(Client client, Settings settings)
 
     public async Task ChangeAsync(TopicPlan topic)
     {
+        if (settings.Has(Features.SlowMoves) && (!settings.Has(Features.SettingChanges) || client.Chance(30)))
+        {
+            await AlterAsync(BrokerResource, "", [MoveThrottle], client.Chance(50) ? "100" : "1000");
+            return;
+        }
+
         bool isOfBrokers = client.Chance(35);
         (string Key, string?[] Values)[] choices = isOfBrokers ? OfBrokers : [.. OfTopics, .. RiskyFor(topic)];
         var (key, values) = choices[client.Random.Next(choices.Length)];
@@ -60,6 +67,12 @@ internal sealed class SettingChanger(Client client, Settings settings)
         if (topic.IsCompacted)
         {
             yield return ("cleanup.policy", ["compact", "delete", "compact,delete"]);
+        }
+
+        if (topic.IsUnclean)
+        {
+            // While it is off, only an operator's request elects a replica that is out of sync.
+            yield return ("unclean.leader.election.enable", ["true", "false"]);
         }
 
         // One replica is enough only if it flushes, and if no second process acknowledges records in its name.

@@ -77,6 +77,7 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
             ["transaction.state.log.num.partitions"] = $"{Routes.Partitions}",
             ["transaction.state.log.replication.factor"] = $"{Machines.Count}",
             ["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "500",
+            ["unclean.leader.election.interval.ms"] = "2000",
             ["group.min.session.timeout.ms"] = $"{Member.SessionMs}",
             ["group.initial.rebalance.delay.ms"] = $"{random.Next(2) * 500}",
             ["group.consumer.heartbeat.interval.ms"] = $"{Member.HeartbeatMs}",
@@ -85,6 +86,12 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
             ["group.consumer.min.session.timeout.ms"] = $"{Member.SessionMs}",
             ["group.consumer.assignment.interval.ms"] = $"{random.Next(2) * 1000}",
         };
+        if (features.HasFlag(Features.ExpiringIds))
+        {
+            properties["transactional.id.expiration.ms"] = "2000";
+            properties["transaction.remove.expired.transaction.cleanup.interval.ms"] = "500";
+        }
+
         if (features.HasFlag(Features.ShortTimeouts))
         {
             properties["broker.heartbeat.interval.ms"] = "300";

@@ -13,9 +13,8 @@ internal abstract class Member(string name, Client client, Routes routes, Func<P
 {
     public const int HeartbeatMs = 400;
     public const int SessionMs = 2000;
-
-    private const short LastCommitVersionWithNames = 9;
-    private const short LastFetchVersionWithOneGroup = 7;
+    public const short LastCommitVersionWithNames = 9;
+    public const short LastFetchVersionWithOneGroup = 7;
 
     private Producer? _producer;
     private bool _isCalm;

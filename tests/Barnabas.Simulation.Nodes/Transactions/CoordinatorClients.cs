@@ -21,6 +21,7 @@ internal sealed class CoordinatorClients
     private readonly Settings _settings;
     private readonly TransactionLedger _ledger;
     private readonly Routes _routes = new();
+    private readonly OffsetDeleter _deleter;
     private readonly Dialect[] _dialects;
     private readonly Application[] _applications = [];
     private readonly CommittedReader[] _readers = [];
@@ -28,7 +29,8 @@ internal sealed class CoordinatorClients
 
     public CoordinatorClients(World world, Machines machines, Settings settings)
     {
-        (_world, _machines, _settings, _ledger) = (world, machines, settings, new(world));
+        (_world, _machines, _settings, _ledger) = (world, machines, settings, new(world) { IdsExpire = settings.Has(Features.ExpiringIds) });
+        _deleter = new(machines.NewClient(), _routes, _ledger);
         _dialects = settings.Has(Features.OldTransactions) ? [Dialect.Librdkafka, Dialect.Java3] : [Dialect.Librdkafka, Dialect.Java3, Dialect.Java4, Dialect.Java4];
         if (settings.Has(Features.Transactions))
         {
@@ -67,6 +69,7 @@ internal sealed class CoordinatorClients
         Array.ForEach(_applications, static application => application.Start());
         Array.ForEach(_readers, static reader => reader.Start());
         AllMembers.ToList().ForEach(static member => member.Start());
+        _deleter.Start();
     }
 
     /// <summary>Call it when nothing fails any more.</summary>
@@ -98,6 +101,7 @@ internal sealed class CoordinatorClients
         }
 
         AllMembers.ToList().ForEach(static member => member.Stop());
+        _deleter.Stop();
         Array.ForEach(_readers, static reader => reader.Stop());
     }
 

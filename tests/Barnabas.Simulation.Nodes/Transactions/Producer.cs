@@ -165,7 +165,8 @@ internal sealed class Producer(string id, Dialect dialect, Client client, Client
 
             if (!ClientErrors.IsRetriable(error, request.ApiKey, version))
             {
-                if (!ClientErrors.IsRefusal(error, request.ApiKey, version, isOfMember: request is TxnOffsetCommitRequest { GenerationId: >= 0 }))
+                bool hasExpired = ledger.IdsExpire && error == ErrorCode.InvalidProducerIdMapping;
+                if (!hasExpired && !ClientErrors.IsRefusal(error, request.ApiKey, version, isOfMember: request is TxnOffsetCommitRequest { GenerationId: >= 0 }))
                 {
                     ledger.Report(Anomaly.UnexpectedError, $"{id} gets {error} for {request.ApiKey} v{version}");
                 }

@@ -13,6 +13,9 @@ internal sealed class TransactionLedger(World world)
     private readonly HashSet<(int Partition, Attempt Attempt)> _ended = [];
     private readonly long[] _acknowledgedEnds = new long[Routes.Partitions];
 
+    /// <summary>Whether transactional ids expire during the run, so that a producer may find its id unknown.</summary>
+    public bool IdsExpire { get; init; }
+
     public string Work => $"{_attempts.Count(static attempt => attempt.IsCommitted)} of {_attempts.Count} transactions committed";
 
     public string? Failure => _found.Count == 0 ? null : string.Join(' ', _found.Select(static found => $"{found.Key}: {found.Value}."));
