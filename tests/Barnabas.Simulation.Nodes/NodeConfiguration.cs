@@ -48,7 +48,6 @@ internal sealed class NodeConfiguration(Settings settings, int id)
         if (settings.Has(Features.ShortMetadataLog))
         {
             properties["metadata.log.max.record.bytes.between.snapshots"] = "2000";
-            properties["internal.metadata.log.segment.bytes"] = "16384";
             properties["metadata.log.segment.ms"] = "1000";
             properties["metadata.max.retention.bytes"] = "1";
         }

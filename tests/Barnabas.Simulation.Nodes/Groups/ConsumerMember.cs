@@ -15,6 +15,7 @@ internal sealed class ConsumerMember(string name, Client client, Routes routes, 
     private static readonly string?[] Assignors = [null, "uniform", "range"];
 
     private Guid _topicId;
+    private int _restarts;
     private (bool IsStatic, bool HasRegex, string? Assignor)? _style;
 
     protected override async Task BeatAsync()
@@ -45,6 +46,12 @@ internal sealed class ConsumerMember(string name, Client client, Routes routes, 
             SubscribedTopicRegex = hasRegex ? $"{Routes.Topic[..3]}.*" : null,
             TopicPartitions = Partitions.Count == 0 ? [] : [new() { TopicId = _topicId, Partitions = Partitions }],
         });
+
+        if (epoch == StaticLeaveEpoch)
+        {
+            // A static member leaves to restart, and gets a new id. The coordinator forgets in which epochs it received its partitions.
+            MemberId = $"{Name}-{++_restarts}";
+        }
 
         // The group is not found if its last member of this protocol was removed, and it has become a classic group again.
         if (epoch < JoinEpoch || response?.ErrorCode is ErrorCode.FencedMemberEpoch or ErrorCode.UnknownMemberId or ErrorCode.GroupIdNotFound)
