@@ -10,15 +10,15 @@ namespace Barnabas.Broker.Configuration;
 /// </summary>
 internal static class BootstrapServers
 {
-    public static ListenerEndpoint[] Of(BrokerConfiguration configuration) =>
-        [.. configuration.QuorumBootstrapServers.Select(TryParse).OfType<ListenerEndpoint>().Distinct()];
+    public static ListenerEndpoint[] Of(BrokerConfiguration configuration) => [.. Named(configuration).Where(static server => IsAddress(server))];
 
     /// <summary>Returns an entry that <see cref="Of"/> leaves out, and that may have been meant as another node.</summary>
     public static string? FirstMalformed(BrokerConfiguration configuration) =>
-        configuration.QuorumVoters.Count > 0 ? null : configuration.QuorumBootstrapServers.FirstOrDefault(static server => server.Length > 0 && TryParse(server) is null);
+        configuration.QuorumVoters.Count > 0 ? null
+        : configuration.QuorumBootstrapServers.FirstOrDefault(static server => server.Length > 0 && !IsAddress(TryParse(server)));
 
     /// <summary>Whether the text alone shows that a server is another node. A node that listens on every interface may have any host name.</summary>
-    public static bool NameAnotherNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Of(configuration) switch
+    public static bool NameAnotherNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Named(configuration) switch
     {
         [] => false,
         [var server] => OwnListeners(configuration) is [_, ..] own && !own.Any(listener => listener.Port == server.Port && MayBe(listener.Host, server.Host)),
@@ -26,7 +26,7 @@ internal static class BootstrapServers
     };
 
     /// <summary>Whether it is certain that no server is another node. May do a DNS lookup.</summary>
-    public static bool AreThisNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count > 0 || Of(configuration) switch
+    public static bool AreThisNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count > 0 || Named(configuration) switch
     {
         [] => true,
         [var server] => OwnListeners(configuration).Any(listener => listener.Port == server.Port && Leads(server.Host, listener.Host)),
@@ -34,10 +34,16 @@ internal static class BootstrapServers
     };
 
     /// <summary>Whether only the name service could tell that a server is this node.</summary>
-    public static bool AreInDoubt(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Of(configuration).Any(server =>
+    public static bool AreInDoubt(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Named(configuration).Any(server =>
         !IsLocalhost(server.Host) && !OwnListeners(configuration).Any(listener => listener.Host.Equals(server.Host, StringComparison.OrdinalIgnoreCase)));
 
-    private static ListenerEndpoint? TryParse(string server) => server.Contains('@') ? null : ListenerText.TryParse("CONTACT://" + server);
+    /// <summary>Includes entries such as <c>2@two:9093</c>. They cannot be contacted, but show that this is not a single node.</summary>
+    private static ListenerEndpoint[] Named(BrokerConfiguration configuration) =>
+        [.. configuration.QuorumBootstrapServers.Select(TryParse).OfType<ListenerEndpoint>().Distinct()];
+
+    private static ListenerEndpoint? TryParse(string server) => ListenerText.TryParse("CONTACT://" + server);
+
+    private static bool IsAddress(ListenerEndpoint? server) => server is { } parsed && !parsed.Host.Contains('@');
 
     private static ListenerEndpoint[] OwnListeners(BrokerConfiguration configuration) =>
         [.. configuration.Listeners.Concat(configuration.AdvertisedListeners).Where(listener => configuration.ControllerListenerNames.Contains(listener.Name))];

@@ -75,6 +75,15 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
         }
     }
 
+    /// <summary>A running quorum has its voters in the log, so it works with the value of <c>controller.quorum.voters</c> in that key.</summary>
+    [Fact]
+    public void Bootstrap_servers_with_node_ids_do_not_give_a_node_the_defaults_of_a_single_one()
+    {
+        var configuration = OptionsOf(1, ClusterId, ["controller.quorum.bootstrap.servers=1@node-1:9093,2@node-2:9093,3@node-3:9093"]).Configuration;
+
+        Assert.Equal((false, false, 3), (configuration.IsSingleNode, BootstrapServers.AreThisNode(configuration), configuration.TransactionStateLogReplicationFactor));
+    }
+
     [Fact]
     public async Task Malformed_bootstrap_server_is_reported_at_later_starts()
     {
