@@ -235,9 +235,17 @@ internal sealed class QuorumMachine
             case VersionsResponse versions:
                 _state.Leadership?.Changes.OnVersions(now, from, versions);
                 break;
-            case VoterResponse { Error: ErrorCode.None or ErrorCode.UnsupportedVersion }:
-                // A leader that is too old for the report would refuse it again.
+            case VoterResponse { Error: ErrorCode.None }:
                 _report.OnReported();
+                break;
+            case { Error: ErrorCode.UnsupportedVersion } when Role == QuorumRole.Follower:
+                // A leader that is too old for the report would refuse it again. If it does not know the API at all, this is not a VoterResponse.
+                _report.OnReported();
+                _requests.BackOff(now, from);
+                break;
+            case VoterResponse:
+                // The request is repeated, and the download of a snapshot goes on meanwhile.
+                _requests.BackOff(now, from);
                 break;
             case { Error: not ErrorCode.None }:
                 _state.Following?.OnRefused();

@@ -1,47 +1,51 @@
+using Barnabas.Protocol.Errors;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Voters;
 
 namespace Barnabas.Raft.Tests.Voters;
 
-/// <summary>What node 2 says about itself to node 1, its leader, if it has a new disk and is to join by itself.</summary>
+/// <summary>The configured voter 1 downloads a large snapshot from leader 2, and reports its address meanwhile.</summary>
 public sealed class SelfReportTests
 {
+    private const int Parts = 20;
+
     private static readonly QuorumTimes Times = new();
-    private static readonly LeaderAndEpoch Leader = new(1, 5);
-    private static readonly Voter Self = NodeOf(2, disk: 2);
-    private readonly VoterHistory _voters = new(VoterSet.Empty);
-    private readonly List<QuorumEffect> _effects = [];
-    private long _now;
+    private static readonly LeaderAndEpoch Leader = new(2, 1);
 
     [Fact]
-    public void New_disk_replaces_the_lost_one_and_then_there_is_nothing_to_say()
+    public void Leader_that_does_not_know_the_request_is_asked_once() =>
+        Assert.Equal(1, ReportsDuringDownload(QuorumResponse.Failed(ErrorCode.UnsupportedVersion)));
+
+    [Fact]
+    public void Refused_report_is_repeated_and_does_not_restart_the_download() =>
+        Assert.InRange(ReportsDuringDownload(new VoterResponse(ErrorCode.RequestTimedOut, Leader, null)), 2, Parts);
+
+    private static int ReportsDuringDownload(QuorumResponse toReport)
     {
-        Voter lost = NodeOf(2, disk: 1);
-        Assert.Equal([new RemoveVoterRequest(lost.Key)], Reports(1, NodeOf(1, disk: 1), lost));
-        Assert.Equal([new AddVoterRequest(Self, AwaitsCommit: false)], Reports(1, NodeOf(1, disk: 1)));
-        Assert.Empty(Reports(1, NodeOf(1, disk: 1), Self));
-    }
+        var node = new QuorumNode(new Voter(new ReplicaKey(1, Guid.NewGuid())) { Endpoints = [new("CONTROLLER", new NodeAddress("localhost", 1))] });
+        var machine = new QuorumMachine(node, Times, new Random(1), new LogOutline(default, 0, [], null), new VoterHistory(VoterSet.Of([1, 2, 3])));
+        machine.Start(0, new QuorumState(Leader.LeaderId, Leader.Epoch, -1, Guid.Empty, [1, 2, 3]));
+        int reports = 0;
+        for (long now = 0; now < Parts * Times.FetchTimeout; now += Times.FetchTimeout / 5)
+        {
+            machine.Tick(now);
+            IReadOnlyList<QuorumEffect> effects = machine.TakeEffects();
+            if (effects.OfType<InstallSnapshot>().Any())
+            {
+                return reports;
+            }
 
-    [Fact]
-    public void Nobody_joins_voters_that_are_configured() => Assert.Empty(Reports(0, NodeOf(1, disk: 1)));
+            SendRequest send = Assert.Single(effects.OfType<SendRequest>());
+            reports += send.Request is UpdateVoterRequest ? 1 : 0;
+            machine.OnResponse(now, send.NodeId, send.RequestId, send.Request switch
+            {
+                UpdateVoterRequest => toReport,
+                FetchSnapshotRequest part => new FetchSnapshotResponse(ErrorCode.None, Leader, Parts, part.Position, new byte[1]),
+                _ => new FetchResponse(ErrorCode.None, Leader, 100) { Snapshot = new OffsetAndEpoch(100, 1) },
+            });
+        }
 
-    [Fact]
-    public void Node_that_is_not_to_join_stays_an_observer() => Assert.Empty(Reports(1, joinsByItself: false, NodeOf(1, disk: 1)));
-
-    private static Voter NodeOf(int id, byte disk) => new(new ReplicaKey(id, new Guid(id, 0, 0, 0, 0, 0, 0, 0, 0, 0, disk))) { MaxKRaftVersion = 1 };
-
-    private IEnumerable<QuorumRequest> Reports(short kraftVersion, params Voter[] voters) => Reports(kraftVersion, joinsByItself: true, voters);
-
-    /// <summary>Returns what the node sends with these voters in its log, once it has had the time to read it.</summary>
-    private IEnumerable<QuorumRequest> Reports(short kraftVersion, bool joinsByItself, params Voter[] voters)
-    {
-        _voters.RestartAfter(default, new VoterState(kraftVersion, new VoterSet(voters)));
-        _effects.Clear();
-        var report = new SelfReport(new QuorumNode(Self) { AutoJoins = joinsByItself }, _voters, Times);
-        var requests = new PendingRequests(Times, _effects);
-        Assert.False(report.TrySend(_now, Leader, requests));
-        report.TrySend(_now += Times.FetchTimeout, Leader, requests);
-        return _effects.Cast<SendRequest>().Select(static send => send.Request);
+        throw new TimeoutException("The snapshot never arrived.");
     }
 }
