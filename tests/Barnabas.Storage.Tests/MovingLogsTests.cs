@@ -1,6 +1,7 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
@@ -145,6 +146,46 @@ public sealed class MovingLogsTests : IDisposable
         Assert.Equal(11, manager.Get(Partition)!.LogEndOffset);
     }
 
+    /// <summary>The original goes on without the copy, which must not take its place if its disk fails later.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Move_whose_rename_is_refused_does_not_count_as_done(bool isOriginalInUse)
+    {
+        Format();
+        using LogManager manager = Open();
+        PartitionLog original = Fill(manager, 10);
+        PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+        string inUse = (isOriginalInUse ? original : copy).DirectoryPath;
+        _disk.Using = path => _ = path == inUse ? throw new FileInUseException(path, new IOException("It is being scanned.")) : path;
+
+        Assert.Throws<FileInUseException>(() => manager.Moving.TryFinish(original, copy, static () => { }));
+
+        Assert.Null(manager.Moving.Unreported.TargetOf(Partition));
+        Assert.Empty(Directory.GetFiles(_root.Combine("a"), "*-moved"));
+    }
+
+    /// <summary>The broker died before the renames, or a release that does not know the file has moved the log back.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Log_that_is_still_in_its_directory_has_not_moved(bool isReadable)
+    {
+        Format();
+        using (LogManager killed = Open())
+        {
+            Fill(killed, 10);
+            killed.Moving.Unreported.Add(Partition, killed.Directories[0], Other(killed));
+            Assert.NotNull(killed.Moving.Unreported.TargetOf(Partition));
+        }
+
+        _disk.Using = path => _ = !isReadable && path.EndsWith(".log", StringComparison.Ordinal) ? throw new IOException("Input/output error", 5) : path;
+        using LogManager manager = Open();
+
+        Assert.Equal((isReadable, null), (manager.Directories[0].IsOnline, manager.Moving.Unreported.TargetOf(Partition)));
+        Assert.Equal(isReadable ? 0 : 1, Directory.GetFiles(_root.Combine("a"), "*-moved").Length);
+    }
+
     [Fact]
     public void Copy_with_a_gap_keeps_all_its_records_if_the_original_is_gone()
     {
@@ -219,6 +260,15 @@ public sealed class MovingLogsTests : IDisposable
         }
 
         SharedFile.WriteAllBytes(Directory.GetFiles(path, "*.log").Order(StringComparer.Ordinal).ElementAt(1), []);
+    }
+
+    /// <summary>Gives the log directories ids.</summary>
+    private void Format()
+    {
+        foreach (string name in new[] { "a", "b" })
+        {
+            new MetaProperties("4L6g3nShT-eMCtK--X86sw", 1, Guid.NewGuid()).Write(_disk, Directory.CreateDirectory(_root.Combine(name)).FullName);
+        }
     }
 
     private LogManager Open() => LogManager.Open(new LogManagerOptions

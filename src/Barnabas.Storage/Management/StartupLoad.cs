@@ -32,6 +32,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         context.Threads.ForEach(Online, manager.Directories.Count, Load);
         Register();
         SeparateHighWatermarks();
+        LoadUnreportedMoves();
         return Online.Any() ? _highWatermarks : throw new IOException("None of the log directories is usable.");
     }
 
@@ -40,7 +41,6 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         try
         {
             var checkpoint = _checkpoints[directory] = directory.ReadCheckpoint(LogDirectory.HighWatermarkFile);
-            manager.Moving.Unreported.Load(directory);
             var loader = new DirectoryLoader(directory, manager.Removals, options, context);
             foreach (PartitionLog log in loader.Load())
             {
@@ -62,6 +62,22 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         {
             // Applies to a full disk too, because a directory that was not loaded must not be mistaken for one without these logs.
             manager.OnFailure(directory.DirectoryPath, exception);
+        }
+    }
+
+    /// <summary>Only from the directories that were loaded: in any other, a log that seems to have left may still be there.</summary>
+    private void LoadUnreportedMoves()
+    {
+        foreach (LogDirectory directory in Online)
+        {
+            try
+            {
+                manager.Moving.Unreported.Load(directory);
+            }
+            catch (IOException exception)
+            {
+                manager.OnFailure(directory.DirectoryPath, exception);
+            }
         }
     }
 

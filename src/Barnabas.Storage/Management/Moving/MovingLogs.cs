@@ -237,7 +237,12 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             source.DeletedNames.Changed();
             source.DeletedNames.Sync();
         }
-        catch (IOException failure) when (failure is not FileInUseException)
+        catch (FileInUseException)
+        {
+            Unreported.OnPresent(original.TopicPartition, source);
+            throw;
+        }
+        catch (IOException failure)
         {
             manager.OnFailure(source.DirectoryPath, failure);
             return ErrorCode.KafkaStorageError;
@@ -265,7 +270,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         _copies.TryRemove(copy.TopicPartition, out _);
         source.CountLogs(-1);
         deleted.Add(deletedPath, context.UptimeAfter(original.Config.FileDeleteDelayMs), original);
-        Unreported.OnArrival(copy.TopicPartition, target);
+        Unreported.OnPresent(copy.TopicPartition, target);
         return ErrorCode.None;
     }
 
@@ -275,6 +280,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         {
             original.MoveTo(path);
             context.Disk.SyncDirectory(source.DirectoryPath);
+            Unreported.OnPresent(original.TopicPartition, source);
         }
         catch (IOException failure)
         {

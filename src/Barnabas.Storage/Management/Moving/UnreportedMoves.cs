@@ -18,6 +18,7 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 
     public IEnumerable<TopicPartition> Partitions => _moves.Select(static move => move.Partition).Distinct();
 
+    /// <summary>Call it when the logs are loaded. A log that is still there has not moved, whatever a file says.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void Load(LogDirectory directory)
     {
@@ -29,6 +30,11 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
                 lock (_lock)
                 {
                     _moves = _moves.Add(new(partition, directory, target));
+                }
+
+                if (manager.Get(partition) is { } log && manager.DirectoryOf(log) == directory)
+                {
+                    OnPresent(partition, directory);
                 }
             }
         }
@@ -60,8 +66,8 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
         }
     }
 
-    /// <summary>Call it when a move has taken a log to a directory, which it may have left earlier.</summary>
-    public void OnArrival(TopicPartition partition, LogDirectory directory) => Remove(partition, move => move.Source == directory);
+    /// <summary>Call it when a log is in a directory that it may have left earlier, or that it has failed to leave.</summary>
+    public void OnPresent(TopicPartition partition, LogDirectory directory) => Remove(partition, move => move.Source == directory);
 
     /// <summary>Forgets the moves of a log, unless the metadata still names a directory that it has left.</summary>
     public void OnAssigned(TopicPartition partition, Guid directoryId)
