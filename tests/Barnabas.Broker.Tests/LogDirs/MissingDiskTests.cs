@@ -11,8 +11,10 @@ namespace Barnabas.Broker.Tests.LogDirs;
 public sealed class MissingDiskTests : IAsyncLifetime
 {
     private const string Topic = "orders";
+    private const string Heartbeats = "broker.heartbeat.interval.ms=100";
 
-    private static readonly string[] ShortSessions = ["broker.session.timeout.ms=1500", "broker.heartbeat.interval.ms=100"];
+    /// <summary>Only for the controller. A broker would also give up on forwarded requests after that time.</summary>
+    private static readonly string[] ShortSessions = ["broker.session.timeout.ms=1500", Heartbeats];
 
     private readonly MemoryDisk _disk = new(TimeProvider.System);
     private QuorumSite _site = null!;
@@ -84,7 +86,7 @@ public sealed class MissingDiskTests : IAsyncLifetime
 
     /// <summary>Each start is on another host, so that no request of the last one arrives late.</summary>
     private async Task StartAsync(string directories = "/a,/b") =>
-        _broker = await _site.StartBrokerAsync(1, $"broker-{++_starts}", options => options with { Disk = _disk }, [$"log.dirs={directories}", .. ShortSessions]);
+        _broker = await _site.StartBrokerAsync(1, $"broker-{++_starts}", options => options with { Disk = _disk }, [$"log.dirs={directories}", Heartbeats]);
 
     private async Task RestartWithDiskAsync()
     {
