@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Barnabas.Broker.Fetching;
 using Barnabas.Storage;
 
@@ -6,7 +7,7 @@ namespace Barnabas.Broker.Partitions;
 
 public sealed partial class Partition
 {
-    private static readonly ConcurrentDictionary<(Partition, FetchWait), PartitionWatch> Polls = new();
+    private static readonly ConditionalWeakTable<Partition, ConcurrentDictionary<FetchWait, PartitionWatch>> Polls = [];
 
     public Partition(TopicPartition id, Guid topicId, int replicas, PartitionLog log)
         : this(id, topicId, log, log.LogEndOffset, new ReplicationContext { BrokerId = 0, Time = TimeProvider.System }) => _replicas = replicas;
@@ -32,7 +33,7 @@ public sealed partial class Partition
     {
         var (watch, asked) = (new FetchWatch(), new FetchedPartition(FetchKey.ById(TopicId, Id.Partition)));
         watch.Add(asked);
-        if (Polls.TryAdd((this, wait), asked.Watch!))
+        if (Polls.GetOrCreateValue(this).TryAdd(wait, asked.Watch!))
         {
             watch.Await(wait, watch.BeginRead());
             asked.Watch!.Subscribe(_consumers);
@@ -41,7 +42,7 @@ public sealed partial class Partition
 
     public void Unwatch(FetchWait wait)
     {
-        if (Polls.TryRemove((this, wait), out var watch))
+        if (Polls.GetOrCreateValue(this).TryRemove(wait, out var watch))
         {
             watch.Close();
         }

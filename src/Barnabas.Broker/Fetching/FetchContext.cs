@@ -12,7 +12,13 @@ namespace Barnabas.Broker.Fetching;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class FetchContext
 {
-    private readonly FetchSessionCache? _cacheToOpenIn;
+    /// <summary>The partitions of a cluster bound the size of a session, but a client can invent any number of others.</summary>
+    private const int MostUnknownPartitions = 10_000;
+
+    /// <summary>A client that is over its quota can go on adding partitions, which are not read and so not found to be unknown.</summary>
+    private const int MostDuePartitions = 1_000_000;
+
+    private readonly FetchSessionCache _cache;
     private readonly FetchSession? _session;
     private readonly FetchSessionRequest _request;
     private FetchTerms _terms;
@@ -23,10 +29,10 @@ public sealed partial class FetchContext
     /// <summary>The latest result of every partition, if the response has to list them all.</summary>
     private List<(FetchedPartition Partition, FetchPartitionResult Result)>? _all;
 
-    private FetchContext(FetchSession? session, FetchSessionCache? cacheToOpenIn, FetchSessionRequest request)
+    private FetchContext(FetchSessionCache cache, FetchSession? session, FetchSessionRequest request)
     {
         _session = session;
-        _cacheToOpenIn = cacheToOpenIn;
+        _cache = cache;
         _request = request;
         _isKept = session is not null;
         Watch = session?.Watch ?? new();
@@ -43,15 +49,14 @@ public sealed partial class FetchContext
         out FetchContext? context)
     {
         context = null;
-        bool opens = request.Epoch is FetchSession.InitialEpoch;
-        if (opens || request.Epoch == FetchSession.FinalEpoch)
+        if (request.Epoch is FetchSession.InitialEpoch or FetchSession.FinalEpoch)
         {
             if (request.SessionId != FetchSession.InvalidId && FindOwn(cache, request) is not null)
             {
                 cache.Remove(request.SessionId);
             }
 
-            context = new(null, opens ? cache : null, request);
+            context = new(cache, null, request);
             return ErrorCode.None;
         }
 
@@ -91,12 +96,12 @@ public sealed partial class FetchContext
             if (session.Count == 0)
             {
                 cache.Remove(session.Id);
-                context = new(null, null, request with { Partitions = [] });
+                context = new(cache, null, request with { Partitions = [] });
                 return ErrorCode.None;
             }
 
             session.Advance();
-            context = new(session, null, request);
+            context = new(cache, session, request);
             return ErrorCode.None;
         }
     }
@@ -121,10 +126,16 @@ public sealed partial class FetchContext
                 }
             }
 
+            if (HasTooManyUnknown(results) || Watch.DueCount > MostDuePartitions)
+            {
+                _cache.Remove(session.Id);
+                return FetchSession.InvalidId;
+            }
+
             return session.Id;
         }
 
-        if (_cacheToOpenIn is null || results.Count == 0)
+        if (_request.Epoch != FetchSession.InitialEpoch || results.Count == 0 || HasTooManyUnknown(results))
         {
             return FetchSession.InvalidId;
         }
@@ -134,7 +145,7 @@ public sealed partial class FetchContext
             partition.HasNews(result, remember: true);
         }
 
-        var opened = _cacheToOpenIn.TryCreate(_request.Partitions, _request.UsesTopicIds, _request.IsFromFollower, _request.Principal, Watch, _terms);
+        var opened = _cache.TryCreate(_request.Partitions, _request.UsesTopicIds, _request.IsFromFollower, _request.Principal, Watch, _terms);
         _isKept = opened is not null;
         return opened?.Id ?? FetchSession.InvalidId;
     }
@@ -186,6 +197,11 @@ public sealed partial class FetchContext
             _request.Partitions[i].Watch?.Close();
         }
     }
+
+    private static bool HasTooManyUnknown(List<(FetchedPartition Partition, FetchPartitionResult Result)> results) =>
+        results.Count > MostUnknownPartitions
+        && results.Count(static entry => entry.Result.Error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.TopicAuthorizationFailed)
+            > MostUnknownPartitions;
 
     /// <summary>Session ids can be guessed, and anyone who could change a follower's session could report offsets in its name.</summary>
     private static FetchSession? FindOwn(FetchSessionCache cache, FetchSessionRequest request) =>

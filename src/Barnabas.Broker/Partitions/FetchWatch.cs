@@ -19,6 +19,17 @@ internal sealed class FetchWatch
     private long _lastFetchMs = Follower.Never;
     private bool _isClosed;
 
+    public int DueCount
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _due.Count;
+            }
+        }
+    }
+
     /// <summary>Adds partitions as due, after all others. Those that it has already are skipped.</summary>
     public void Add(params ReadOnlySpan<FetchedPartition> partitions)
     {

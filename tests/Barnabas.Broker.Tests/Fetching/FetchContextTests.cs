@@ -25,6 +25,21 @@ public sealed class FetchContextTests
         Assert.Equal(successor, Assert.Single(Continue(1, [new(successor)], _key)).Key);
     }
 
+    [Theory]
+    [InlineData(1, 10_000, true)]
+    [InlineData(1, 10_001, false)]
+    [InlineData(FetchSession.InitialEpoch, 10_000, true)]
+    [InlineData(FetchSession.InitialEpoch, 10_001, false)]
+    public void Session_keeps_only_so_many_partitions_that_do_not_exist(int epoch, int unknown, bool isKept)
+    {
+        FetchedPartition[] partitions = [.. Enumerable.Range(1, unknown).Select(index => new FetchedPartition(_key with { Partition = index }))];
+        FetchContext.Resolve(_cache, new(_id, epoch, UsesTopicIds: true, IsFromFollower: false, partitions, []), out var context);
+
+        int id = context!.Conclude([.. partitions.Select(static partition => (partition, FetchPartitionResult.Failed(ErrorCode.UnknownTopicOrPartition)))]);
+
+        Assert.Equal((isKept, isKept ? 1 : 0), (id != FetchSession.InvalidId, _cache.Count));
+    }
+
     private IReadOnlyList<FetchedPartition> Continue(int epoch, FetchedPartition[] partitions, params FetchKey[] forgotten)
     {
         var request = new FetchSessionRequest(_id, epoch, UsesTopicIds: true, IsFromFollower: false, partitions, forgotten);
