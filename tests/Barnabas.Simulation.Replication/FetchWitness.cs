@@ -91,7 +91,7 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
         {
             foreach (var (index, offset) in poll.Offsets)
             {
-                if (broker.Partitions.GetValueOrDefault(index) is { } partition && offset < ReadableEnd(poll, partition))
+                if (broker.Partitions.GetValueOrDefault(index) is { } partition && HasRecords(partition, offset, ReadableEnd(poll, partition)))
                 {
                     throw new InvariantException($"a fetch of {poll.ReplicaId} waits at broker {broker.Id}, although partition {index} has records from {offset} on");
                 }
@@ -145,6 +145,13 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_pending")]
     private static extern ref IsrChange? PendingOf(LeaderState leader);
+
+    /// <summary>Compaction may have removed everything between the two offsets.</summary>
+    private static bool HasRecords(Partition partition, long from, long end)
+    {
+        using var records = from < end ? partition.Log.Read(from, maxBytes: 1, minOneMessage: true, end).Records : null;
+        return records is not null;
+    }
 
     private static long ReadableEnd(Poll poll, Partition partition) =>
         poll.ReplicaId >= 0 ? StateOf(partition)?.End ?? -1
