@@ -94,8 +94,8 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     private MemberIdentity Member => _group.Identity;
 
-    /// <summary>The positions that are known, without waiting for the others. The caller owns the result.</summary>
-    internal Dictionary<TopicPartition, OffsetAndMetadata> Positions() => _assignment.Positions();
+    /// <summary>The positions that are known, without waiting for the others, and without those in deleted topics. The caller owns the result.</summary>
+    internal Dictionary<TopicPartition, OffsetAndMetadata> Positions() => _assignment.PositionsIn(Cluster.View);
 
     public void Subscribe(IReadOnlyCollection<string> topics, IConsumerRebalanceListener? listener = null) => Subscribe(() => _group.Subscribe(Named(topics, static topic => topic), listener));
 

@@ -213,11 +213,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     {
         for (int i = finished; i < _backlog.Count; i++)
         {
-            ConsumerRecord<TKey, TValue> record = _backlog[i];
-            if (positions.TryGetValue(record.TopicPartition, out OffsetAndMetadata? position) && record.Offset < position.Offset)
-            {
-                positions[record.TopicPartition] = new(record.Offset, "", record.LeaderEpoch);
-            }
+            positions.HoldAt(_backlog[i]);
         }
     }
 

@@ -11,6 +11,12 @@ internal sealed class PartitionWork
     /// <summary>Polled records that are not in the schedule yet, oldest first. Those of a retry topic wait here until they are due.</summary>
     public Queue<(ConsumerRecord<byte[]?, byte[]?> Record, DateTimeOffset Due)> Waiting { get; } = [];
 
+    /// <summary>The offset of the record that was polled last.</summary>
+    public long LastOffset { get; set; } = -1;
+
+    /// <summary>Whether the oldest unfinished record may not be the one with the lowest offset, because the consumer's position has jumped back.</summary>
+    public bool HasJumpedBack { get; set; }
+
     /// <summary>Cancelled when the partition is about to be given up.</summary>
     public CancellationTokenSource Leaving { get; } = new();
 

@@ -74,6 +74,8 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
                 _partitions[record.TopicPartition] = work = new();
             }
 
+            work.HasJumpedBack |= record.Offset <= work.LastOffset;
+            work.LastOffset = record.Offset;
             work.Waiting.Enqueue((record, topics.DueTime(record, now)));
         }
     }
@@ -108,9 +110,13 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
             foreach (var (partition, work) in _partitions)
             {
                 var first = _schedule.FirstUnfinished(partition)?.Record ?? (work.Waiting.TryPeek(out var delayed) ? delayed.Record : null);
-                if (first is not null && positions.ContainsKey(partition))
+                if (first is null)
                 {
-                    positions[partition] = new(first.Offset, "", first.LeaderEpoch);
+                    work.HasJumpedBack = false;
+                }
+                else
+                {
+                    positions.HoldAt(work.HasJumpedBack ? LowestUnfinished(partition, work) : first);
                 }
             }
         }
@@ -176,6 +182,9 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
     private Trouble? TroubleOf(Delivery delivery, long since) => delivery.Retrying ?? (context.Time.GetElapsedTime(since) > context.MaxPollInterval
         ? new($"has spent more than max.poll.interval.ms on {delivery.Record.TopicPartition}@{delivery.Record.Offset}")
         : null);
+
+    private ConsumerRecord<byte[]?, byte[]?> LowestUnfinished(TopicPartition partition, PartitionWork work) => _schedule.Unfinished(partition)
+        .Select(static delivery => delivery.Record).Concat(work.Waiting.Select(static waiting => waiting.Record)).MinBy(static record => record.Offset)!;
 
     private Task NextChange() => (_changed ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 

@@ -129,6 +129,9 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
     public T? FirstUnfinished(TopicPartition partition) =>
         _partitions.TryGetValue(partition, out Partition? state) && state.Window.TryPeek(out Entry? first) ? first.Item : null;
 
+    public IEnumerable<T> Unfinished(TopicPartition partition) =>
+        _partitions.TryGetValue(partition, out Partition? state) ? state.Window.Select(static entry => entry.Item).OfType<T>() : [];
+
     /// <summary>Drops the records of partitions that are idle.</summary>
     public void Forget(IEnumerable<TopicPartition> partitions)
     {

@@ -40,6 +40,10 @@ internal sealed class Assignment
     /// </summary>
     public Dictionary<TopicPartition, OffsetAndMetadata> Positions() => Offsets(static state => state.Position);
 
+    /// <summary>Like <see cref="Positions"/>, without those in topics that have been deleted and created again. Takes the lock itself.</summary>
+    public Dictionary<TopicPartition, OffsetAndMetadata> PositionsIn(ClusterView view) =>
+        Offsets(static state => state.Position, state => !state.PrecedesTopic(view.FindTopic(state.Partition.Topic)?.Id ?? Guid.Empty));
+
     /// <summary>
     /// For each partition, the offset after the last record that the application has finished with: what an automatic commit covers. Takes the lock itself.
     /// </summary>
@@ -114,11 +118,11 @@ internal sealed class Assignment
         _active.RemoveAll(static state => !state.IsActive);
     }
 
-    private Dictionary<TopicPartition, OffsetAndMetadata> Offsets(Func<PartitionState, Position> positionOf)
+    private Dictionary<TopicPartition, OffsetAndMetadata> Offsets(Func<PartitionState, Position> positionOf, Func<PartitionState, bool>? includes = null)
     {
         lock (Gate)
         {
-            return All.Where(static state => state.HasPosition).ToDictionary(static state => state.Partition, state =>
+            return All.Where(state => state.HasPosition && includes?.Invoke(state) != false).ToDictionary(static state => state.Partition, state =>
             {
                 Position position = positionOf(state);
                 return new OffsetAndMetadata(position.Offset, "", position.LeaderEpoch);

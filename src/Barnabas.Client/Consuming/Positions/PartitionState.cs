@@ -216,6 +216,9 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
         return wasAnother;
     }
 
+    /// <summary>Whether the position belongs to a deleted topic of the same name. It stays there while the buffer has records.</summary>
+    public bool PrecedesTopic(Guid topicId) => topicId != Guid.Empty && _topicId != Guid.Empty && topicId != _topicId;
+
     /// <summary>The metadata has a leader of this epoch. If it is new, a position that has a leader epoch must be validated; one without cannot be.</summary>
     public void SeeLeader(int leaderEpoch)
     {

@@ -1,0 +1,38 @@
+using Barnabas.Testing;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Barnabas.Client.Hosting.Tests.Consuming;
+
+public sealed class RecreatedTopicTests(Cluster cluster)
+{
+    [Fact]
+    public async Task Progress_in_a_deleted_topic_is_not_committed_into_its_successor()
+    {
+        KafkaCluster kafka = cluster.Kafka;
+        string topic = await cluster.NewTopicAsync(), group = cluster.NewName("group");
+        await kafka.FillAsync(topic, 100);
+        Ledger ledger = new();
+        TaskCompletionSource recreated = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        // The small polls leave most of the old records in the consumer's buffer, so its position stays in the old topic.
+        await using var service = new Instance(kafka, group)
+        {
+            Consumer = static options => options with { MaxPollRecords = 1, MetadataMaxAgeMs = 50 },
+        };
+        await service.StartAsync(Instance.Reading(topic), async (record, cancellation) =>
+        {
+            await (record.Number() == 5 ? recreated.Task.WaitAsync(cancellation) : Task.CompletedTask);
+            await ledger.Add(service, record);
+        });
+        await kafka.CommittedIsAsync(group, topic, 5);
+
+        (await kafka.Admin.DeleteTopicsAsync([topic])).EnsureSuccess();
+        await service.HealthIsAsync(HealthStatus.Degraded, "which does not exist");
+        await kafka.CreateTopicAsync(topic);
+        await kafka.FillAsync(topic, 200, first: 100);
+        await service.HealthIsAsync(HealthStatus.Healthy);
+        recreated.SetResult();
+
+        await kafka.CommittedIsAsync(group, topic, 200);
+        Assert.Equal(Enumerable.Range(100, 200), ledger.Numbers.Where(static number => number >= 100).Distinct());
+    }
+}
