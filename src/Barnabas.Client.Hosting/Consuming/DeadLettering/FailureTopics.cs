@@ -46,6 +46,9 @@ internal sealed class FailureTopics
 
     public IReadOnlyList<string> All { get; }
 
+    /// <summary>The application's topic that one of <see cref="All"/> belongs to.</summary>
+    public string SourceOf(string topic) => _stages.TryGetValue(topic, out var from) ? from.Original : topic[..^DeadLetterTopicOf("").Length];
+
     public string DeadLetterTopicOf(string original) => $"{original}.{_group}.dead-letter";
 
     public string RedriveTopicOf(string original) => $"{original}.{_group}.redrive";

@@ -1,5 +1,4 @@
 using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
@@ -29,7 +28,8 @@ internal sealed class FailureWriter(FailureTopics topics, ServiceContext context
         var admin = new AdminClient(Connect(new AdminOptions(), context.Consumer));
         await using (admin.ConfigureAwait(false))
         {
-            await context.RetryAsync("create its retry and dead-letter topics", () => CreateMissingAsync(admin, cancellation), cancellation)
+            FailureTopicCreator creator = new(admin, topics, context.Logger);
+            await context.RetryAsync("create its retry and dead-letter topics", () => creator.CreateMissingAsync(cancellation), cancellation)
                 .ConfigureAwait(false);
         }
     }
@@ -66,29 +66,6 @@ internal sealed class FailureWriter(FailureTopics topics, ServiceContext context
 
     /// <summary>A client that may not write to any topic gets no producer id, and that missing ACL is reported as one on the cluster.</summary>
     private static bool IsTransient(KafkaException failure) => failure.Code == ErrorCode.ClusterAuthorizationFailed || TransientFailures.Includes(failure);
-
-    /// <summary>Lists the topics first, because a client that may not create topics is refused even if they exist.</summary>
-    private async Task CreateMissingAsync(AdminClient admin, CancellationToken cancellation)
-    {
-        var existing = await admin.ListTopicsAsync(cancellation: cancellation).ConfigureAwait(false);
-        NewTopic[] missing = [.. topics.All.Except(existing.Select(static topic => topic.Name)).Select(static name => new NewTopic(name))];
-        if (missing.Length == 0)
-        {
-            return;
-        }
-
-        foreach (var (name, outcome) in await admin.CreateTopicsAsync(missing, cancellation: cancellation).ConfigureAwait(false))
-        {
-            if (outcome.Error is null)
-            {
-                ConsumerServiceLog.TopicCreated(context.Logger, name);
-            }
-            else if (outcome.Error.Code != ErrorCode.TopicAlreadyExists)
-            {
-                throw outcome.Error.Told($"The topic {name} cannot be created: {outcome.Error.Message} Create these topics: {string.Join(", ", topics.All)}.");
-            }
-        }
-    }
 
     private static TOptions Connect<TOptions>(TOptions options, ClientOptions like)
         where TOptions : ClientOptions

@@ -1,0 +1,68 @@
+using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing;
+using Barnabas.Testing.Fakes;
+
+namespace Barnabas.Client.Hosting.Tests.Consuming;
+
+public sealed class FailureTopicCreationTests
+{
+    private const string MinInSync = "min.insync.replicas";
+
+    [Fact]
+    public async Task The_topics_are_replicated_like_their_source_or_else_by_the_defaults()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(2, ("default.replication.factor", "1"), (MinInSync, "1"));
+        NewTopic source = new("orders", 1, 2);
+        (await kafka.Admin.CreateTopicsAsync([source with { Configs = source.Configs.Add(MinInSync, "2") }])).EnsureSuccess();
+        await kafka.FillAsync("orders", 1);
+        await using var service = new Instance(kafka, "billing");
+        await service.StartAsync(
+            Instance.Reading("orders") with { Topics = ["orders", "missing"], RetryTopicDelays = [TimeSpan.Zero], DeadLetters = true },
+            static (_, _) => Task.CompletedTask);
+
+        foreach (string kind in new[] { "retry-1", "redrive", "dead-letter" })
+        {
+            Assert.Equal((2, "2"), await ReplicationAsync(kafka, $"orders.billing.{kind}"));
+            Assert.Equal((1, "1"), await ReplicationAsync(kafka, $"missing.billing.{kind}"));
+        }
+    }
+
+    [Fact]
+    public async Task Topics_whose_replication_the_cluster_refuses_get_the_defaults_with_a_warning()
+    {
+        string[] topics = ["orders.billing.redrive", "orders.billing.dead-letter"];
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("orders");
+        await kafka.FillAsync("orders", 1);
+        CreateTopicsResponse refusal = new()
+        {
+            Topics = [new() { Name = topics[0], ErrorCode = ErrorCode.PolicyViolation }, new() { Name = topics[1], ErrorCode = ErrorCode.PolicyViolation }],
+        };
+        kafka.Replies.Next(ApiKey.CreateTopics, FakeReply.Answer(refusal));
+        await using var service = new Instance(kafka, "billing");
+        await service.StartAsync(Instance.Reading("orders") with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+
+        Assert.Single(await kafka.ReadAsync<string>(topics[1], 1));
+        Assert.All(topics, topic => Assert.Contains(service.Log, line => line.Contains($"{topic} cannot be replicated like its source")));
+    }
+
+    /// <summary>Waits until the topic exists.</summary>
+    private static async Task<(int Replicas, string? MinInSync)> ReplicationAsync(KafkaCluster kafka, string topic)
+    {
+        (int, string?) found = default;
+        await Poll.UntilAsync($"{topic} exists", Cluster.Bound, async () =>
+        {
+            var description = (await kafka.Admin.DescribeTopicsAsync([topic]))[topic];
+            var config = (await kafka.Admin.DescribeConfigsAsync([ConfigResource.Topic(topic)])).Values.Single();
+            found = description.IsSuccess && config.IsSuccess
+                ? (description.Value.Partitions[0].Replicas.Length, config.Value.Find(MinInSync)?.Value)
+                : default;
+            return found != default;
+        });
+        return found;
+    }
+}
