@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Barnabas.Broker.Fetching;
 
 namespace Barnabas.Broker.Replication;
@@ -10,7 +9,11 @@ namespace Barnabas.Broker.Replication;
 /// <param name="activeEpochOf">See <see cref="Partitions.ReplicationContext.ActiveEpochOf"/>.</param>
 internal sealed class FollowerPolls(Func<int, long?> activeEpochOf)
 {
-    private readonly ConcurrentDictionary<(int BrokerId, FetchWait Poll), bool> _polls = new();
+    private readonly Lock _gate = new();
+
+    /// <summary>A list, because there are few, and a simulation needs the same order in every run.</summary>
+    private readonly List<(int BrokerId, FetchWait Poll)> _polls = [];
+
     private long _fetches;
 
     /// <summary>The total number of requests from all followers.</summary>
@@ -20,19 +23,31 @@ internal sealed class FollowerPolls(Func<int, long?> activeEpochOf)
 
     public void CountFetch() => Interlocked.Increment(ref _fetches);
 
-    public void Add(int brokerId, FetchWait poll) => _polls.TryAdd((brokerId, poll), true);
+    public void Add(int brokerId, FetchWait poll)
+    {
+        lock (_gate)
+        {
+            _polls.Add((brokerId, poll));
+        }
+    }
 
-    public void Remove(int brokerId, FetchWait poll) => _polls.TryRemove((brokerId, poll), out _);
+    public void Remove(int brokerId, FetchWait poll)
+    {
+        lock (_gate)
+        {
+            _polls.Remove((brokerId, poll));
+        }
+    }
 
     /// <summary>Completes a follower's pending requests now, with whatever records are available.</summary>
     public void Hurry(int brokerId)
     {
-        foreach (var ((follower, poll), _) in _polls)
+        List<(int BrokerId, FetchWait Poll)> pending;
+        lock (_gate)
         {
-            if (follower == brokerId)
-            {
-                poll.Expire();
-            }
+            pending = _polls.FindAll(entry => entry.BrokerId == brokerId);
         }
+
+        pending.ForEach(static entry => entry.Poll.Expire());
     }
 }
