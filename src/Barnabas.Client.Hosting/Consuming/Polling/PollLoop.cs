@@ -219,8 +219,7 @@ internal sealed class PollLoop<TKey, TValue>(
             return;
         }
 
-        await dispatcher.DrainAsync(partitions, reason, reason == DrainReason.Lost ? static () => { } : () => commits.BeginIfDue(Progress))
-            .ConfigureAwait(false);
+        await dispatcher.DrainAsync(partitions, reason, CommitUnlessLost).ConfigureAwait(false);
         if (reason != DrainReason.Lost)
         {
             await commits.FlushAsync(Progress(), isClosing: false).ConfigureAwait(false);
@@ -230,6 +229,14 @@ internal sealed class PollLoop<TKey, TValue>(
         commits.Forget(partitions);
         _assigned.ExceptWith(partitions);
         _paused.ExceptWith(partitions);
+
+        void CommitUnlessLost()
+        {
+            if (reason != DrainReason.Lost)
+            {
+                commits.BeginIfDue(Progress);
+            }
+        }
     }
 
     private async Task CloseAsync(DrainReason reason)
