@@ -10,6 +10,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;
 using Barnabas.Metadata.Znodes.Formats;
 using Barnabas.Network.Brokers;
+using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Raft;
 using Barnabas.Threading;
 using Barnabas.ZooKeeper.Wire;
@@ -157,13 +158,30 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
         }
         else if (isWaiting)
         {
-            Report(LogLevel.Information, $"copying {_store.Reader.Image.Topics.ById.Count} topics and {_store.Reader.Image.Acls.Entries.Count} ACLs.");
-            await _loop.SubmitAsync((controller, _) => controller.Migration.Import(controller.Image, _store.Reader.Image, _store.HasRestarted)).ConfigureAwait(false);
+            MetadataImage copied = WithoutDeletedTopics();
+            Report(LogLevel.Information, $"copying {copied.Topics.ById.Count} topics and {copied.Acls.Entries.Count} ACLs.");
+            await _loop.SubmitAsync((controller, _) => controller.Migration.Import(controller.Image, copied, _store.HasRestarted)).ConfigureAwait(false);
         }
         else
         {
             await WriteBackAsync(image).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>In ZooKeeper, a deletion waits for the topic's reassignments. KRaft has no such state, so the deletion takes effect now.</summary>
+    private MetadataImage WithoutDeletedTopics()
+    {
+        MetadataImage image = _store.Reader.Image;
+        var delta = new MetadataDelta(image);
+        foreach (string name in _store.Reader.Topics.DeletesTopics ? _store.Znodes.Children(KafkaPaths.Deletions) : [])
+        {
+            if (image.Topics.Find(name) is { } topic)
+            {
+                delta.Replay(new RemoveTopicRecord { TopicId = topic.Id });
+            }
+        }
+
+        return delta.Apply(image.Provenance);
     }
 
     private async Task ClaimAsync()

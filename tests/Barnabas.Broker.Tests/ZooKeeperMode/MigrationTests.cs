@@ -80,6 +80,21 @@ public sealed class MigrationTests
     }
 
     [Fact]
+    public async Task Topic_whose_deletion_waits_for_a_reassignment_is_not_copied()
+    {
+        await using var site = await MigrateAsync(static async before =>
+        {
+            await before.SetAsync("/brokers/topics/moving", """{"version":2,"partitions":{"0":[1,9]},"adding_replicas":{"0":[9]},"removing_replicas":{}}""");
+            await before.ProduceAsync(1, "moving");
+            await before.SetAsync("/admin/delete_topics/moving", "");
+        });
+
+        Assert.Equal(["orders"], site[ControllerId].Image.Topics.ByName.Keys);
+        await site.UntilGoneAsync("/brokers/topics/moving");
+        await site.UntilGoneAsync("/admin/delete_topics/moving");
+    }
+
+    [Fact]
     public async Task New_partitions_and_settings_are_written_back_to_zookeeper()
     {
         await using var site = await MigrateAsync();

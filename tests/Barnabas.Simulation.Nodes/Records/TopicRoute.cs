@@ -38,7 +38,8 @@ internal sealed class TopicRoute(Client client, TopicPlan topic)
         };
         while (Id == Guid.Empty)
         {
-            await client.AskAsync(client.AnyNode(), ApiKey.CreateTopics, creation);
+            var created = (await client.AskAsync(client.AnyNode(), ApiKey.CreateTopics, creation))?.Topics.SingleOrDefault();
+            client.Log($"asks to create {topic.Name}: {created?.ErrorCode} {created?.TopicId}");
             await client.PauseAsync(TimeSpan.FromMilliseconds(500));
             await RefreshAsync();
         }
@@ -48,7 +49,7 @@ internal sealed class TopicRoute(Client client, TopicPlan topic)
     public async Task DeleteAsync()
     {
         var deletion = new DeleteTopicsRequest { TimeoutMs = Client.TimeoutMs, Topics = [new() { Name = null, TopicId = Id }] };
-        while (await client.AskAsync(client.AnyNode(), ApiKey.DeleteTopics, deletion) is not { Responses: [{ ErrorCode: ErrorCode.None or ErrorCode.UnknownTopicId }] })
+        while (await TryDeleteAsync(deletion) is not (ErrorCode.None or ErrorCode.UnknownTopicId))
         {
             await client.PauseAsync(TimeSpan.FromSeconds(1));
         }
@@ -70,5 +71,13 @@ internal sealed class TopicRoute(Client client, TopicPlan topic)
                 .Select((partition, index) => isKnown && _partitions[index].LeaderEpoch > partition.LeaderEpoch ? _partitions[index] : partition)];
             Id = found.TopicId;
         }
+    }
+
+    private async Task<ErrorCode?> TryDeleteAsync(DeleteTopicsRequest deletion)
+    {
+        int node = client.AnyNode();
+        var error = (await client.AskAsync(node, ApiKey.DeleteTopics, deletion))?.Responses.SingleOrDefault()?.ErrorCode;
+        client.Log($"asks {Node.NameOf(node + 1)} to delete {topic.Name}: {error}");
+        return error;
     }
 }
