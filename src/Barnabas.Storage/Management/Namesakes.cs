@@ -14,11 +14,11 @@ internal sealed class Namesakes(LogManager manager, ConcurrentDictionary<TopicPa
 
     public ImmutableList<PartitionLog> All => Volatile.Read(ref _logs);
 
-    /// <summary>Returns false unless the topic id of the log differs from those of all others of its name.</summary>
+    /// <summary>Returns false unless the metadata can decide between the log and all others of its name.</summary>
     public bool TryAdd(PartitionLog log)
     {
         if (!All.Where(other => other.TopicPartition == log.TopicPartition).Append(logs[log.TopicPartition])
-            .All(other => DirectoryNames.IsAnotherTopic(other.TopicId, log.TopicId)))
+            .All(other => CanBeToldApart(other, log)))
         {
             return false;
         }
@@ -64,4 +64,14 @@ internal sealed class Namesakes(LogManager manager, ConcurrentDictionary<TopicPa
             ImmutableInterlocked.Update(ref _logs, all => all.Remove(log));
         }
     }
+
+    /// <summary>
+    /// The id of a log is synced only before its first records, so a power cut can leave an empty log without one. That has nothing to lose. A log with records
+    /// but no id is older than topic ids, and may belong to any topic.
+    /// </summary>
+    private static bool CanBeToldApart(PartitionLog one, PartitionLog other) => DirectoryNames.IsAnotherTopic(one.TopicId, other.TopicId)
+        || (IsBlank(one) && (IsBlank(other) || other.TopicId != Guid.Empty))
+        || (IsBlank(other) && one.TopicId != Guid.Empty);
+
+    private static bool IsBlank(PartitionLog log) => log.TopicId == Guid.Empty && log.LogEndOffset == 0;
 }

@@ -43,6 +43,41 @@ public sealed class NamesakesTests : IDisposable
         Assert.Empty(manager.HighWatermarks);
     }
 
+    [Theory]
+    [InlineData("blank", "full")]
+    [InlineData("full", "blank")]
+    public void Empty_log_that_has_lost_its_id_does_not_stop_the_start_or_replace_records(string first, string second)
+    {
+        Create("blank", Guid.Empty, records: 0);
+        Create("full", IdOf(1), records: 1);
+        using LogManager manager = Open(first, second);
+
+        Assert.Single(manager.Namesakes.Settle(static log => log.TopicId == IdOf(1)));
+
+        Assert.Equal(1, manager.Get(Partition)!.LogEndOffset);
+    }
+
+    [Fact]
+    public void Records_without_an_id_beside_an_empty_log_are_left_to_the_operator()
+    {
+        Create("blank", Guid.Empty, records: 0);
+        Create("old", Guid.Empty, records: 1);
+
+        Assert.Contains("two log directories", Assert.Throws<IOException>(() => Open("blank", "old")).Message);
+    }
+
+    private void Create(string directory, Guid topicId, int records)
+    {
+        LogManager alone = Open(directory);
+        PartitionLog log = alone.GetOrCreate(Partition, topicId, LogConfig.Default);
+        for (int i = 0; i < records; i++)
+        {
+            Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(), 0).ErrorCode);
+        }
+
+        alone.Shutdown(1);
+    }
+
     private static Guid IdOf(int number) => new(number, 1, 1, new byte[8]);
 
     private LogManager Open(params string[] names) => LogManager.Open(new LogManagerOptions
