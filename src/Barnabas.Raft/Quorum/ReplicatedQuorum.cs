@@ -89,7 +89,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             RequireOnlyVoter(voters.Current.IsDynamic ? voters.Current.Voters.Ids : state?.Voters ?? []);
         }
 
-        if (state is not null && !voters.Current.IsDynamic && _log.EndOffset > 0
+        if (_options.ChecksVoters && state is not null && !voters.Current.IsDynamic && _log.EndOffset > 0
             && ConfiguredVoters.CheckChange(_options.Node.Id, state.Voters, _options.Voters, _stateFile.FilePath, _logger))
         {
             _stateFile.Write(state with { Voters = _options.Voters }, isDynamic: false);

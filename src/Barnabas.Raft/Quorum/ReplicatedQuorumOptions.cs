@@ -11,6 +11,9 @@ internal sealed record ReplicatedQuorumOptions
     /// <summary>The ids in controller.quorum.voters, which vote as long as the log does not name the voters.</summary>
     public IReadOnlyList<int> Voters { get; init; } = [];
 
+    /// <summary>Whether a start refuses an unsafe change of <see cref="Voters"/>. Off for an owner that has a rule of its own.</summary>
+    public bool ChecksVoters { get; init; } = true;
+
     /// <summary>Null for a node without a controller listener, which therefore has to be the only voter.</summary>
     public required IQuorumNetwork? Network { get; init; }
 

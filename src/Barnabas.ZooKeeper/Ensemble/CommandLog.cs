@@ -42,6 +42,9 @@ internal sealed class CommandLog : IQuorumListener, IDisposable
         {
             Node = new(new Raft.Voters.Voter(new Raft.Voters.ReplicaKey(options.Ensemble.Id, Guid.Empty))),
             Voters = options.Ensemble.Voters,
+
+            // The log records the ensemble's members, and a standalone server has another id than its first member.
+            ChecksVoters = false,
             Network = network,
             Threads = threads,
             Random = entropy.NewRandom(),
