@@ -43,7 +43,15 @@ internal sealed class Operator(Cluster cluster, Random random)
     }
 
     /// <summary>Whether each set of voters that any node knows, committed or not, has a majority besides these nodes.</summary>
-    public bool CanDoWithout(IReadOnlyCollection<SimulatedNode> lost) => cluster.Nodes.All(node => IsMajorityIntact(node.Disk.Voters.Voters, lost));
+    public bool CanDoWithout(IReadOnlyCollection<SimulatedNode> lost) =>
+        cluster.Nodes.All(node => IsMajorityIntact(node.Disk.Voters.Voters, [.. lost, .. cluster.Nodes.Where(other => Blocks(other, node))]));
+
+    /// <summary>
+    /// A node whose addition was never committed may have followed a later leader. It then refuses its vote to one that still counts it as a voter, and cannot
+    /// stand itself. That is a limit of Kafka's protocol, so such a node is no help for a majority.
+    /// </summary>
+    private static bool Blocks(SimulatedNode observer, SimulatedNode candidate) =>
+        observer.Disk.Voters.Voters.Find(observer.Id) is null && observer.Disk.End.CompareTo(candidate.Disk.End) > 0;
 
     private bool IsMajorityIntact(VoterSet voters, IReadOnlyCollection<SimulatedNode> lost)
     {

@@ -35,6 +35,8 @@ internal sealed class SimulatedDisk
 
     public long EndOffset => _current.EndOffset;
 
+    public OffsetAndEpoch End => _current.Batches is [.., var last] ? new(last.EndOffset, last.Epoch) : Start;
+
     /// <summary>The voters after everything in the log, whether it is committed or not.</summary>
     public VoterState Voters => _current.Voters;
 
