@@ -117,6 +117,25 @@ public sealed class OutdatedCheckpointsTests : IDisposable
         Assert.Equal(3, LogFixture.ReadAll(again.Get(Partition)!).Count);
     }
 
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 2)]
+    public void High_watermark_does_not_cover_the_records_that_replace_committed_ones(bool isTruncated, long committed)
+    {
+        using (LogManager manager = Open())
+        {
+            PartitionLog log = Fill(manager, 5);
+            log.UpdateHighWatermark(5);
+            manager.CheckpointHighWatermarks();
+
+            Assert.Equal(ErrorCode.None, isTruncated ? log.TruncateTo(2) : manager.Delete(Partition));
+            Fill(manager, 5).Flush();
+        }
+
+        using LogManager again = Open();
+        Assert.Equal(committed, again.HighWatermarks.GetValueOrDefault(Partition));
+    }
+
     private static PartitionLog FillAndDeleteMost(LogManager manager)
     {
         PartitionLog log = Fill(manager, 10);

@@ -148,6 +148,15 @@ public sealed class LogDirectory
         bool IsKnown(KeyValuePair<TopicPartition, long> pair) => entries.TryGetValue(pair.Key, out long offset) && offset == pair.Value;
     }
 
+    /// <summary>Rewrites a checkpoint if its entry for a partition is above an offset. Must not be called concurrently with other writes.</summary>
+    internal void LowerEntry(string name, TopicPartition partition, long offset)
+    {
+        if (_entries.GetValueOrDefault(name) is { } entries && entries.GetValueOrDefault(partition) > offset)
+        {
+            WriteCheckpoint(name, [.. entries.Select(entry => entry.Key == partition ? new(partition, offset) : entry)]);
+        }
+    }
+
     /// <summary>Whether a checkpoint on the disk has an entry for a partition.</summary>
     internal bool IsNamed(string name, TopicPartition partition) => _entries.GetValueOrDefault(name)?.ContainsKey(partition) == true;
 

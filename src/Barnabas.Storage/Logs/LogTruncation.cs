@@ -159,6 +159,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
     {
         using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Longest);
         (long start, long cleanedUpTo) = (state.LogStartOffset, state.CleanedUpTo);
+        long committed = state.HighWatermark;
         try
         {
             truncate();
@@ -170,8 +171,8 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         }
         finally
         {
-            // The next start would take the records that come now for deleted, or for compacted. A retry after a failure finds nothing left to lower.
-            if (state.LogStartOffset < start || state.CleanedUpTo < cleanedUpTo)
+            // The next start would take the records that come now for deleted, compacted or committed. A retry after a failure finds nothing left to lower.
+            if (state.LogStartOffset < start || state.CleanedUpTo < cleanedUpTo || state.HighWatermark < committed)
             {
                 state.Context.OnOffsetsLowered(state.TopicPartition, Path.GetDirectoryName(state.Directory)!);
             }

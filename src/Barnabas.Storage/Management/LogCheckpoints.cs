@@ -34,7 +34,8 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
 
     /// <summary>
     /// Rewrites the checkpoints that name a partition, because its log is new or was truncated. The next start would trust the old entries: it would discard
-    /// the records below the old start offset, and never compact those below the old cleaner offset.
+    /// the records below the old start offset, never compact those below the old cleaner offset, and take those below the old high watermark for
+    /// committed.
     /// </summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public void Refresh(TopicPartition partition, LogDirectory directory)
@@ -47,6 +48,13 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
                 {
                     Write(directory, name);
                 }
+            }
+
+            if (directory.IsNamed(LogDirectory.HighWatermarkFile, partition))
+            {
+                // Only this entry: during a start, the other logs do not have their high watermarks yet.
+                long committed = logs().FirstOrDefault(log => log.TopicPartition == partition && IsIn(directory, log))?.HighWatermark ?? 0;
+                directory.LowerEntry(LogDirectory.HighWatermarkFile, partition, committed);
             }
         }
     }
@@ -77,6 +85,8 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
         }
     }
 
+    private static bool IsIn(LogDirectory directory, PartitionLog log) => Path.GetDirectoryName(log.DirectoryPath.AsSpan()).SequenceEqual(directory.DirectoryPath);
+
     private static long? OffsetOf(PartitionLog log, string name) => name switch
     {
         LogDirectory.RecoveryPointFile => log.RecoveryStart,
@@ -91,7 +101,7 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
         _offsets.Clear();
         foreach (PartitionLog log in logs())
         {
-            if (Path.GetDirectoryName(log.DirectoryPath.AsSpan()).SequenceEqual(directory.DirectoryPath) && OffsetOf(log, name) is { } offset)
+            if (IsIn(directory, log) && OffsetOf(log, name) is { } offset)
             {
                 _offsets.Add(new KeyValuePair<TopicPartition, long>(log.TopicPartition, offset));
             }
