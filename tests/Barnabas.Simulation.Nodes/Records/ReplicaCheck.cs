@@ -16,6 +16,7 @@ internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, Partiti
     private long _checkedEnd;
     private long _comparedEnd;
     private long _lastStable;
+    private bool _hadRecords;
 
     public Partition Partition => partition;
 
@@ -84,7 +85,9 @@ internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, Partiti
 
     private string? CheckLastStable(PartitionLog log)
     {
-        (long before, _lastStable) = (_lastStable, log.LastStableOffset);
+        // A log without records may end in the middle of a batch, and then starts over at the beginning of that batch.
+        long before = _hadRecords ? _lastStable : 0;
+        (_lastStable, _hadRecords) = (log.LastStableOffset, log.LogEndOffset > log.LogStartOffset);
         return _lastStable < before && !IsHeldByLoadedTransaction(log) ? $"has lowered its last stable offset from {before} to {_lastStable}" : null;
     }
 
