@@ -58,7 +58,7 @@ public sealed class HttpPortTests : IAsyncLifetime
             Assert.True(await IsServedAsync(await ConnectAsync(2), "/endless"));
         }
 
-        Assert.False(await ReceivesAsync(await ConnectAsync(2)));
+        Assert.True(await IsTurnedAwayAsync(2));
         Assert.True(await IsServedAsync(await ConnectAsync(1)));
     }
 
@@ -86,6 +86,19 @@ public sealed class HttpPortTests : IAsyncLifetime
         catch (SocketException e) when (e.SocketErrorCode is SocketError.ConnectionReset or SocketError.OperationAborted)
         {
             return false;
+        }
+    }
+
+    /// <summary>The reset may arrive before the connection is reported as made.</summary>
+    private async Task<bool> IsTurnedAwayAsync(int from)
+    {
+        try
+        {
+            return !await ReceivesAsync(await ConnectAsync(from));
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionReset)
+        {
+            return true;
         }
     }
 
