@@ -210,12 +210,13 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
         throw new OperationCanceledException("There is no space for the new segment.");
     }
 
+    /// <summary>A batch that is not committed may never reach the next leader, which then needs the one before it to accept the producer's retry.</summary>
     private Dictionary<long, ProducerLastBatch> LastOfProducers()
     {
         lock (state.AppendLock)
         {
             return state.Producers.Producers.ToDictionary(
-                static producer => producer.Key, static producer => new ProducerLastBatch(producer.Value.LastDataOffset, producer.Value.Epoch));
+                static producer => producer.Key, producer => new ProducerLastBatch(producer.Value.LastCommittedOffset(state.HighWatermark), producer.Value.Epoch));
         }
     }
 

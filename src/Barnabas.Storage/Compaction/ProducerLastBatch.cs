@@ -1,6 +1,6 @@
 namespace Barnabas.Storage.Compaction;
 
 /// <summary>The batch that compaction must keep for a producer that the log still tracks, so that its next batch is not rejected. Immutable.</summary>
-/// <param name="DataOffset">The last offset of the producer's last batch, or -1 if a marker began its epoch and no batch has followed.</param>
+/// <param name="DataOffset">The last offset of the producer's last committed batch, or -1 if a marker began its epoch and no batch has followed.</param>
 /// <param name="Epoch">The producer's epoch.</param>
 internal readonly record struct ProducerLastBatch(long DataOffset, short Epoch);

@@ -41,6 +41,20 @@ internal sealed class ProducerStateEntry(long producerId)
 
     private ref readonly BatchMetadata Last => ref _batches[(_first + _count - 1) % BatchesKept];
 
+    /// <summary>The last offset of the latest remembered batch that is committed. If none is, <see cref="LastDataOffset"/>.</summary>
+    public long LastCommittedOffset(long highWatermark)
+    {
+        for (int i = _count - 1; i >= 0; i--)
+        {
+            if (_batches[(_first + i) % BatchesKept].LastOffset is var last && last < highWatermark)
+            {
+                return last;
+            }
+        }
+
+        return LastDataOffset;
+    }
+
     /// <summary>Finds the remembered batch with exactly this epoch and these sequence numbers.</summary>
     public bool TryFindDuplicate(short epoch, int firstSequence, int lastSequence, out BatchMetadata duplicate)
     {

@@ -88,6 +88,21 @@ public sealed class CompactionEdgeCasesTests : IDisposable
     }
 
     [Fact]
+    public void Last_committed_batch_of_a_producer_stays_while_its_next_one_may_be_lost()
+    {
+        var producer = new RecordBatchOptions { ProducerId = Producer, ProducerEpoch = 0, BaseSequence = 0 };
+        Log.Add(KeyedLog.BatchOf(producer, Batch.Time, ("b", "1")));
+        Log.Add(KeyedLog.BatchOf(producer with { BaseSequence = 1 }, Batch.Time, ("a", "1")));
+        Log.Put(Batch.Time, ("a", "2"));
+        Log.Roll();
+        Assert.Equal(3, Log.AppendAsLeader(KeyedLog.BatchOf(producer with { BaseSequence = 2 }, Batch.Time, ("c", "1")), 0).BaseOffset);
+
+        Assert.True(Log.TryCompact(Log.Dirty(_fixture.Now)!.Value, CompactionOptions.Default, CancellationToken.None));
+
+        Assert.Equal([(0, 1), (1, 0), (2, 1), (3, 1)], Batches());
+    }
+
+    [Fact]
     public void Segment_may_be_left_with_only_an_empty_batch()
     {
         Log.UpdateConfig(KeyedLog.Config with { SegmentBytes = 100 });
