@@ -136,6 +136,28 @@ public sealed class OutdatedCheckpointsTests : IDisposable
         Assert.Equal(committed, again.HighWatermarks.GetValueOrDefault(Partition));
     }
 
+    [Fact]
+    public void High_watermark_does_not_cover_the_records_that_replace_lost_ones()
+    {
+        string segment;
+        using (LogManager manager = Open())
+        {
+            PartitionLog log = Fill(manager, 5);
+            log.UpdateHighWatermark(5);
+            manager.CheckpointHighWatermarks();
+            segment = Path.Combine(log.DirectoryPath, "00000000000000000000.log");
+        }
+
+        File.WriteAllBytes(segment, []);
+        using (LogManager recovered = Open())
+        {
+            Fill(recovered, 5).Flush();
+        }
+
+        using LogManager again = Open();
+        Assert.Equal((5, 0), (again.Get(Partition)!.LogEndOffset, again.HighWatermarks.GetValueOrDefault(Partition)));
+    }
+
     private static PartitionLog FillAndDeleteMost(LogManager manager)
     {
         PartitionLog log = Fill(manager, 10);

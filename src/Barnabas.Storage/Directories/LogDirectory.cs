@@ -148,12 +148,12 @@ public sealed class LogDirectory
         bool IsKnown(KeyValuePair<TopicPartition, long> pair) => entries.TryGetValue(pair.Key, out long offset) && offset == pair.Value;
     }
 
-    /// <summary>Rewrites a checkpoint if its entry for a partition is above an offset. Must not be called concurrently with other writes.</summary>
-    internal void LowerEntry(string name, TopicPartition partition, long offset)
+    /// <summary>Rewrites a checkpoint if any entry is above its partition's limit. Must not be called concurrently with other writes.</summary>
+    internal void LowerEntries(string name, Func<TopicPartition, long> limitOf)
     {
-        if (_entries.GetValueOrDefault(name) is { } entries && entries.GetValueOrDefault(partition) > offset)
+        if (_entries.GetValueOrDefault(name) is { } entries && entries.Any(entry => entry.Value > limitOf(entry.Key)))
         {
-            WriteCheckpoint(name, [.. entries.Select(entry => entry.Key == partition ? new(partition, offset) : entry)]);
+            WriteCheckpoint(name, [.. entries.Select(entry => KeyValuePair.Create(entry.Key, Math.Min(entry.Value, limitOf(entry.Key))))]);
         }
     }
 

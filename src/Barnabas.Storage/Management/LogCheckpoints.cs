@@ -54,7 +54,19 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
             {
                 // Only this entry: during a start, the other logs do not have their high watermarks yet.
                 long committed = logs().FirstOrDefault(log => log.TopicPartition == partition && IsIn(directory, log))?.HighWatermark ?? 0;
-                directory.LowerEntry(LogDirectory.HighWatermarkFile, partition, committed);
+                directory.LowerEntries(LogDirectory.HighWatermarkFile, other => other == partition ? committed : long.MaxValue);
+            }
+        }
+    }
+
+    /// <summary>Called after recovery. A high watermark beyond the end of its log would cover the records that replace the lost ones.</summary>
+    public void LimitHighWatermarks(Func<TopicPartition, long> endOf)
+    {
+        lock (_writing)
+        {
+            foreach (LogDirectory directory in directories.Where(static directory => directory.IsOnline))
+            {
+                guarded(directory, () => directory.LowerEntries(LogDirectory.HighWatermarkFile, endOf));
             }
         }
     }

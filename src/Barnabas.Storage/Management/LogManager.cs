@@ -295,6 +295,7 @@ public sealed class LogManager : IDisposable
             // offset.
             CheckpointRecoveryPoints();
             _checkpoints.Write(LogDirectory.CleanerOffsetFile);
+            _checkpoints.LimitHighWatermarks(partition => Get(partition)?.LogEndOffset ?? long.MaxValue);
         }
         else if (_logs.Values.Any(log => log.CleanedUpTo == 0 && DirectoryOf(log).IsNamed(LogDirectory.CleanerOffsetFile, log.TopicPartition)))
         {
