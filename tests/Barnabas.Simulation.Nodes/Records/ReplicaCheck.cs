@@ -86,7 +86,7 @@ internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, Partiti
     private string? CheckLastStable(PartitionLog log)
     {
         // A log without records may end in the middle of a batch, and then starts over at the beginning of that batch.
-        long before = _hadRecords ? _lastStable : 0;
+        long before = _hadRecords ? _lastStable : Math.Min(_lastStable, log.LogStartOffset);
         (_lastStable, _hadRecords) = (log.LastStableOffset, log.LogEndOffset > log.LogStartOffset);
         return _lastStable < before && !IsHeldByLoadedTransaction(log) ? $"has lowered its last stable offset from {before} to {_lastStable}" : null;
     }
