@@ -11,6 +11,7 @@ namespace Barnabas.Broker.Tests.ZooKeeperMode;
 public sealed class MigrationTests
 {
     private const int ControllerId = 100;
+    private const string OneBatch = "replica.fetch.max.bytes=1";
     private const string Migrating = "zookeeper.metadata.migration.enable=true";
 
     private readonly int _port = Ports.Next();
@@ -82,10 +83,20 @@ public sealed class MigrationTests
     [Fact]
     public async Task Topic_whose_deletion_waits_for_a_reassignment_is_not_copied()
     {
-        await using var site = await MigrateAsync(static async before =>
+        await using var site = await MigrateAsync(secondBroker: OneBatch, prepare: static async before =>
         {
-            await before.SetAsync("/brokers/topics/moving", """{"version":2,"partitions":{"0":[1,9]},"adding_replicas":{"0":[9]},"removing_replicas":{}}""");
-            await before.ProduceAsync(1, "moving");
+            // The new replica gets one batch in ten seconds, so the reassignment outlasts the test.
+            await before.SetAsync("/config/brokers/<default>", """{"version":1,"config":{"leader.replication.throttled.rate":"1"}}""");
+            await before.SetAsync("/config/topics/moving", """{"version":1,"config":{"leader.replication.throttled.replicas":"*"}}""");
+            await before.SetAsync("/brokers/topics/moving", """{"partitions":{"0":[1]}}""");
+            await before.StartBrokerAsync(2, OneBatch);
+            for (int i = 0; i < 30; i++)
+            {
+                await before.ProduceAsync(1, "moving");
+            }
+
+            await before.SetAsync("/admin/reassign_partitions", """{"version":1,"partitions":[{"topic":"moving","partition":0,"replicas":[1,2]}]}""");
+            await ZooKeeperSite.UntilAsync(() => before[1].Image.Topics.Partition("moving", 0)!.AddingReplicas is [2]);
             await before.SetAsync("/admin/delete_topics/moving", "");
         });
 
@@ -114,7 +125,7 @@ public sealed class MigrationTests
     private Task<KafkaBroker> StartControllerAsync(ZooKeeperSite site, string setting) =>
         site.StartBrokerAsync(ControllerId, ["process.roles=controller", $"listeners=CONTROLLER://127.0.0.1:{_port}", setting, .. Quorum]);
 
-    private async Task<ZooKeeperSite> MigrateAsync(Func<ZooKeeperSite, Task>? prepare = null)
+    private async Task<ZooKeeperSite> MigrateAsync(Func<ZooKeeperSite, Task>? prepare = null, string? secondBroker = null)
     {
         var site = await ZooKeeperSite.StartAsync(brokers: 1);
         await site.CreateTopicAsync("orders", 1);
@@ -124,6 +135,11 @@ public sealed class MigrationTests
         Assert.Equal(MigrationState.Waiting, (await StartControllerAsync(site, Migrating)).Image.Features.Migration);
 
         await site.StartBrokerAsync(1, [Migrating, .. Quorum]);
+        if (secondBroker is not null)
+        {
+            await site.StartBrokerAsync(2, [Migrating, .. Quorum, secondBroker]);
+        }
+
         await ZooKeeperSite.UntilAsync(() => site[1].Image.Features.Migration == MigrationState.DualWrite);
         return site;
     }
