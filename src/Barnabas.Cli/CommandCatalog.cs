@@ -9,6 +9,7 @@ using Barnabas.Cli.ZooKeeper;
 using Barnabas.Tools;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.Dumping;
+using Barnabas.Tools.MetadataShell;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli;
@@ -25,8 +26,8 @@ internal static class CommandCatalog
         // Kafka's tool, plus the commands for local clusters.
         "cluster" => new ClusterTool(LocalClusterTool.All),
         "completion" => new CompletionTool(),
-        // As in DescribeConfigs, an unknown key may be a secret.
-        "dump-log" => new DumpLogTool(static key => ConfigTable.Broker.TryFindWithListenerPrefix(key, out var definition) && !definition.IsSensitive),
+        "dump-log" => new DumpLogTool(IsPublicKey),
+        "metadata-shell" => new MetadataShellTool(IsPublicKey),
         _ => ToolCatalog.Find(name),
     };
 
@@ -53,4 +54,7 @@ internal static class CommandCatalog
 
         return root;
     }
+
+    /// <summary>As in DescribeConfigs, an unknown key may be a secret.</summary>
+    private static bool IsPublicKey(string key) => ConfigTable.Broker.TryFindWithListenerPrefix(key, out var definition) && !definition.IsSensitive;
 }

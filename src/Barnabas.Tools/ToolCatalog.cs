@@ -8,6 +8,7 @@ using Barnabas.Tools.Features;
 using Barnabas.Tools.Groups;
 using Barnabas.Tools.LogDirs;
 using Barnabas.Tools.Measuring;
+using Barnabas.Tools.MetadataShell;
 using Barnabas.Tools.Offsets;
 using Barnabas.Tools.Producing;
 using Barnabas.Tools.Quorum;
@@ -15,6 +16,7 @@ using Barnabas.Tools.Redriving;
 using Barnabas.Tools.Replicas;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Schemas;
+using Barnabas.Tools.Streams;
 using Barnabas.Tools.Tokens;
 using Barnabas.Tools.Topics;
 using Barnabas.Tools.Transactions;
@@ -34,6 +36,7 @@ public static class ToolCatalog
         "console-consumer",
         "consumer-groups",
         "groups",
+        "streams-application-reset",
         "configs",
         "acls",
         "delegation-tokens",
@@ -49,6 +52,7 @@ public static class ToolCatalog
         "metadata-quorum",
         "features",
         "dump-log",
+        "metadata-shell",
         "producer-perf-test",
         "consumer-perf-test",
         "e2e-latency",
@@ -68,6 +72,7 @@ public static class ToolCatalog
         "console-consumer" => new ConsoleConsumerTool(),
         "consumer-groups" => new ConsumerGroupsTool(),
         "groups" => new GroupsTool(),
+        "streams-application-reset" => new StreamsResetTool(),
         "configs" => new ConfigsTool(),
         "acls" => new AclsTool(),
         "delegation-tokens" => new DelegationTokensTool(),
@@ -83,6 +88,7 @@ public static class ToolCatalog
         "metadata-quorum" => new MetadataQuorumTool(),
         "features" => new FeaturesTool(),
         "dump-log" => new DumpLogTool(isPublicKey: static _ => false),
+        "metadata-shell" => new MetadataShellTool(isPublicKey: static _ => false),
         "producer-perf-test" => new ProducerPerfTool(),
         "consumer-perf-test" => new ConsumerPerfTool(),
         "e2e-latency" => new EndToEndLatencyTool(),

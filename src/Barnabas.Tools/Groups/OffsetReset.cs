@@ -17,6 +17,7 @@ internal sealed class OffsetReset(ConsumerGroupsTool flags, Invocation run, IAdm
     private const int NarrowestColumn = 15;
 
     private readonly CallOptions _call = new() { Timeout = flags.TimeoutOf(run) };
+    private readonly OffsetLookup _offsets = new(admin, new ListOffsetsOptions { Timeout = flags.TimeoutOf(run) }, run.Cancellation);
 
     private long _timestamp;
 
@@ -112,7 +113,7 @@ internal sealed class OffsetReset(ConsumerGroupsTool flags, Invocation run, IAdm
             return await WithinRangeAsync(planned).ConfigureAwait(false);
         }
 
-        var committed = await CommittedAsync(group).ConfigureAwait(false);
+        var committed = await _offsets.CommittedAsync(group).ConfigureAwait(false);
         TopicPartition[] partitions = run.Has(flags.AllTopics)
             ? [.. committed.Keys]
             : await PartitionArguments.FindAsync(admin, run.All(flags.Topic), _call, run.Cancellation).ConfigureAwait(false);
@@ -133,62 +134,31 @@ internal sealed class OffsetReset(ConsumerGroupsTool flags, Invocation run, IAdm
 
         if (run.Has(flags.ToEarliest))
         {
-            return await FindAsync(partitions, OffsetSpec.Earliest).ConfigureAwait(false);
+            return await _offsets.FindAsync(partitions, OffsetSpec.Earliest).ConfigureAwait(false);
         }
 
         if (run.Has(flags.ToLatest))
         {
-            return await FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
+            return await _offsets.FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
         }
 
         if (run.Has(flags.ToCurrent))
         {
-            var ends = await FindAsync([.. partitions.Where(partition => !committed.ContainsKey(partition))], OffsetSpec.Latest).ConfigureAwait(false);
+            var ends = await _offsets.FindAsync([.. partitions.Where(partition => !committed.ContainsKey(partition))], OffsetSpec.Latest).ConfigureAwait(false);
             return partitions.ToDictionary(static partition => partition, partition => committed.TryGetValue(partition, out long current) ? current : ends[partition]);
         }
 
-        return await ByTimeAsync(partitions).ConfigureAwait(false);
+        return await _offsets.ByTimeAsync(partitions, _timestamp, WarnOfEmpty).ConfigureAwait(false);
     }
 
-    private async Task<Dictionary<TopicPartition, long>> CommittedAsync(string group)
-    {
-        var outcomes = await admin.ListConsumerGroupOffsetsAsync(group, options: new ListGroupOffsetsOptions { Timeout = _call.Timeout }, cancellation: run.Cancellation).ConfigureAwait(false);
-        return outcomes.EnsureSuccess().Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Key, static pair => pair.Value!.Offset);
-    }
-
-    private async Task<Dictionary<TopicPartition, long>> FindAsync(TopicPartition[] partitions, OffsetSpec spec)
-    {
-        if (partitions.Length == 0)
-        {
-            return [];
-        }
-
-        var found = await admin.ListOffsetsAsync(partitions.ToDictionary(static partition => partition, _ => spec), new ListOffsetsOptions { Timeout = _call.Timeout }, run.Cancellation).ConfigureAwait(false);
-        return found.EnsureSuccess().ToDictionary(static pair => pair.Key, static pair => pair.Value.Offset);
-    }
-
-    private async Task<Dictionary<TopicPartition, long>> ByTimeAsync(TopicPartition[] partitions)
-    {
-        var found = await FindAsync(partitions, OffsetSpec.ForTimestamp(Math.Max(0, _timestamp))).ConfigureAwait(false);
-        TopicPartition[] none = [.. found.Where(static pair => pair.Value < 0).Select(static pair => pair.Key)];
-        foreach (var partition in none)
-        {
-            run.Results.Tell($"\nWarn: Partition {partition.Partition} from topic {partition.Topic} is empty. Falling back to latest known offset.");
-        }
-
-        foreach (var (partition, end) in await FindAsync(none, OffsetSpec.Latest).ConfigureAwait(false))
-        {
-            found[partition] = end;
-        }
-
-        return found;
-    }
+    private void WarnOfEmpty(TopicPartition partition) =>
+        run.Results.Tell($"\nWarn: Partition {partition.Partition} from topic {partition.Topic} is empty. Falling back to latest known offset.");
 
     private async Task<IReadOnlyDictionary<TopicPartition, long>> WithinRangeAsync(IReadOnlyDictionary<TopicPartition, long> wanted)
     {
         TopicPartition[] partitions = [.. wanted.Keys];
-        var first = await FindAsync(partitions, OffsetSpec.Earliest).ConfigureAwait(false);
-        var end = await FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
+        var first = await _offsets.FindAsync(partitions, OffsetSpec.Earliest).ConfigureAwait(false);
+        var end = await _offsets.FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
         Dictionary<TopicPartition, long> bounded = [];
         foreach (var (partition, offset) in wanted)
         {

@@ -9,9 +9,9 @@ internal static class ApacheTool
     /// </summary>
     public static async Task<ToolResult> RunAsync(string tool, string[] arguments, string input)
     {
-        const string Version = "4.3";
-        ApacheKafka.Require(Version);
-        var result = await Tool.RunAsync("java", JavaCommand.Describe(Version, ["-Xmx256m"], Tool.MainClass(tool, Version), arguments), input);
+        string version = tool is "metadata-shell" or "streams-application-reset" ? "4.4" : "4.3";
+        ApacheKafka.Require(version);
+        var result = await Tool.RunAsync("java", JavaCommand.Describe(version, ["-Xmx256m"], Tool.MainClass(tool, version), arguments), input);
         return new(result.ExitCode, result.Out, result.Error);
     }
 }

@@ -14,6 +14,7 @@ public sealed class SecureClusterTests(SecureCluster cluster) : IClassFixture<Se
     [InlineData("console-consumer", "--topic orders --from-beginning --max-messages 1")]
     [InlineData("consumer-groups", "--list")]
     [InlineData("groups", "--list")]
+    [InlineData("streams-application-reset", "--application-id stopped --input-topics orders --dry-run")]
     [InlineData("configs", "--describe --entity-type users")]
     [InlineData("acls", "--list")]
     [InlineData("transactions", "list")]

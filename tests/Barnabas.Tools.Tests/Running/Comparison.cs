@@ -4,7 +4,7 @@ using Barnabas.Tools.Tests.Embedding;
 namespace Barnabas.Tools.Tests.Running;
 
 /// <summary>
-/// Holds what a tool of ours says against what Apache Kafka's tool of version 4.3.0 said of the same cluster: standard output, exit code, and standard
+/// Holds what a tool of ours says against what Apache Kafka's tool said of the same cluster: standard output, exit code, and standard
 /// error without log lines. What Apache's tools say stands in the files of the Expected folder; a <see cref="Recording"/> makes them
 /// again, by running Apache's tool on the test's cluster just before ours. Ports, identifiers and times have names in the files.
 /// </summary>
@@ -35,10 +35,12 @@ internal static partial class Comparison
     /// <param name="tool">By the name of its kafka-*.sh.</param>
     /// <param name="arguments">Between blanks.</param>
     /// <param name="exitCode">Ours, where it differs on purpose.</param>
-    public static Task<ToolResult> SameAsync(string directory, string name, string tool, string arguments, int? exitCode = null)
+    /// <param name="input">Standard input.</param>
+    public static Task<ToolResult> SameAsync(string directory, string name, string tool, string arguments, int? exitCode = null, string input = "")
     {
         string[] words = OurTool.Words(arguments.Replace("{directory}", directory, StringComparison.Ordinal));
-        return SameAsync(name, tool, words, words, "", exitCode, static text => text, (text, _) => text.Replace(directory, "{directory}", StringComparison.Ordinal));
+        return SameAsync(
+            name, tool, words, words, input, exitCode, static text => text, (text, _) => text.Replace(directory, "{directory}", StringComparison.Ordinal));
     }
 
     /// <summary>For arguments that say themselves how to connect.</summary>

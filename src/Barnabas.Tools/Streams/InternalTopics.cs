@@ -1,0 +1,38 @@
+using System.Text.RegularExpressions;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Streams;
+
+/// <summary>
+/// Chooses the topics that a reset deletes. Nothing but its name marks a topic as internal to Kafka Streams, so these rules must never match more than
+/// those of Apache Kafka's tool. Stateless.
+/// </summary>
+internal static partial class InternalTopics
+{
+    private static readonly string[] Suffixes = ["-changelog", "-repartition", "-subscription-registration-topic", "-subscription-response-topic"];
+
+    /// <summary>The topics to delete.</summary>
+    /// <param name="application">The application id.</param>
+    /// <param name="existing">The cluster's topics.</param>
+    /// <param name="kept">The input and intermediate topics, whose names may look internal by chance.</param>
+    /// <param name="chosen">The topics that the user wants deleted, or null for all internal ones.</param>
+    /// <exception cref="ToolException">A chosen topic is not one of the application's internal topics.</exception>
+    public static string[] ToDelete(string application, IEnumerable<string> existing, IEnumerable<string> kept, string[]? chosen)
+    {
+        string[] inferred = [.. existing.Except(kept).Where(topic => IsOf(application, topic)).Order(StringComparer.Ordinal)];
+        if (chosen?.Except(inferred).FirstOrDefault() is { } other)
+        {
+            throw new ToolException(
+                $"--internal-topics names '{other}', which is not an internal topic of {application}, so nothing was changed. "
+                + "A --dry-run without --internal-topics lists the topics that can be deleted.");
+        }
+
+        return chosen ?? inferred;
+    }
+
+    private static bool IsOf(string application, string topic) => topic.StartsWith(application + "-", StringComparison.Ordinal)
+        && (Suffixes.Any(suffix => topic.EndsWith(suffix, StringComparison.Ordinal)) || UnnamedForeignKeyJoin().IsMatch(topic));
+
+    [GeneratedRegex(@".-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-[0-9]+-topic\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex UnnamedForeignKeyJoin();
+}
