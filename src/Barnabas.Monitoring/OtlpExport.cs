@@ -18,6 +18,7 @@ internal sealed partial class OtlpExport : IAsyncDisposable
     private readonly Uri _endpoint;
     private readonly ILogger _logger;
     private readonly MeterProvider[] _providers;
+    private readonly ClientMetricsExport _clients;
     private readonly PeriodicTimer _timer;
     private readonly Task _pushing;
 
@@ -32,6 +33,7 @@ internal sealed partial class OtlpExport : IAsyncDisposable
             Provider(MetricReaderTemporalityPreference.Delta, static instrument => instrument is ObservableGauge<long>),
             Provider(MetricReaderTemporalityPreference.Cumulative, static instrument => instrument is not ObservableGauge<long>),
         ];
+        _clients = new(ExporterOptions(), _providers[0].GetResource(), time);
         _timer = new(Node.Configuration.Monitoring.OtlpInterval, time);
         _pushing = PushAsync();
     }
@@ -44,14 +46,18 @@ internal sealed partial class OtlpExport : IAsyncDisposable
         await _pushing.ConfigureAwait(false);
         await Task.WhenAll(_providers.Select(static provider => OnOwnThread(() => provider.Shutdown(TimeoutMs)))).ConfigureAwait(false);
         Array.ForEach(_providers, static provider => provider.Dispose());
+        _clients.Dispose();
     }
 
     /// <summary>The library blocks while it sends, which must not take a thread from the broker.</summary>
     private static Task<bool> OnOwnThread(Func<bool> send) => Task.Factory.StartNew(send, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
+    private OtlpExporterOptions ExporterOptions() =>
+        new() { Endpoint = _endpoint, Protocol = OtlpExportProtocol.HttpProtobuf, TimeoutMilliseconds = TimeoutMs };
+
     private MeterProvider Provider(MetricReaderTemporalityPreference temporality, Func<Instrument, bool> wanted)
     {
-        var exporter = new OtlpMetricExporter(new() { Endpoint = _endpoint, Protocol = OtlpExportProtocol.HttpProtobuf, TimeoutMilliseconds = TimeoutMs });
+        var exporter = new OtlpMetricExporter(ExporterOptions());
         return Sdk.CreateMeterProviderBuilder()
             .ConfigureResource(resource => resource
                 .AddService("barnabas", serviceInstanceId: $"{Node.Configuration.NodeId}")
@@ -75,7 +81,8 @@ internal sealed partial class OtlpExport : IAsyncDisposable
             try
             {
                 await Node.Instruments.RefreshAsync().ConfigureAwait(false);
-                bool works = await OnOwnThread(() => _providers.All(static provider => provider.ForceFlush())).ConfigureAwait(false);
+                bool works = await OnOwnThread(() => _providers.All(static provider => provider.ForceFlush())).ConfigureAwait(false)
+                    && await _clients.SendAsync(Node.Clients.Collect()).ConfigureAwait(false);
                 if (worked && !works)
                 {
                     LogRefused(_endpoint.Authority);

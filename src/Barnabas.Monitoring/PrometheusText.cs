@@ -68,6 +68,7 @@ internal sealed partial class PrometheusText : IDisposable
             using var text = new MemoryStream();
             await Observe().CollectAndExportAsTextAsync(text).ConfigureAwait(false);
             await _counted.CollectAndExportAsTextAsync(text).ConfigureAwait(false);
+            ClientMetricsText.Write(_node.Clients.Collect(), text);
             return text.GetBuffer().AsMemory(0, (int)text.Length);
         }
         finally

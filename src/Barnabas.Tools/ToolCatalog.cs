@@ -17,6 +17,7 @@ using Barnabas.Tools.Replicas;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Schemas;
 using Barnabas.Tools.Streams;
+using Barnabas.Tools.Telemetry;
 using Barnabas.Tools.Tokens;
 using Barnabas.Tools.Topics;
 using Barnabas.Tools.Transactions;
@@ -38,6 +39,7 @@ public static class ToolCatalog
         "groups",
         "streams-application-reset",
         "configs",
+        "client-metrics",
         "acls",
         "delegation-tokens",
         "transactions",
@@ -74,6 +76,7 @@ public static class ToolCatalog
         "groups" => new GroupsTool(),
         "streams-application-reset" => new StreamsResetTool(),
         "configs" => new ConfigsTool(),
+        "client-metrics" => new ClientMetricsTool(),
         "acls" => new AclsTool(),
         "delegation-tokens" => new DelegationTokensTool(),
         "transactions" => new TransactionsTool(),

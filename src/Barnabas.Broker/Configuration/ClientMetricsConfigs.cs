@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.Text.RegularExpressions;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Control;
 using Barnabas.Protocol.Errors;
@@ -9,21 +8,21 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>Keys of a client metrics subscription (KIP-714): which metrics are pushed, by which clients, and how often. Stateless.</summary>
 internal static class ClientMetricsConfigs
 {
+    public const int DefaultIntervalMs = 300_000;
+
+    private const string Metrics = "metrics";
     private const string Interval = "interval.ms";
     private const string Match = "match";
     private const int LeastIntervalMs = 100;
     private const int MostIntervalMs = 3_600_000;
 
-    private static readonly FrozenSet<string> Matchable =
-        FrozenSet.Create("client_instance_id", "client_id", "client_software_name", "client_software_version", "client_source_address", "client_source_port");
-
     private static readonly FrozenDictionary<string, ConfigDefinition> ByName = new[]
     {
-        Declare.Int(Interval, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default(300_000)
+        Declare.Int(Interval, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default(DefaultIntervalMs)
             .Doc("Time between two pushes of a client, in milliseconds."),
-        Declare.List(Match, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default("")
+        Declare.List(Match, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default("").Distinct()
             .Doc("Clients that push: property=pattern pairs which must all match; empty for all."),
-        Declare.List("metrics", ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default("")
+        Declare.List(Metrics, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default("").Distinct()
             .Doc("Prefixes of the names of the metrics to push; * for all."),
     }.ToFrozenDictionary(static definition => definition.Name, StringComparer.Ordinal);
 
@@ -61,6 +60,14 @@ internal static class ClientMetricsConfigs
         return ApiError.None;
     }
 
+    /// <summary>Reads values that <see cref="Validate"/> accepts. Of two patterns for one property, the later one counts.</summary>
+    public static ClientMetricsSubscription Parse(string subscription, IReadOnlyDictionary<string, string> values) => new(
+        subscription,
+        (IReadOnlyList<string>)ValueOf(Metrics, values),
+        (int)ValueOf(Interval, values),
+        [.. ((IReadOnlyList<string>)ValueOf(Match, values)).Reverse()
+            .Select(static pair => ClientSelector.TryParse(pair)!).DistinctBy(static one => one.Property)]);
+
     public static IEnumerable<ConfigEntry> Describe(IReadOnlyDictionary<string, string> values)
     {
         foreach (var definition in ByName.Values.OrderBy(static definition => definition.Name, StringComparer.Ordinal))
@@ -89,7 +96,7 @@ internal static class ClientMetricsConfigs
         {
             foreach (string pair in (IReadOnlyList<string>)value)
             {
-                if (!IsMatcher(pair))
+                if (ClientSelector.TryParse(pair) is null)
                 {
                     return new(ErrorCode.InvalidConfig, $"Illegal client matching pattern: {pair}");
                 }
@@ -99,22 +106,8 @@ internal static class ClientMetricsConfigs
         return ApiError.None;
     }
 
-    private static bool IsMatcher(string pair)
-    {
-        string[] parts = pair.Split('=', StringSplitOptions.TrimEntries);
-        if (parts.Length != 2 || !Matchable.Contains(parts[0]))
-        {
-            return false;
-        }
-
-        try
-        {
-            _ = new Regex(parts[1], RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
-            return true;
-        }
-        catch (Exception fault) when (fault is ArgumentException or NotSupportedException)
-        {
-            return false;
-        }
-    }
+    private static object ValueOf(string name, IReadOnlyDictionary<string, string> values) =>
+        ConfigValue.TryParse(ByName[name], values.GetValueOrDefault(name) ?? ByName[name].DefaultText!, out object? value, out string? error)
+            ? value!
+            : throw new ArgumentException(error, nameof(values));
 }

@@ -23,6 +23,7 @@ using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
+using Barnabas.Broker.Telemetry;
 using Barnabas.Broker.Topics;
 using Barnabas.Broker.Transactions;
 using Barnabas.Broker.ZooKeeperMode;
@@ -71,7 +72,8 @@ internal sealed class BrokerParts
             parts.Add(new ZnodeEndpoint(node.Options, address, node.Identity));
         }
 
-        Monitor = parts.Add(new NodeMonitor(node, metadata.Source, _clients, _controllers));
+        var telemetry = parts.Add(new TelemetryPart(node));
+        Monitor = parts.Add(new NodeMonitor(node, metadata.Source, telemetry.Instances, _clients, _controllers));
 
         metadata.Subscribe(parts.Parts);
         Handlers = new(parts.Parts, metadata.Source, handler => node.Options.Decorate(authorization.Guard(Schemas.WithQueries(handler))));

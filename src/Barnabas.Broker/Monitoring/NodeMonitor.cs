@@ -4,11 +4,12 @@ using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Telemetry;
 
 namespace Barnabas.Broker.Monitoring;
 
 /// <summary>Exposes a node's metrics, history and readiness. Thread-safe after the start.</summary>
-internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, params ListenersPart[] listeners) : NodePart
+internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, ClientInstances clients, params ListenersPart[] listeners) : NodePart
 {
     /// <summary>The configuration with which the node started.</summary>
     public BrokerConfiguration Configuration => node.Configuration;
@@ -16,6 +17,9 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, para
     public NodeHistory History => node.History;
 
     public Instruments Instruments => node.Instruments;
+
+    /// <summary>The metrics that clients have pushed.</summary>
+    public ClientInstances Clients => clients;
 
     /// <summary>Why the node should get no traffic now, or null if it is ready. A broker keeps serving without a controller, so it stays ready.</summary>
     public string? WhyNotReady => !node.IsRunning ? "the node is stopping"

@@ -39,6 +39,9 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
     /// <summary>Whether a fetch of partitions comes from a follower; null for other requests. Set by the handler, for the metrics.</summary>
     internal bool? IsFromFollower { get; set; }
 
+    /// <summary>Cancelled when the request's connection is closed; never for a request from this process.</summary>
+    internal CancellationToken ConnectionClosed => origin?.Connection.Closed ?? default;
+
     /// <summary>Counts the request towards its client's quotas; null if there are none.</summary>
     internal MeteredRequest? Quotas { get; init; }
 

@@ -10,6 +10,7 @@ using Barnabas.Client.Administration.Transactions;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Administration;
@@ -18,6 +19,7 @@ namespace Barnabas.Client.Administration;
 public sealed class AdminClient : IAdminClient
 {
     private readonly ClusterClient _cluster;
+    private readonly MetricsPusher _pusher;
     private readonly ClusterCalls _clusters;
     private readonly LogDirCalls _logDirs;
     private readonly QuorumCalls _quorum;
@@ -47,6 +49,7 @@ public sealed class AdminClient : IAdminClient
     {
         AdminTable.Table.Start(options, options.Logging.CreateLogger<AdminClient>());
         _cluster = Cluster(options, new Random(random.Next()));
+        _pusher = new(options, _cluster, new("admin.client"), options.Logging.CreateLogger<AdminClient>());
         var runner = new CallRunner(_cluster, options, random);
         _clusters = new(runner);
         _logDirs = new(runner);
@@ -233,7 +236,11 @@ public sealed class AdminClient : IAdminClient
     public async Task ForceTerminateTransactionAsync(string transactionalId, CallOptions? options = null, CancellationToken cancellation = default) =>
         (await FenceProducersAsync([transactionalId], options, cancellation).ConfigureAwait(false)).EnsureSuccess();
 
-    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _pusher.DisposeAsync().ConfigureAwait(false);
+        await _cluster.DisposeAsync().ConfigureAwait(false);
+    }
 
     /// <summary>As <see cref="DisposeAsync"/>, for callers that cannot await it; blocks.</summary>
     public void Dispose() => Blocking.Dispose(this);

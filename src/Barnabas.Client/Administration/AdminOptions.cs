@@ -7,7 +7,7 @@ namespace Barnabas.Client.Administration;
 /// <summary>The options of an <see cref="AdminClient"/>, with Kafka's defaults. Immutable.</summary>
 public sealed record AdminOptions : ClientOptions
 {
-    public AdminOptions() => ConnectionsMaxIdleMs = 300_000;
+    public AdminOptions() => (ConnectionsMaxIdleMs, EnableMetricsPush) = (300_000, false);
 
     /// <summary>
     /// <c>bootstrap.controllers</c>: the <c>host:port</c> of some controllers, separated by commas, instead of <see

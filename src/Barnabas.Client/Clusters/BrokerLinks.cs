@@ -3,6 +3,7 @@ using Barnabas.Client.Configuration.Security;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
+using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
 
@@ -42,6 +43,10 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     private readonly Dictionary<int, BrokerLink> _coordinationLinks = [];
     private readonly Lock _gate = new();
     private bool _closed;
+    private long _opened;
+
+    /// <summary>How many connections the links have opened.</summary>
+    public long Opened => Interlocked.Read(ref _opened);
 
     /// <summary>Converts a link's failure into the exception that the client's callers get.</summary>
     public static Func<ErrorCode, string, Exception?, Exception> Failure { get; } = static (code, message, cause) =>
@@ -71,8 +76,21 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
 
             // Only brokers with an id carry records, so only they are worth a thread. Bootstrap addresses and coordinators get few requests.
             KafkaConnectionOptions connection = _options.Connection with { HasOwnThread = options.IsBusy && node.Id >= 0 && !isCoordination };
+            BrokerLinkOptions own = _options with { Connection = connection, Connected = () => Interlocked.Increment(ref _opened) };
             // Each link gets a random generator of its own, because links use theirs concurrently.
-            return links[node.Id] = new(node, _options with { Connection = connection }, new Random(random.Next()));
+            return links[node.Id] = new(node, own, new Random(random.Next()));
+        }
+    }
+
+    /// <summary>
+    /// Returns a connected link to a broker that supports an API: <paramref name="preferred"/> if possible, else any. A link to a bootstrap address comes last,
+    /// so that it can become idle.
+    /// </summary>
+    public BrokerLink? Connected(ApiKey key, BrokerLink? preferred)
+    {
+        lock (_gate)
+        {
+            return _links.Values.Where(link => link.Offers(key)).MinBy(link => link.Node.Id < 0 ? 2 : link == preferred ? 0 : 1);
         }
     }
 

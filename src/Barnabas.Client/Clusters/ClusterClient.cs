@@ -61,6 +61,12 @@ public sealed class ClusterClient : IAsyncDisposable
     /// <summary>Whether the view's nodes are controllers, not brokers (<c>bootstrap.controllers</c>).</summary>
     public bool AsksControllers { get; }
 
+    /// <inheritdoc cref="BrokerLinks.Opened"/>
+    internal long ConnectionsOpened => _links.Opened;
+
+    /// <inheritdoc cref="BrokerLinks.Connected"/>
+    internal BrokerLink? ConnectedLink(ApiKey key, BrokerLink? preferred) => _links.Connected(key, preferred);
+
     /// <inheritdoc cref="MetadataLoop.TakeRefusal"/>
     internal KafkaException? TakeRefusal() => _metadata.TakeRefusal();
 

@@ -81,6 +81,12 @@ public abstract record ClientOptions
     /// <summary><c>receive.buffer.bytes</c>; -1 leaves the size to the operating system.</summary>
     public int ReceiveBufferBytes { get; init; } = -1;
 
+    /// <summary>
+    /// <c>enable.metrics.push</c>: whether the client sends its metrics to the brokers if the cluster has a subscription for them (KIP-714). An admin client
+    /// does not by default.
+    /// </summary>
+    public bool EnableMetricsPush { get; init; } = true;
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>

@@ -28,6 +28,10 @@ internal static class CommonBindings
         Bind<TOptions>.Long("connections.max.idle.ms", static options => options.ConnectionsMaxIdleMs, static (options, value) => As<TOptions>(options with { ConnectionsMaxIdleMs = value })),
         Bind<TOptions>.Int("send.buffer.bytes", static options => options.SendBufferBytes, static (options, value) => As<TOptions>(options with { SendBufferBytes = value })),
         Bind<TOptions>.Int("receive.buffer.bytes", static options => options.ReceiveBufferBytes, static (options, value) => As<TOptions>(options with { ReceiveBufferBytes = value })),
+        Bind<TOptions>.Flag(
+            "enable.metrics.push",
+            static options => options.EnableMetricsPush,
+            static (options, value) => As<TOptions>(options with { EnableMetricsPush = value })),
         Bind<TOptions>.Long("metadata.max.age.ms", static options => options.MetadataMaxAgeMs, static (options, value) => As<TOptions>(options with { MetadataMaxAgeMs = value })),
         Bind<TOptions>.Name("metadata.recovery.strategy", Strategies, static options => options.MetadataRecoveryStrategy, static (options, value) => As<TOptions>(options with { MetadataRecoveryStrategy = value })),
         Bind<TOptions>.Long("metadata.recovery.rebootstrap.trigger.ms", static options => options.MetadataRecoveryRebootstrapTriggerMs, static (options, value) => As<TOptions>(options with { MetadataRecoveryRebootstrapTriggerMs = value })),

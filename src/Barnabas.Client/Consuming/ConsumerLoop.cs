@@ -234,7 +234,7 @@ internal sealed class ConsumerLoop(
             long start = options.Time.GetTimestamp();
             var answer = await cluster.AskDirectlyAsync(
                 planned.Node, ApiKey.Fetch, version => planned.Request(options, version), planned.HasTopicIds ? short.MaxValue : LastFetchVersionWithNames, _closing.Token).ConfigureAwait(false);
-            metrics.OnFetched(answer.Response, options.Time.GetElapsedTime(start));
+            metrics.OnFetched(planned.Node, answer.Response, options.Time.GetElapsedTime(start));
             Learn(answer.Response);
             LogRefusals(planned, answer.Response);
             lock (assignment.Gate)

@@ -7,6 +7,7 @@ using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Records.Serialization;
+using Barnabas.Client.Telemetry;
 using Barnabas.Network.Brokers;
 using Microsoft.Extensions.Logging;
 
@@ -39,6 +40,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     private readonly ConcurrentUseGuard _user = new();
     private readonly ConsumerTelemetry _telemetry;
     private readonly ConsumerMetrics _metrics;
+    private readonly MetricsPusher _pusher;
     private readonly ILogger _logger;
 
     /// <exception cref="ClientConfigurationException">An option cannot be used.</exception>
@@ -50,7 +52,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         ConsumerOptionRules.Check(options);
         var interceptors = new ConsumerInterceptors<TKey, TValue>(options.Interceptors, _logger);
         _telemetry = new(options);
-        _metrics = new(options.ClientId, _assignment, options.IsolationLevel);
+        _metrics = new(options, _assignment);
         _poll = new(options.Time, "Kafka poll");
         var keys = BuiltInSerialization.Resolve<TKey>("key.deserializer", IRegistryUser.Bind(options.KeyDeserializer, options.SchemaRegistry, options.Time));
         var values = BuiltInSerialization.Resolve<TValue>(
@@ -58,6 +60,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         var random = new Random(RandomIds.Next().GetHashCode());
         var wanted = new WantedTopics();
         _cluster = new(options, new Random(random.Next()), options.AllowAutoCreateTopics, isUnused: wanted.IsUnused);
+        _pusher = new(options, _cluster, _metrics.Pushed.All, _logger);
         _wakeups = new(options, _poll, _cluster);
         // New metadata may have topics that match a subscribed pattern, or errors that a poll has to throw.
         _cluster.Updated += _poll.Signal;
@@ -67,7 +70,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         var backoff = new Backoff(options.RetryBackoffMs, options.RetryBackoffMaxMs, new Random(random.Next()));
         var finder = new OffsetFinder(_cluster, options, backoff);
         _offsets = new(options, finder, _wakeups, wanted);
-        _committed = new(_cluster, options, backoff);
+        _committed = new(_cluster, options, backoff, _metrics.Pushed.CommitLatency);
         _commits = new(_committed, options, _poll, interceptors.OnCommit);
         _autoCommit = new(options, _assignment, _commits, () => Member, _logger);
         _group = new(options, _cluster, wanted, backoff, _poll, _logger);
@@ -279,6 +282,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
             await _group.DisposeAsync().ConfigureAwait(false);
             await _loop.DisposeAsync().ConfigureAwait(false);
             await _commits.DisposeAsync().ConfigureAwait(false);
+            await _pusher.CloseAsync(bound.Token).ConfigureAwait(false);
             await _cluster.DisposeAsync().ConfigureAwait(false);
             _poll.Dispose();
             _telemetry.Dispose();

@@ -7,6 +7,7 @@ using Barnabas.Client.Producing.Partitioning;
 using Barnabas.Client.Producing.Sending;
 using Barnabas.Client.Producing.Transactions;
 using Barnabas.Client.Records;
+using Barnabas.Client.Telemetry;
 using Barnabas.Network.Brokers;
 using Microsoft.Extensions.Logging;
 
@@ -27,6 +28,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
     private readonly DeliveryReporter _reporter;
     private readonly ProducerMetrics _metrics;
     private readonly ProducerTelemetry _telemetry;
+    private readonly MetricsPusher _pusher;
     private readonly ProducerLoop _loop;
     private readonly TransactionManager? _transactions;
     private readonly TimeProvider _time;
@@ -61,7 +63,8 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         _appender = new(options, _cluster, _accumulator, partitioner, _closing.Token);
         _reporter = new(_interceptors.OnAcknowledgement, _logger);
         _telemetry = new(options.ClientId);
-        _metrics = new(options.ClientId, _accumulator.Memory, _telemetry, NowMs);
+        _metrics = new(options, _accumulator.Memory, _telemetry, NowMs);
+        _pusher = new(options, _cluster, _metrics.Pushed.All, _logger);
         var settings = new SenderSettings(options);
         var machine = new SenderMachine(settings, _accumulator, new Backoff(options.RetryBackoffMs, options.RetryBackoffMaxMs, new Random(random.Next())));
         _loop = new(options, _cluster, _accumulator, machine, _reporter, _metrics, wakeup, NowMs, _logger);
@@ -193,6 +196,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
             await _loop.Ended.ConfigureAwait(false);
         }
 
+        await _pusher.CloseAsync(deadline.Token).ConfigureAwait(false);
         await _cluster.DisposeAsync().ConfigureAwait(false);
         _loop.Dispose();
         _metrics.Dispose();

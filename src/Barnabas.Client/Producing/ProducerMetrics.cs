@@ -25,11 +25,12 @@ internal sealed class ProducerMetrics : IDisposable
     private readonly ProducerTelemetry _telemetry;
     private readonly Func<long> _nowMs;
 
-    public ProducerMetrics(string clientId, BufferMemory memory, ProducerTelemetry telemetry, Func<long> nowMs)
+    public ProducerMetrics(ProducerOptions options, BufferMemory memory, ProducerTelemetry telemetry, Func<long> nowMs)
     {
         _telemetry = telemetry;
         _nowMs = nowMs;
-        _meter = new(MeterName, ClientSoftware.Version, [new("client-id", clientId)]);
+        Pushed = new(options, memory);
+        _meter = new(MeterName, ClientSoftware.Version, [new("client-id", options.ClientId)]);
         _sent = _meter.CreateCounter<long>("record-send-total", "{record}", "Records that the brokers acknowledged.");
         _failed = _meter.CreateCounter<long>("record-error-total", "{record}", "Records that failed.");
         _retried = _meter.CreateCounter<long>("record-retry-total", "{record}", "Records that were retried.");
@@ -41,8 +42,11 @@ internal sealed class ProducerMetrics : IDisposable
         _meter.CreateObservableGauge("waiting-threads", () => memory.Waiting, "{send}", "Sends that wait for buffer memory.");
     }
 
+    public PushedProducerMetrics Pushed { get; }
+
     public void OnRound(SenderActions actions)
     {
+        Pushed.OnRound(actions);
         foreach (ProduceCall call in actions.Calls)
         {
             _requestSize.Record(call.Bytes);

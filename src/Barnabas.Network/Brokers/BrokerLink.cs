@@ -93,6 +93,16 @@ internal sealed class BrokerLink : IAsyncDisposable
 
     private long Now => _options.Time.MonotonicMs;
 
+    /// <summary>Whether the link is connected, and its broker supports an API.</summary>
+    public bool Offers(ApiKey key)
+    {
+        lock (_gate)
+        {
+            return !_closed && _connection is { HasFailed: false }
+                && _connecting is { IsCompletedSuccessfully: true } session && session.Result.Versions.Find(key) is not null;
+        }
+    }
+
     /// <summary>Returns the API versions that the broker supports; connects first if necessary.</summary>
     public async ValueTask<SupportedVersions> VersionsAsync(CancellationToken cancellation) => (await ConnectedAsync(cancellation).ConfigureAwait(false)).Versions;
 
@@ -319,6 +329,7 @@ internal sealed class BrokerLink : IAsyncDisposable
                 _refusal = null;
             }
 
+            _options.Connected?.Invoke();
             _ = ForgetWhenEndedAsync(session.Connection);
             return session;
         }

@@ -45,6 +45,9 @@ internal sealed record BrokerLinkOptions
     /// <summary>A connection that has been idle for longer is closed instead of reused; never if negative.</summary>
     public long MaxIdleMs { get; init; } = 540_000;
 
+    /// <summary>Called for each connection that is ready for requests.</summary>
+    public Action? Connected { get; init; }
+
     /// <summary>Creates the exceptions of the link, so that a client can throw its own type. The arguments are the error code, the message and the cause.</summary>
     public Func<ErrorCode, string, Exception?, Exception> Failure { get; init; } = static (code, message, cause) => new BrokerLinkException(code, message, cause);
 }

@@ -33,6 +33,9 @@ public sealed class FakeBroker : RecordedScript, IRequestProcessor, IAsyncDispos
             _ranges[api.Key] = (api.LowestVersion, api.HighestStableVersion);
         }
 
+        // Like a broker that exports no metrics, so that clients send no requests that a test has not planned for.
+        Withdraw(ApiKey.GetTelemetrySubscriptions);
+        Withdraw(ApiKey.PushTelemetry);
         _listener = new("PLAINTEXT", Host, overTcp ? 0 : 9092, SecurityProtocol.Plaintext);
         Start();
         Port = overTcp ? _server!.Endpoints[0].Port : 9092;

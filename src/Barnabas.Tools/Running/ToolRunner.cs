@@ -23,7 +23,7 @@ internal static class ToolRunner
 
     public static async Task<int> RunAsync(RootCommand root, IReadOnlyList<string> arguments, ToolContext context, CancellationToken cancellation)
     {
-        var parsed = root.Parse(SingleDashes.Double(root, arguments), Parsing);
+        var parsed = root.Parse(EmptyValues.Separate(root, SingleDashes.Double(root, arguments)), Parsing);
         string called = string.Join(' ', NamesOf(parsed.CommandResult));
         if (parsed.Errors.Count > 0 && !parsed.GetValue<bool>("--help") && parsed.Tokens.FirstOrDefault()?.Type != TokenType.Directive)
         {

@@ -12,7 +12,8 @@ public sealed class CompatibilityPageTests
     [Fact]
     public async Task The_api_section_is_that_of_the_handlers()
     {
-        await using var broker = await EmbeddedBroker.StartAsync();
+        // Only a broker that exports metrics has the APIs of client telemetry.
+        await using var broker = await EmbeddedBroker.StartAsync(("barnabas.http.listener", "auto"));
         CheckSection("apis", ApiMarkdown.Render(broker.Broker.Apis, broker.Broker.ControllerApis));
     }
 

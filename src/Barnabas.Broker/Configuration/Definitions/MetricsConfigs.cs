@@ -24,12 +24,12 @@ internal static class MetricsConfigs
             .Doc("Classes that report the older kind of metrics (Yammer)."),
         Int("kafka.metrics.polling.interval.secs", Low).Default(10).AtLeast(1).NotNeeded("there are no Java reporters")
             .Doc("Interval between reports of kafka.metrics.reporters."),
-        Int("telemetry.max.bytes", Low).Default(1_048_576).AtLeast(1)
-            .Doc("Most bytes of metrics that a client may push in one request."),
+        Int("telemetry.max.bytes", Low).Default(1_048_576).AtLeast(1).ActedOn()
+            .Doc("Most bytes of metrics that a client may push in one request, before and after decompression."),
         Password("barnabas.metrics.token", Low).Internal().ActedOn()
             .Doc("Bearer token that /metrics asks for. A node with TLS, SASL or ACLs serves no metrics without one."),
         Int("barnabas.metrics.max.series", Low).Default(20_000).Between(1, 1_000_000).Internal().ActedOn()
-            .Doc("Most series of one metric of topics, partitions or groups."),
+            .Doc("Most series of one metric of topics, partitions or groups, and of all metrics that clients push."),
         String("barnabas.metrics.otlp.endpoint", Low).Default("").Must(new HttpUrlConstraint()).Internal().ActedOn()
             .Doc("URL to which metrics are pushed by OTLP over HTTP, such as http://localhost:4318/v1/metrics; empty for none."),
         Int("barnabas.metrics.otlp.interval.ms", Low).Default(15_000).AtLeast(100).Internal().ActedOn()

@@ -29,7 +29,7 @@ internal static class ConnectionKeys
         Long("metadata.recovery.rebootstrap.trigger.ms", 300_000, "Without metadata for this long, the client starts again from bootstrap.servers.").From(0).ActedOn(),
         Text("security.protocol", "PLAINTEXT", "How connections are protected.").Allowing(AllowedValues.OneOfIgnoringCase("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")).ActedOn(),
         List("config.providers", "", "Sources of values that are kept outside the configuration.").ActedOn(),
-        Flag("enable.metrics.push", true, "Whether the client sends its metrics to the cluster if asked to.").For(ClientKind.Admin, "false"),
+        Flag("enable.metrics.push", true, "Whether the client sends its metrics to the cluster if asked to.").ActedOn().For(ClientKind.Admin, "false"),
         List("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter", "Classes that report metrics. This client publishes them through System.Diagnostics.Metrics."),
         Int("metrics.num.samples", 2, "How many samples a metric is computed from.").From(1),
         Text("metrics.recording.level", "INFO", "How detailed the metrics are.").Allowing(AllowedValues.OneOf("INFO", "DEBUG", "TRACE")),

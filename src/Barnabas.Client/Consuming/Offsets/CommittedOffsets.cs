@@ -1,6 +1,7 @@
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming.Groups;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Telemetry;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -11,7 +12,7 @@ namespace Barnabas.Client.Consuming.Offsets;
 /// Commits a group's offsets to its coordinator, and fetches them. If the coordinator moves, is loading or cannot be reached, tries again until the token is
 /// cancelled. Thread-safe.
 /// </summary>
-internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions options, Backoff backoff)
+internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions options, Backoff backoff, PushedMetrics.Samples commitLatency)
 {
     /// <summary>Later versions identify topics by id, but this client keeps committed offsets by topic name.</summary>
     private const short LastVersionWithNames = 9;
@@ -55,7 +56,9 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
                 }
 
                 OffsetCommitRequest request = Request(offsets, current);
+                long start = options.Time.GetTimestamp();
                 using var answer = await cluster.AskAsync(node, ApiKey.OffsetCommit, version => ForVersion(request, version), cancellation, LastVersionWithNames, isCoordination: true).ConfigureAwait(false);
+                commitLatency.Record(options.Time.GetElapsedTime(start).TotalMilliseconds);
                 var refused = answer.Response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition)))
                     .Where(static a => a.partition.ErrorCode != ErrorCode.None)
                     .OrderBy(static a => a.partition.ErrorCode == ErrorCode.UnknownTopicOrPartition)

@@ -161,7 +161,9 @@ internal sealed class ProducerLoop : IDisposable
         {
             case LoopEventKind.Produced:
                 Learn(happened.Call!, happened.Outcome);
-                _machine.OnOutcome(happened.Call!, happened.Outcome, _nowMs(), _actions);
+                long nowMs = _nowMs();
+                _metrics.Pushed.OnOutcome(happened.Call!, happened.Outcome, nowMs);
+                _machine.OnOutcome(happened.Call!, happened.Outcome, nowMs, _actions);
                 if (_actions.RefreshMetadata)
                 {
                     _cluster.Suspect(happened.Call!.Broker);
