@@ -21,7 +21,15 @@ internal sealed class SegmentFile : IDisposable
     public SegmentFile(string path)
     {
         _file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, FileOptions.SequentialScan);
-        Length = RandomAccess.GetLength(_file);
+        try
+        {
+            Length = RandomAccess.GetLength(_file);
+        }
+        catch (NotSupportedException e)
+        {
+            _file.Dispose();
+            throw new IOException("It is a pipe or a device. Save its content in a file first.", e);
+        }
     }
 
     public long Length { get; }
@@ -72,7 +80,8 @@ internal sealed class SegmentFile : IDisposable
         int size = BinaryPrimitives.ReadInt32BigEndian(start[SizeOffset..]);
         sbyte magic = (sbyte)start[RecordBatchHeader.MagicOffset];
         int smallest = magic is 0 or 1 ? SmallestLegacyMessage : RecordBatchHeader.Size - RecordBatchHeader.LogOverhead;
-        if (magic is < 0 or > RecordBatchHeader.CurrentMagic || size < smallest || size > end - Next - RecordBatchHeader.LogOverhead)
+        long largest = Math.Min(end - Next, Array.MaxLength) - RecordBatchHeader.LogOverhead;
+        if (magic is < 0 or > RecordBatchHeader.CurrentMagic || size < smallest || size > largest)
         {
             return false;
         }

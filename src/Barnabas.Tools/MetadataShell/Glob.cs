@@ -81,6 +81,20 @@ internal static class Glob
             pattern.Append(special ?? Regex.Escape(component[i].ToString()));
         }
 
-        return hasWildcard && !inBraces ? new Regex($@"\A{pattern}\z") : null;
+        return hasWildcard && !inBraces ? Compile($@"\A{pattern}\z") : null;
+    }
+
+    /// <summary>Backtracking would take exponential time for patterns such as <c>*a*a*a*a*b</c>.</summary>
+    private static Regex? Compile(string pattern)
+    {
+        try
+        {
+            return new Regex(pattern, RegexOptions.NonBacktracking);
+        }
+        catch (NotSupportedException)
+        {
+            // Thousands of characters are too many for this engine, so the component is a plain name.
+            return null;
+        }
     }
 }

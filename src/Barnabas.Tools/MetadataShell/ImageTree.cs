@@ -46,7 +46,7 @@ internal sealed class ImageTree(MetadataImage image, Predicate<string> isPublicK
         ("configs", Each(
             image.Configurations.Resources,
             static resource => NameOf(resource.Key),
-            resource => Each(resource.Value, static setting => setting.Key, setting => File(Shown(resource.Key, setting.Key, setting.Value))))),
+            resource => Each(resource.Value, static setting => setting.Key, setting => MultilineFile(Shown(resource.Key, setting.Key, setting.Value))))),
         ("delegationToken", Each(image.DelegationTokens.Tokens, static token => token.Key, static token => File(ImageTexts.Of(token.Value)))),
         ("features", Features()),
         ("producerIds", Directory([("nextProducerId", File($"{image.ProducerIds.NextProducerId}"))])),

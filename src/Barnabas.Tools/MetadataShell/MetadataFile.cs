@@ -3,6 +3,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Records;
 using Barnabas.Tools.Dumping;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.MetadataShell;
@@ -51,7 +52,7 @@ internal sealed class MetadataFile(string path, TextWriter warnings)
         catch (Exception e) when (e is MetadataRecordException or InvalidRecordsException or DecompressionLimitException)
         {
             throw new ToolException(
-                $"{path} cannot be loaded as a snapshot or first segment of the metadata log: {e.Message} "
+                $"{path} cannot be loaded as a snapshot or first segment of the metadata log: {PrintableText.Line(e.Message)} "
                 + "kafka-dump-log.sh --cluster-metadata-decoder shows its records.",
                 e);
         }
@@ -62,6 +63,11 @@ internal sealed class MetadataFile(string path, TextWriter warnings)
         if (file.IsLegacy || !RecordBatchValidator.HasValidCrc(file.Batch.Span))
         {
             throw new MetadataRecordException($"The batch at position {file.Position} has a wrong CRC or format.");
+        }
+
+        if (file is { Position: 0, BaseOffset: > 0 })
+        {
+            warnings.WriteLine($"WARN {path} starts at offset {file.BaseOffset}, so the metadata before it is missing. Open a .checkpoint file instead.");
         }
 
         using var records = BatchRecords.Open(file.Batch, MaxDecompressedBytes);
@@ -93,10 +99,21 @@ internal sealed class MetadataFile(string path, TextWriter warnings)
 
     private void Replay()
     {
-        if (_pending.Count > 0)
+        if (_pending.Count == 0)
+        {
+            return;
+        }
+
+        try
         {
             _ = _replay.Replay(_pending, _last.LastOffset - _pending.Count + 1, _last.LastEpoch, _last.LastTimestamp);
-            _pending.Clear();
         }
+        catch (Exception e) when (e is ArgumentException or IndexOutOfRangeException)
+        {
+            // The replay expects records that a controller has checked, and a file from elsewhere may have a negative partition or a repeated feature.
+            throw new MetadataRecordException($"A record at or before offset {_last.LastOffset} has an impossible value.", e);
+        }
+
+        _pending.Clear();
     }
 }

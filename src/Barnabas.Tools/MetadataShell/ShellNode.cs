@@ -1,3 +1,5 @@
+using Barnabas.Tools.Presenting;
+
 namespace Barnabas.Tools.MetadataShell;
 
 /// <summary>A file or directory of the shell. A directory creates its children when they are first needed. Owned by one run.</summary>
@@ -10,7 +12,7 @@ internal sealed class ShellNode
 
     private ShellNode(IEnumerable<(string Name, ShellNode Node)> children, Func<string, ShellNode?>? unlisted)
     {
-        _children = new(() => new(children.ToDictionary(), StringComparer.Ordinal));
+        _children = new(() => ByName(children));
         _unlisted = unlisted;
     }
 
@@ -22,7 +24,9 @@ internal sealed class ShellNode
     /// <summary>The children, sorted by name.</summary>
     public IEnumerable<KeyValuePair<string, ShellNode>> Children => _children?.Value ?? [];
 
-    public static ShellNode File(string text) => new(text);
+    public static ShellNode File(string text) => new(PrintableText.Line(text));
+
+    public static ShellNode MultilineFile(string text) => new(PrintableText.Lines(text));
 
     /// <param name="children">Enumerated at most once, when the directory is first opened.</param>
     /// <param name="unlisted">Finds children that can be named although they are not listed.</param>
@@ -30,4 +34,22 @@ internal sealed class ShellNode
         new(children, unlisted);
 
     public ShellNode? Child(string name) => _children?.Value.GetValueOrDefault(name) ?? _unlisted?.Invoke(name);
+
+    /// <summary>Different things can have one name, such as resources of unknown types. A repetition gets <c>~</c> and a number.</summary>
+    private static SortedDictionary<string, ShellNode> ByName(IEnumerable<(string Name, ShellNode Node)> children)
+    {
+        SortedDictionary<string, ShellNode> byName = new(StringComparer.Ordinal);
+        int repetitions = 0;
+        foreach (var (given, node) in children)
+        {
+            string name = PrintableText.Line(given);
+            string unique = name;
+            while (!byName.TryAdd(unique, node))
+            {
+                unique = $"{name}~{++repetitions}";
+            }
+        }
+
+        return byName;
+    }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
@@ -72,6 +73,7 @@ internal sealed class StreamsResetTool : Tool
 
     internal override async Task<int> RunAsync(Invocation run)
     {
+        RefuseFlagsAsValues(run);
         string application = run.Require(ApplicationId) is { Length: > 0 } id ? id : throw new UsageException("--application-id is empty.");
         if (Scenarios.Where(run.Has).ToArray() is [var first, _, ..] and [_, .. var others])
         {
@@ -95,6 +97,19 @@ internal sealed class StreamsResetTool : Tool
         await using (admin.ConfigureAwait(false))
         {
             return await new ApplicationReset(this, run, admin, application, properties).RunAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>With an empty variable, <c>--input-topics $TOPICS --dry-run</c> would name a topic <c>--dry-run</c>, and delete the internal topics.</summary>
+    private void RefuseFlagsAsValues(Invocation run)
+    {
+        string[] names = [.. Options.Select(static option => option.Name)];
+        foreach (var (before, token) in run.Parsed.Tokens.Zip(run.Parsed.Tokens.Skip(1)))
+        {
+            if (token.Type == TokenType.Argument && names.Contains(token.Value))
+            {
+                throw new UsageException($"{before.Value} needs a value, but is followed by the flag {token.Value}. Nothing was changed.");
+            }
         }
     }
 

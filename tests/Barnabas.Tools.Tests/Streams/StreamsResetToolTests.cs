@@ -109,6 +109,8 @@ public sealed partial class StreamsResetToolTests(ToolsCluster cluster) : IClass
     [InlineData("--from-file|{file}", "has no offset for orders-1, orders-2", "orders,0,1")]
     [InlineData("--from-file|{file}", "not in --input-topics: other-0", "orders,0,1\norders,1,1\norders,2,1\nother,0,1")]
     [InlineData("--shift-by|1|--command-config|{file}", "auto.offset.reset is none", "auto.offset.reset=none")]
+    [InlineData("--input-topics|--dry-run", "--input-topics needs a value, but is followed by the flag --dry-run")]
+    [InlineData("--intermediate-topics|-dry-run", "--intermediate-topics needs a value")]
     [InlineData("--dryrun", "did you mean --dry-run?")]
     public async Task A_wrong_argument_changes_nothing(string arguments, string sentence, string file = "")
     {
