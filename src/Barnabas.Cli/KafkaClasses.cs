@@ -1,7 +1,7 @@
 namespace Barnabas.Cli;
 
 /// <summary>
-/// The Java classes that people's scripts start with <c>kafka-run-class.sh</c>, from Kafka 2.0 to 4.3, as commands of this executable. A class that moved to another
+/// The Java classes that people's scripts start with <c>kafka-run-class.sh</c>, from Kafka 2.0 to 4.4, as commands of this executable. A class that moved to another
 /// package has the same name there. Stateless.
 /// </summary>
 internal static class KafkaClasses

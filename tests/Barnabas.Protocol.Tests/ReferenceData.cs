@@ -6,7 +6,7 @@ namespace Barnabas.Protocol.Tests;
 internal static class ReferenceData
 {
     /// <summary>The versions of Apache Kafka with definitions and vectors, oldest first.</summary>
-    public static IReadOnlyList<string> KafkaVersions { get; } = ["3.9.2", "4.3.0"];
+    public static IReadOnlyList<string> KafkaVersions { get; } = ["3.9.2", "4.4.0"];
 
     public static IEnumerable<string> Areas => ["api", "metadata", "group", "transaction", "share", "raft", "storage"];
 

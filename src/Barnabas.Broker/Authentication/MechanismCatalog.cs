@@ -66,7 +66,7 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
     {
         settings.BuiltInClass("sasl.oauthbearer.jwt.validator.class", "DefaultJwtValidator", "BrokerJwtValidator");
         SignedTokenValidator validator = new(settings, new(settings, logger, stopping));
-        foreach (string key in new[] { SignedTokenValidator.IssuerKey, SignedTokenValidator.AudienceKey }.Where(key => settings[key] is null))
+        foreach (string key in validator.MissingKeys)
         {
             AuthenticationLog.UncheckedClaim(logger, listener.Name, key);
         }

@@ -10,15 +10,19 @@ namespace Barnabas.Broker.Authorization;
 /// Checks whether the ACLs grant a permission to a principal on a host, by the rules of Kafka's StandardAuthorizer: any DENY that matches wins, however
 /// specific an ALLOW is. Immutable.
 /// </summary>
-internal readonly record struct AclQuery(string Principal, string Host, Right Right)
+/// <remarks>
+/// Ranges count only with <c>MatchesRanges</c>, which follows metadata.version. Older clusters may hold ACLs with ranges that never matched anything, and
+/// a new executable alone must not bring those into effect.
+/// </remarks>
+internal readonly record struct AclQuery(string Principal, string Host, Right Right, bool MatchesRanges)
 {
     /// <summary>Evaluates access to one resource. Does not allocate.</summary>
     public Verdict On(AclIndex acls, string name) => On(acls.Of(Right.Type), name, isPrefix: false);
 
     /// <summary>Whether an ACL allows writing to topics that no DENY covers entirely.</summary>
-    public static bool WritesSomeTopic(AclIndex acls, string principal, string host)
+    public static bool WritesSomeTopic(AclIndex acls, string principal, string host, bool matchesRanges)
     {
-        var query = new AclQuery(principal, host, Right.WriteTopic);
+        var query = new AclQuery(principal, host, Right.WriteTopic, matchesRanges);
         return acls.TopicWritesOf(principal).Concat(acls.TopicWritesOf(Acl.Everybody))
             .Any(acl => query.On(acls.Of(ResourceType.Topic), acl.ResourceName, acl.PatternType == Acl.Prefixed).Rule?.PermissionType == Acl.Allow);
     }
@@ -45,7 +49,7 @@ internal readonly record struct AclQuery(string Principal, string Host, Right Ri
     {
         foreach (var acl in acls)
         {
-            if (strongest?.PermissionType != Acl.Deny && Covers(acl) && (acl.Host == Acl.Wildcard || acl.Host == Host))
+            if (strongest?.PermissionType != Acl.Deny && Covers(acl) && MatchesHost(acl.Host))
             {
                 strongest = acl;
             }
@@ -53,6 +57,9 @@ internal readonly record struct AclQuery(string Principal, string Host, Right Ri
 
         return strongest;
     }
+
+    private bool MatchesHost(string pattern) =>
+        pattern == Acl.Wildcard || pattern == Host || (MatchesRanges && AddressRange.Parse(pattern) is { } range && range.Contains(Host));
 
     /// <summary>Permission to use or change a resource implies permission to describe it. A DENY implies nothing.</summary>
     private bool Covers(AccessControlEntryRecord acl) =>

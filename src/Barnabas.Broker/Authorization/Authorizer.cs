@@ -18,7 +18,8 @@ internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage
 
     public TopicsImage Topics => image()?.Topics ?? TopicsImage.Empty;
 
-    public object? AclsVersion => image()?.Acls;
+    /// <summary>The ACLs and their index change together. Switching between them makes the upgrade that enables ranges count as a change too.</summary>
+    public object? AclsVersion => image() is not { } current ? null : MatchesRanges(current) ? current.Acls.Index : current.Acls;
 
     public bool IsSuperUser(ClientConnection client) => settings.SuperUsers.Contains(client.PrincipalText);
 
@@ -32,7 +33,7 @@ internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage
             throw TooEarly(client);
         }
 
-        var verdict = isSuperUser ? default : new AclQuery(client.PrincipalText, client.Host, right).On(current!.Acls.Index, name);
+        var verdict = isSuperUser ? default : new AclQuery(client.PrincipalText, client.Host, right, MatchesRanges(current!)).On(current!.Acls.Index, name);
         bool isAllowed = isSuperUser || (verdict.HasAcls ? verdict.Rule?.PermissionType == Acl.Allow : settings.AllowsWithoutAcl);
         var level = isProbe ? LogLevel.Trace : isAllowed || ++context.RefusalCount > LoggedRefusals ? LogLevel.Debug : LogLevel.Information;
         if (audit.IsEnabled(level))
@@ -45,7 +46,10 @@ internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage
 
     /// <summary>The empty name stands for topics without ACLs of their own.</summary>
     public bool AllowsWritingSomeTopic(RequestContext context) =>
-        Allows(context, Right.WriteTopic, "", isProbe: true) || AclQuery.WritesSomeTopic(image()!.Acls.Index, context.Connection.PrincipalText, context.Connection.Host);
+        Allows(context, Right.WriteTopic, "", isProbe: true)
+        || (image() is { } current && AclQuery.WritesSomeTopic(current.Acls.Index, context.Connection.PrincipalText, context.Connection.Host, MatchesRanges(current)));
+
+    private static bool MatchesRanges(MetadataImage current) => current.Features.MetadataVersion.SupportsAclRanges;
 
     private ConnectionRefusedException TooEarly(ClientConnection client)
     {

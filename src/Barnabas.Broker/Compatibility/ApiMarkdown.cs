@@ -12,8 +12,8 @@ public static class ApiMarkdown
     public static string Render(HandlerTable broker, HandlerTable controller)
     {
         StringBuilder page = new();
-        page.Append($"{ApiTable.All.Count(api => (broker.Find(api.Key) ?? controller.Find(api.Key)) is not null)} of the {ApiTable.All.Count} APIs that Apache Kafka 3.9 and 4.3 have are built. ");
-        page.Append("An API that is not built is absent from ApiVersions; none answers with a stub. *Kafka* are the versions that 3.9 and 4.3 list together.\n\n");
+        page.Append($"{ApiTable.All.Count(api => (broker.Find(api.Key) ?? controller.Find(api.Key)) is not null)} of the {ApiTable.All.Count} APIs that Apache Kafka 3.9 and 4.4 have are built. ");
+        page.Append("An API that is not built is absent from ApiVersions; none answers with a stub. *Kafka* are the versions that 3.9 and 4.4 list together.\n\n");
         page.Append("| key | API | Kafka | here | controller listener |\n|---:|---|---|---|---|\n");
         foreach (ApiFacts api in ApiTable.All.OrderBy(static api => api.Key))
         {

@@ -4,7 +4,7 @@ using Barnabas.Broker.Configuration.Definitions;
 
 namespace Barnabas.Broker.Configuration;
 
-/// <summary>All keys of one resource type, from both Kafka 4.3 and 3.9. If the two versions differ, 4.3 applies. Immutable.</summary>
+/// <summary>All keys of one resource type, from both Kafka 4.4 and 3.9. If the two versions differ, 4.4 applies. Immutable.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ConfigTable
 {

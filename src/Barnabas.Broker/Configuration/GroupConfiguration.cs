@@ -6,6 +6,9 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>The configuration of a group: its own values, then the broker's (<see cref="ConfigDefinition.BrokerKey"/>), then the defaults. Stateless.</summary>
 internal static class GroupConfiguration
 {
+    /// <summary>A group that chooses no assignor inherits the first one in the broker's list.</summary>
+    private const string StreamsAssignor = "streams.assignor.name", StreamsAssignors = "group.streams.assignors";
+
     /// <summary>
     /// Checks the values of a group. The broker's configuration limits many of them, for example <c>consumer.session.timeout.ms</c> by
     /// <c>group.consumer.min.session.timeout.ms</c> and <c>group.consumer.max.session.timeout.ms</c>.
@@ -41,7 +44,7 @@ internal static class GroupConfiguration
 
     public static IEnumerable<ConfigEntry> Describe(IReadOnlyDictionary<string, string> values, BrokerConfiguration broker)
     {
-        foreach (var definition in ConfigTable.Group.Definitions)
+        foreach (var definition in ConfigTable.Group.Definitions.Where(key => !key.IsInternal || values.ContainsKey(key.Name)))
         {
             bool isSet = values.TryGetValue(definition.Name, out string? text);
             List<ConfigSynonym> synonyms = [];
@@ -50,10 +53,10 @@ internal static class GroupConfiguration
                 synonyms.Add(new(definition.Name, text, ConfigSource.Group));
             }
 
-            synonyms.AddRange(definition.BrokerKey is { } key
-                ? broker.Synonyms(key)
-                : [new(definition.Name, definition.DefaultText, ConfigSource.Default)]);
-            object? inherited = definition.BrokerKey is { } brokerKey ? broker.Value(brokerKey) : definition.DefaultValue;
+            bool isAssignor = definition.Name == StreamsAssignor;
+            string? key = isAssignor ? StreamsAssignors : definition.BrokerKey;
+            synonyms.AddRange(key is not null ? broker.Synonyms(key) : [new(definition.Name, definition.DefaultText, ConfigSource.Default)]);
+            object? inherited = key is null ? definition.DefaultValue : isAssignor ? ConfigValue.Format(broker.Value(key)!).Split(',')[0] : broker.Value(key);
             yield return new(
                 definition.Name,
                 isSet ? text : inherited is null ? null : ConfigValue.Format(inherited),

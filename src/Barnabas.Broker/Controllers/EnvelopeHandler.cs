@@ -130,6 +130,7 @@ internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<
         IncrementalAlterConfigsResponse altered => altered.Responses.Exists(static resource => resource.ErrorCode == ErrorCode.NotController),
         UpdateFeaturesResponse updated => updated.ErrorCode == ErrorCode.NotController,
         UnregisterBrokerResponse unregistered => unregistered.ErrorCode == ErrorCode.NotController,
+        UnregisterControllerResponse unregistered => unregistered.ErrorCode == ErrorCode.NotController,
         AllocateProducerIdsResponse allocated => allocated.ErrorCode == ErrorCode.NotController,
         ElectLeadersResponse elected => elected.ErrorCode == ErrorCode.NotController,
         AlterPartitionReassignmentsResponse altered => altered.ErrorCode == ErrorCode.NotController,

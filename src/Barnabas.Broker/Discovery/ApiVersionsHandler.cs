@@ -9,14 +9,16 @@ namespace Barnabas.Broker.Cluster;
 
 /// <summary>
 /// ApiVersions: lists the APIs that the listener serves, taken from its handler table. v3 adds the name and version of the client's software (KIP-511) and
-/// features (KIP-584). v4 also lists features whose lowest level is 0, which older Java clients cannot decode (KAFKA-17492). A request of a newer, unknown
-/// version is answered in v0 with only the supported versions of ApiVersions. Thread-safe.
+/// features (KIP-584). v4 also lists features whose lowest level is 0, which older Java clients cannot decode (KAFKA-17492). With v5 a client can name the
+/// cluster and the broker that it means to reach (KIP-1242). A request of a newer, unknown version is answered
+/// in v0 with only the supported versions of ApiVersions. Thread-safe.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, ApiVersionsResponse>
 {
     private const short FirstVersionWithSoftware = 3;
     private const short FirstVersionWithZeroLevels = 4;
+    private const int NoNode = -1;
 
     private readonly Func<HandlerTable> _handlers;
     private readonly Func<MetadataImage> _image;
@@ -26,6 +28,9 @@ public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, 
 
     internal ApiVersionsHandler(Func<HandlerTable> handlers, Func<MetadataImage> image, Func<short> kraftVersion) =>
         (_handlers, _image, _kraftVersion) = (handlers, image, kraftVersion);
+
+    /// <summary>The broker that clients must mean. Null on a controller listener, which does not check that, as in Apache Kafka.</summary>
+    internal BrokerIdentity? Identity { get; init; }
 
     /// <summary>Needs no permission.</summary>
     private protected override ApiVersionsResponse? Authorize(RequestContext context, ApiVersionsRequest request) => null;
@@ -48,6 +53,11 @@ public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, 
             context.Connection.SoftwareVersion = request.ClientSoftwareVersion;
         }
 
+        if (CheckDestination(request) is not ErrorCode.None and var error)
+        {
+            return new(new ApiVersionsResponse { ErrorCode = error });
+        }
+
         var current = _image();
         var response = new ApiVersionsResponse { FinalizedFeaturesEpoch = current.Provenance.LastOffset };
         foreach (var handler in _handlers().Handlers)
@@ -67,6 +77,13 @@ public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, 
 
         return new(response);
     }
+
+    private ErrorCode CheckDestination(ApiVersionsRequest request) => (request.ClusterId, request.NodeId) switch
+    {
+        (null, NoNode) => ErrorCode.None,
+        (null, _) or (_, NoNode) => ErrorCode.InvalidRequest,
+        var meant => Identity is { } own && meant != (own.ClusterId, own.NodeId) ? ErrorCode.RebootstrapRequired : ErrorCode.None,
+    };
 
     private static ApiVersionsResponse.ApiVersion RangeOf(IApiHandler handler) =>
         new() { ApiKey = (short)handler.Key, MinVersion = handler.LowestVersion, MaxVersion = handler.HighestVersion };

@@ -35,7 +35,10 @@ internal sealed class DiscoveryPart : NodePart
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site)
     {
-        yield return new ApiVersionsHandler(site.Table, _metadata.Image, () => _metadata.Source.Quorum.KRaftVersion);
+        yield return new ApiVersionsHandler(site.Table, _metadata.Image, () => _metadata.Source.Quorum.KRaftVersion)
+        {
+            Identity = site.IsOfController ? null : _node.Identity,
+        };
         if (site.IsOfController)
         {
             yield return new DescribeClusterHandler(_node.Identity, _metadata.Image, ClusterEndpointType.Controller)

@@ -3,7 +3,10 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Groups;
 
-/// <summary>DeleteGroups: v1 and v2 change only the encoding. A group that is named more than once gets a single result. Thread-safe.</summary>
+/// <summary>
+/// DeleteGroups: v1 and v2 change only the encoding. v3 adds an error message, which Apache Kafka fills only for failures of Streams groups' plug-in. A group
+/// that is named more than once gets a single result. Thread-safe.
+/// </summary>
 internal sealed class DeleteGroupsHandler(GroupCoordinator groups) : GroupApiHandler<DeleteGroupsRequest, DeleteGroupsResponse>
 {
     /// <summary>Needs DELETE on each group, which is checked with the group.</summary>

@@ -58,7 +58,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
     {
         if (!configuration.ZooKeeper.IsMigrating)
         {
-            return formatted.Length > 0 ? formatted : BootstrapRecords.Create(MetadataVersion.Latest);
+            return formatted.Length > 0 ? formatted : BootstrapRecords.Create(MetadataVersion.Default);
         }
 
         MetadataVersion version = MetadataImage.Empty.After(formatted).Features.MetadataVersion;
@@ -132,7 +132,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
             MetadataDirectory = LogDirectory.FullPath(configuration.MetadataLogDir),
             ClusterId = clusterId ?? givenClusterId ?? formatter.NewClusterId(),
             NodeId = configuration.NodeId,
-            BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.Latest).Select(record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
+            BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.Default).Select(record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
         });
         if (founds && configuration is { QuorumVoters.Count: 0, QuorumBootstrapServers.Count: > 0 })
         {

@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Metadata;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ControllerLoopOptions
 {
-    /// <summary>The first records of a new cluster, from bootstrap.checkpoint.</summary>
+    /// <summary>The first records of a new cluster, which formatting has stored.</summary>
     public required IReadOnlyList<VersionedRecord> Bootstrap { get; init; }
 
     /// <summary>The registration that this controller sends at each start (KIP-919); null for none.</summary>

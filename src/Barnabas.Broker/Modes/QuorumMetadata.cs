@@ -101,6 +101,11 @@ internal sealed class QuorumMetadata : INodeMetadata
         var self = new LocalReplica(identity.ClusterId, identity.NodeId);
         ActiveController = new NearestController(
             LocalController, new RemoteController(_member.Controllers, Applied, options.Time), () => _member.Quorum.Leader.IsLeader(identity.NodeId));
+        if (_registration is not null)
+        {
+            Loop.Subscribe(new ControllerRegistrationWatch(_registration, ActiveController, _logger));
+        }
+
         BrokerHandlers =
         [
             new AddRaftVoterHandler(self, peer) { Leader = Controllers },
@@ -224,7 +229,8 @@ internal sealed class QuorumMetadata : INodeMetadata
         await _member.DisposeAsync().ConfigureAwait(false);
     }
 
-    private IApiHandler[] ClusterChangesBy(IClusterController controller) => [new UpdateFeaturesHandler(controller, _options.Time), new UnregisterBrokerHandler(controller)];
+    private IApiHandler[] ClusterChangesBy(IClusterController controller) =>
+        [new UpdateFeaturesHandler(controller, _options.Time), new UnregisterBrokerHandler(controller), new UnregisterControllerHandler(controller, () => Image)];
 
     /// <summary>A quorum that only shares its id with a cluster on ZooKeeper has none of that cluster's topics.</summary>
     private void RequireMigration()

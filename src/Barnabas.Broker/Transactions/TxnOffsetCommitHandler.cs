@@ -10,7 +10,8 @@ namespace Barnabas.Broker.Transactions;
 
 /// <summary>
 /// TxnOffsetCommit: commits offsets within a transaction. v2 adds leader epochs; v3 the member, which is then checked (KIP-447); v4 the error TRANSACTION_ABORTABLE; with v5
-/// (transaction.version 2) the broker itself adds the partition with the offsets to the transaction. Thread-safe.
+/// (transaction.version 2) the broker itself adds the partition with the offsets to the transaction. v6 names topics by their ids, and adds the errors
+/// GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319). Thread-safe.
 /// </summary>
 internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoordinator groups, TransactionGate gate, Func<MetadataImage> image)
     : GroupApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>
@@ -18,6 +19,7 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
     private const short FirstVersionWithLoading = 2;
     private const short FirstVersionWithAbortable = 4;
     private const short FirstVersionThatAdds = 5;
+    private const short FirstVersionWithTopicIds = 6;
 
     /// <summary>Also needs READ on each topic, which is checked with the topic.</summary>
     private protected override TxnOffsetCommitResponse? Authorize(RequestContext context, TxnOffsetCommitRequest request) =>
@@ -27,8 +29,9 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
 
     protected override async Task<TxnOffsetCommitResponse> AnswerAsync(RequestContext context, TxnOffsetCommitRequest request)
     {
-        var forbidden = new TxnOffsetCommitRequest { Topics = context.TakeRefused(request.Topics, Right.ReadTopic, static topic => topic.Name) };
         var current = image();
+        var unresolved = new TxnOffsetCommitRequest { Topics = context.ApiVersion >= FirstVersionWithTopicIds ? ResolveIds(request.Topics, current.Topics) : [] };
+        var forbidden = new TxnOffsetCommitRequest { Topics = context.TakeRefused(request.Topics, Right.ReadTopic, static topic => topic.Name) };
         var unknown = request.Topics
             .SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition.PartitionIndex)))
             .Where(partition => current.Topics.Partition(partition.Name, partition.PartitionIndex) is null)
@@ -53,7 +56,17 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
             : await CommitAsync(context, known, name => current.Topics.Find(name)!.Id).ConfigureAwait(false);
         var response = Answer(request, partition => unknown.Contains(partition) ? ErrorCode.UnknownTopicOrPartition : committed.GetValueOrDefault(partition));
         response.Topics.AddRange(Answer(forbidden, static _ => ErrorCode.TopicAuthorizationFailed).Topics);
+        response.Topics.AddRange(Answer(unresolved, static _ => ErrorCode.UnknownTopicId).Topics);
         return response;
+    }
+
+    /// <summary>Fills in the names of the topics. Removes those with an unknown id from the list, and returns them.</summary>
+    private static List<TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic> ResolveIds(List<TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic> topics, TopicsImage known)
+    {
+        topics.ForEach(topic => topic.Name = known.Find(topic.TopicId)?.Name ?? "");
+        var unresolved = topics.FindAll(static topic => topic.Name.Length == 0);
+        topics.RemoveAll(static topic => topic.Name.Length == 0);
+        return unresolved;
     }
 
     private async Task<Dictionary<(string Topic, int Index), ErrorCode>> CommitAsync(RequestContext context, TxnOffsetCommitRequest request, Func<string, Guid> topicIdOf)
@@ -106,6 +119,7 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
         Topics = request.Topics.ConvertAll(topic => new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic
         {
             Name = topic.Name,
+            TopicId = topic.TopicId,
             Partitions = topic.Partitions.ConvertAll(partition => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
             {
                 PartitionIndex = partition.PartitionIndex,

@@ -11,7 +11,7 @@ internal sealed class InitialFeatures
 {
     private readonly SortedDictionary<string, short> _levels;
 
-    /// <param name="release">The release, or null for the newest.</param>
+    /// <param name="release">The release, or null for the default.</param>
     /// <param name="asked">The requested levels as <c>feature=level</c>.</param>
     /// <param name="isDynamic">Whether the quorum keeps its voters in its log (KIP-853).</param>
     /// <exception cref="ToolException">A level does not exist, or the levels are incompatible.</exception>
@@ -56,7 +56,7 @@ internal sealed class InitialFeatures
     {
         if (!named.TryGetValue(FeatureName.MetadataVersion, out short level))
         {
-            return release is null ? MetadataVersion.Latest : FeatureLevels.Release(release);
+            return release is null ? FeatureLevels.OfNewClusters : FeatureLevels.Release(release);
         }
 
         if (release is not null)

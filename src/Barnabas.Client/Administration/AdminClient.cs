@@ -146,6 +146,9 @@ public sealed class AdminClient : IAdminClient
     public Task UnregisterBrokerAsync(int broker, CallOptions? options = null, CancellationToken cancellation = default) =>
         _clusters.UnregisterAsync(broker, options, cancellation);
 
+    public Task UnregisterControllerAsync(int controller, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _clusters.UnregisterControllerAsync(controller, options, cancellation);
+
     public Task<ImmutableArray<GroupListing>> ListGroupsAsync(ListGroupsOptions? options = null, CancellationToken cancellation = default) =>
         _groupLists.ListAsync(options ?? new(), cancellation);
 

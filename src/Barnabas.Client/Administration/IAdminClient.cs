@@ -114,6 +114,9 @@ public interface IAdminClient : IAsyncDisposable, IDisposable
     /// <summary>Removes a broker that is gone for good from the cluster.</summary>
     Task UnregisterBrokerAsync(int broker, CallOptions? options = null, CancellationToken cancellation = default);
 
+    /// <summary>Removes the registration of a controller that is gone for good (KIP-1312). Needs metadata.version 4.4-IV2.</summary>
+    Task UnregisterControllerAsync(int controller, CallOptions? options = null, CancellationToken cancellation = default) => throw Lacks();
+
     /// <summary>Lists groups of all types, sorted by name.</summary>
     Task<ImmutableArray<GroupListing>> ListGroupsAsync(ListGroupsOptions? options = null, CancellationToken cancellation = default);
 

@@ -48,6 +48,9 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     /// <summary>How many connections the links have opened.</summary>
     public long Opened => Interlocked.Read(ref _opened);
 
+    /// <inheritdoc cref="BrokerLinkOptions.Check"/>
+    public ClusterCheck? Check { get; init; }
+
     /// <summary>Converts a link's failure into the exception that the client's callers get.</summary>
     public static Func<ErrorCode, string, Exception?, Exception> Failure { get; } = static (code, message, cause) =>
         AuthenticationFailure.In(cause) is { } refusal ? KafkaAuthenticationException.Of(refusal) : new KafkaException(code, message, cause);
@@ -76,7 +79,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
 
             // Only brokers with an id carry records, so only they are worth a thread. Bootstrap addresses and coordinators get few requests.
             KafkaConnectionOptions connection = _options.Connection with { HasOwnThread = options.IsBusy && node.Id >= 0 && !isCoordination };
-            BrokerLinkOptions own = _options with { Connection = connection, Connected = () => Interlocked.Increment(ref _opened) };
+            BrokerLinkOptions own = _options with { Connection = connection, Check = Check, Connected = () => Interlocked.Increment(ref _opened) };
             // Each link gets a random generator of its own, because links use theirs concurrently.
             return links[node.Id] = new(node, own, new Random(random.Next()));
         }

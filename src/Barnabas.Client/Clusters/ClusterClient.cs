@@ -32,7 +32,12 @@ public sealed class ClusterClient : IAsyncDisposable
     {
         AsksControllers = asksControllers;
         ILogger logger = options.Logging.CreateLogger<ClusterClient>();
-        _links = new(options, maxInFlight, new Random(random.Next()), logger);
+        _links = new(options, maxInFlight, new Random(random.Next()), logger)
+        {
+            Check = options is { MetadataClusterCheckEnable: true, MetadataRecoveryStrategy: MetadataRecoveryStrategy.Rebootstrap }
+                ? new(() => View.ClusterId, () => _metadata!.Rebootstrap())
+                : null,
+        };
         var tracker = new MetadataTracker(options.MetadataMaxAgeMs, new Backoff(options.RetryBackoffMs, options.RetryBackoffMaxMs, random), allowAutoCreation);
         _metadata = new(options, _links, tracker, isUnused, asksControllers, logger);
         _fencing = new(_links, _metadata, options.Time, logger);

@@ -71,6 +71,20 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
         }
     }
 
+    /// <summary>Starts again from the bootstrap addresses, because a broker's address leads to another broker or cluster.</summary>
+    public void Rebootstrap()
+    {
+        lock (_gate)
+        {
+            if (!_closed && !_view.Brokers.IsEmpty)
+            {
+                metadata.Rebootstrap(Now);
+                _view = metadata.View;
+                Wake();
+            }
+        }
+    }
+
     /// <summary>Adds topics to those that the metadata covers.</summary>
     public void AddTopics(IEnumerable<string> topics)
     {

@@ -33,6 +33,10 @@ internal static class CommonBindings
             static options => options.EnableMetricsPush,
             static (options, value) => As<TOptions>(options with { EnableMetricsPush = value })),
         Bind<TOptions>.Long("metadata.max.age.ms", static options => options.MetadataMaxAgeMs, static (options, value) => As<TOptions>(options with { MetadataMaxAgeMs = value })),
+        Bind<TOptions>.Flag(
+            "metadata.cluster.check.enable",
+            static options => options.MetadataClusterCheckEnable,
+            static (options, value) => As<TOptions>(options with { MetadataClusterCheckEnable = value })),
         Bind<TOptions>.Name("metadata.recovery.strategy", Strategies, static options => options.MetadataRecoveryStrategy, static (options, value) => As<TOptions>(options with { MetadataRecoveryStrategy = value })),
         Bind<TOptions>.Long("metadata.recovery.rebootstrap.trigger.ms", static options => options.MetadataRecoveryRebootstrapTriggerMs, static (options, value) => As<TOptions>(options with { MetadataRecoveryRebootstrapTriggerMs = value })),
     ];

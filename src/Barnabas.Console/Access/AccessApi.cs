@@ -2,8 +2,10 @@ using System.Text.Json;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Errors;
+using Barnabas.Metadata.Features;
 using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
+using AddressRange = Barnabas.Metadata.Security.AddressRange;
 
 namespace Barnabas.WebConsole.Access;
 
@@ -17,9 +19,11 @@ internal static class AccessApi
     {
         try
         {
+            var stored = await call.Admin.DescribeAclsAsync(new(), null, call.Aborted);
+            bool matchesRanges = await AppliesRangesAsync(call, stored);
             var acls =
-                from acl in await call.Admin.DescribeAclsAsync(new(), null, call.Aborted)
-                let mistake = AclMistakes.Find(acl)
+                from acl in stored
+                let mistake = AclMistakes.Find(acl, matchesRanges)
                 select new { acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.Permission, mistake };
             return new { hasAuthorizer = true, acls };
         }
@@ -35,7 +39,8 @@ internal static class AccessApi
         var body = await call.ReadAsync<JsonElement>();
         JsonElement[] items = body.ValueKind == JsonValueKind.Array ? [.. body.EnumerateArray()] : [body];
         var acls = Array.ConvertAll(items, static item => item.Deserialize<AclBinding>(ApiCall.Json) ?? throw new Refusal("An ACL must not be null."));
-        if (acls.Select(AclMistakes.Find).OfType<string>().FirstOrDefault() is { } mistake)
+        bool matchesRanges = await AppliesRangesAsync(call, acls);
+        if (acls.Select(acl => AclMistakes.Find(acl, matchesRanges)).OfType<string>().FirstOrDefault() is { } mistake)
         {
             throw new Refusal(mistake);
         }
@@ -116,4 +121,16 @@ internal static class AccessApi
     }
 
     private sealed record Quota(string Key, double? Value, string? User = null, string? ClientId = null, string? Ip = null);
+
+    /// <summary>Whether some of the ACLs have a range as their host, and the cluster applies it. Older clusters may store one and ignore it.</summary>
+    private static async Task<bool> AppliesRangesAsync(ApiCall call, IEnumerable<AclBinding> acls)
+    {
+        if (!acls.Any(static acl => AddressRange.Parse(acl.Host) is not null))
+        {
+            return false;
+        }
+
+        var features = await call.Admin.DescribeFeaturesAsync(null, call.Aborted);
+        return features.Finalized.GetValueOrDefault(FeatureName.MetadataVersion).Highest >= MetadataVersion.FirstLevelWithAclRanges;
+    }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Barnabas.Broker.Requests;
 using Barnabas.Client.Administration.Security;
+using AddressRange = Barnabas.Metadata.Security.AddressRange;
 
 namespace Barnabas.WebConsole.Access;
 
@@ -12,8 +13,8 @@ internal static class AclMistakes
 
     private const string WayOut = "If the name really is spelt so, add the ACL with kafka-acls.sh.";
 
-    /// <summary>What is wrong with the ACL, or null.</summary>
-    public static string? Find(AclBinding acl) => InPrincipal(acl.Principal) ?? InHost(acl.Host) ?? InResource(acl);
+    /// <summary>What is wrong with the ACL, or null. <paramref name="matchesRanges"/> says whether the cluster applies CIDR ranges.</summary>
+    public static string? Find(AclBinding acl, bool matchesRanges) => InPrincipal(acl.Principal) ?? InHost(acl.Host, matchesRanges) ?? InResource(acl);
 
     private static string? InPrincipal(string principal)
     {
@@ -29,9 +30,17 @@ internal static class AclMistakes
             : AtEdges("user", name);
     }
 
-    private static string? InHost(string host) => host == Wildcard || (IPAddress.TryParse(host, out var address) && ClientConnection.HostOf(address) == host)
-        ? null
-        : "The host must be one IP address (IPv6 with all eight groups), or * for any. Brokers match neither names nor ranges.";
+    private static string? InHost(string host, bool matchesRanges)
+    {
+        if (AddressRange.Parse(host) is not null)
+        {
+            return matchesRanges ? null : "Ranges of hosts need metadata.version 4.4-IV1. Upgrade the cluster's features, or name one IP address.";
+        }
+
+        return host == Wildcard || (IPAddress.TryParse(host, out var address) && ClientConnection.HostOf(address) == host)
+            ? null
+            : "The host must be one IP address (IPv6 with all eight groups), a range such as 10.0.0.0/8, or * for any. Brokers do not match names.";
+    }
 
     private static string? InResource(AclBinding acl)
     {

@@ -45,7 +45,8 @@ internal sealed class NodeSessions(
     public override ApiCall BeginCall(HttpContext http)
     {
         var session = table.Require(http, ListenerFor(http));
-        HostAcls.Check(Node.Image.Acls, session.User, SiteRules.PeerOf(http));
+        var image = Node.Image;
+        HostAcls.Check(image.Acls, session.User, SiteRules.PeerOf(http), image.Features.MetadataVersion.SupportsAclRanges);
         return new(http, session, Node);
     }
 

@@ -193,6 +193,9 @@ public sealed class Controller
     internal ControllerResult<CreatePartitionsResponse> CreatePartitions(CreatePartitionsRequest request, PartitionAdmission? admit) =>
         _partitions.Create(Image, request, request.ValidateOnly ? null : admit);
 
+    internal ControllerResult<UnregisterControllerResponse> UnregisterController(UnregisterControllerRequest request) =>
+        _cluster.UnregisterController(Image, request);
+
     internal ControllerResult<CreateAclsResponse> CreateAcls(CreateAclsRequest request) => _acls.Create(Image, request);
 
     /// <summary>Call this periodically. The reply says whether the check was due.</summary>

@@ -8,6 +8,8 @@ namespace Barnabas.Metadata.Features;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MetadataVersion
 {
+    internal const short FirstLevelWithAclRanges = 32;
+
     private static readonly MetadataVersion[] Levels =
     [
         new(1, "3.0-IV1", changesMetadata: true),
@@ -40,6 +42,9 @@ public sealed class MetadataVersion
         new(28, "4.2-IV0", changesMetadata: false),
         new(29, "4.2-IV1", changesMetadata: false),
         new(30, "4.3-IV0", changesMetadata: true),
+        new(31, "4.4-IV0", changesMetadata: false),
+        new(32, "4.4-IV1", changesMetadata: true),
+        new(33, "4.4-IV2", changesMetadata: true),
     ];
 
     private readonly bool _changesMetadata;
@@ -60,8 +65,13 @@ public sealed class MetadataVersion
     /// <summary>The oldest level that can be finalized: 4.x does not support nodes of Kafka 3.3 and older.</summary>
     public static MetadataVersion Minimum { get; } = FromLevel(7);
 
-    /// <summary>The newest level that this version knows. New clusters are formatted with it.</summary>
-    public static MetadataVersion Latest { get; } = FromLevel(30);
+    /// <summary>The newest level that this version knows.</summary>
+    public static MetadataVersion Latest { get; } = FromLevel(33);
+
+    /// <summary>
+    /// The level of a new cluster that asks for none. A level cannot be lowered again, so this is the newest one that Kafka 4.3 and our earlier releases know.
+    /// </summary>
+    internal static MetadataVersion Default { get; } = FromLevel(30);
 
     /// <summary>The level of Kafka 3.9.</summary>
     internal static MetadataVersion LastWithZooKeeper { get; } = FromLevel(21);
@@ -83,6 +93,11 @@ public sealed class MetadataVersion
     public bool SupportsEligibleLeaderReplicas => Level >= 23;
 
     public bool SupportsCordonedDirectories => Level >= 30;
+
+    /// <summary>Whether the host of an ACL can be a CIDR range (KIP-1276).</summary>
+    internal bool SupportsAclRanges => Level >= FirstLevelWithAclRanges;
+
+    internal bool SupportsControllerUnregistration => Level >= 33;
 
     public short RegisterBrokerRecordVersion => Level switch
     {

@@ -16,10 +16,14 @@ public static class ReleaseFeatures
         (FeatureName.GroupVersion, 1, 22),
         (FeatureName.EligibleLeaderReplicasVersion, 1, 26),
         (FeatureName.ShareVersion, 1, 28),
+        (FeatureName.ShareVersion, 2, 31),
         (FeatureName.StreamsVersion, 1, 29),
     ];
 
     /// <summary>Every feature except metadata.version, with the level that belongs to that version.</summary>
     public static IEnumerable<KeyValuePair<string, short>> LevelsAt(MetadataVersion version) =>
-        Defaults.Select(feature => KeyValuePair.Create(feature.Feature, version.Level >= feature.MetadataVersion ? feature.Level : (short)0));
+        Defaults.Select(static entry => entry.Feature).Distinct().Select(feature => KeyValuePair.Create(feature, LevelAt(version, feature)));
+
+    internal static short LevelAt(MetadataVersion version, string feature) =>
+        Array.FindLast(Defaults, entry => entry.Feature == feature && entry.MetadataVersion <= version.Level).Level;
 }

@@ -15,7 +15,7 @@ public static class SupportedFeatures
         [FeatureName.TransactionVersion] = new(0, 2),
         [FeatureName.GroupVersion] = new(0, 1),
         [FeatureName.EligibleLeaderReplicasVersion] = new(0, 1),
-        [FeatureName.ShareVersion] = new(0, 1),
+        [FeatureName.ShareVersion] = new(0, 2),
         [FeatureName.StreamsVersion] = new(0, 1),
     }.ToFrozenDictionary();
 

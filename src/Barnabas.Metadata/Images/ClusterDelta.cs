@@ -9,7 +9,7 @@ namespace Barnabas.Metadata.Images;
 public sealed partial class ClusterDelta(ClusterImage image)
 {
     private readonly SortedDictionary<int, BrokerRegistration?> _brokers = [];
-    private readonly SortedDictionary<int, ControllerRegistration> _controllers = [];
+    private readonly SortedDictionary<int, ControllerRegistration?> _controllers = [];
 
     /// <summary>New registrations by broker id; null if the broker was unregistered.</summary>
     public IReadOnlyDictionary<int, BrokerRegistration?> ChangedBrokers => _brokers;
@@ -43,22 +43,27 @@ public sealed partial class ClusterDelta(ClusterImage image)
 
     internal void Replay(RegisterControllerRecord record) => _controllers[record.ControllerId] = ControllerRegistration.FromRecord(record);
 
-    internal ClusterImage Apply()
+    internal void Replay(UnregisterControllerRecord record) => _controllers[record.ControllerId] = null;
+
+    internal ClusterImage Apply() => new(Apply(image.Brokers, _brokers), Apply(image.Controllers, _controllers));
+
+    private static ImmutableSortedDictionary<int, T> Apply<T>(ImmutableSortedDictionary<int, T> before, SortedDictionary<int, T?> changes)
+        where T : class
     {
-        ImmutableSortedDictionary<int, BrokerRegistration>.Builder brokers = image.Brokers.ToBuilder();
-        foreach ((int id, BrokerRegistration? broker) in _brokers)
+        ImmutableSortedDictionary<int, T>.Builder nodes = before.ToBuilder();
+        foreach ((int id, T? registration) in changes)
         {
-            if (broker is null)
+            if (registration is null)
             {
-                brokers.Remove(id);
+                nodes.Remove(id);
             }
             else
             {
-                brokers[id] = broker;
+                nodes[id] = registration;
             }
         }
 
-        return new ClusterImage(brokers.ToImmutable(), image.Controllers.SetItems(_controllers));
+        return nodes.ToImmutable();
     }
 
     private BrokerRegistration Require(int id, long epoch, string record)

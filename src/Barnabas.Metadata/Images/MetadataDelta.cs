@@ -52,6 +52,7 @@ public sealed class MetadataDelta(MetadataImage image)
             case UnfenceBrokerRecord record: ChangeCluster().Replay(record); break;
             case BrokerRegistrationChangeRecord record: ChangeCluster().Replay(record); break;
             case RegisterControllerRecord record: ChangeCluster().Replay(record); break;
+            case UnregisterControllerRecord record: ChangeCluster().Replay(record); break;
             case FeatureLevelRecord record: ChangeFeatures().Replay(record); break;
             case ZkMigrationStateRecord record: ChangeFeatures().Replay(record); break;
             case ProducerIdsRecord record: ProducerIds = new ProducerIdsImage(record.NextProducerId); break;

@@ -15,7 +15,7 @@ public static class BootstrapRecords
         {
             if (SupportedFeatures.RequiredMetadataVersion(feature, level) <= version.Level)
             {
-                records.Add(Level(feature, level));
+                records.Add(Level(feature, Math.Max(level, ReleaseFeatures.LevelAt(version, feature))));
             }
         }
 

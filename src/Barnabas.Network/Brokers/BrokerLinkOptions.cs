@@ -20,6 +20,9 @@ internal sealed record BrokerLinkOptions
     /// <summary>Logs in on each connection; null without SASL.</summary>
     public SaslLogin? Login { get; init; }
 
+    /// <summary>Null if any broker may answer at the address.</summary>
+    public ClusterCheck? Check { get; init; }
+
     public required ILogger Logger { get; init; }
 
     /// <summary>The log level for each failed connection attempt. An owner that reports unreachable brokers itself chooses a low one.</summary>

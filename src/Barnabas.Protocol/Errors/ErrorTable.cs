@@ -142,6 +142,9 @@ public static class ErrorTable
         new(ErrorCode.StreamsInvalidTopologyEpoch, "STREAMS_INVALID_TOPOLOGY_EPOCH", ErrorTraits.None, "The epoch of the streams topology is invalid."),
         new(ErrorCode.StreamsTopologyFenced, "STREAMS_TOPOLOGY_FENCED", ErrorTraits.Fatal, "The epoch of the streams topology is stale."),
         new(ErrorCode.ShareSessionLimitReached, "SHARE_SESSION_LIMIT_REACHED", ErrorTraits.Retriable, "The broker has reached its limit of share sessions."),
+        new(ErrorCode.GroupDeletionFailed, "GROUP_DELETION_FAILED", ErrorTraits.None, "The group could not be deleted."),
+        new(ErrorCode.StreamsTopologyDescriptionUpdateFailed, "STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED", ErrorTraits.None, "The topology was not stored."),
+        new(ErrorCode.ControllerIdNotRegistered, "CONTROLLER_ID_NOT_REGISTERED", ErrorTraits.None, "No controller is registered with this id."),
     ];
 
     /// <summary>All codes in ascending order, from -1 and without gaps.</summary>

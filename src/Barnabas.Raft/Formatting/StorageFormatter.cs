@@ -57,11 +57,14 @@ public sealed class StorageFormatter(StorageContext storage, Random random)
         return formatted;
     }
 
-    /// <summary>The bootstrap records of a formatted directory; empty if it has none, as when Kafka 3.2 or older formatted it.</summary>
+    /// <summary>
+    /// The bootstrap records of a formatted directory; empty if it has none, as when Kafka 3.2 or older formatted it. Kafka 4.4 writes them into the snapshot
+    /// at offset 0 instead of a file of their own (KIP-1170).
+    /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> ReadBootstrap(string metadataDirectory)
     {
-        string path = Path.Combine(metadataDirectory, BootstrapFileName);
-        return storage.Disk.FileExists(path) ? Snapshot.Read(storage.Disk, path, default).Records : [];
+        string[] places = [Path.Combine(metadataDirectory, BootstrapFileName), Path.Combine(MetadataLog.PathIn(metadataDirectory), SnapshotFileName.Of(default))];
+        return Array.Find(places, storage.Disk.FileExists) is { } path ? Snapshot.Read(storage.Disk, path, default).Records : [];
     }
 
     private static void RequireSame(string directory, MetaProperties existing, FormatOptions options)

@@ -100,7 +100,8 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _delivered = snapshot?.Id.Offset ?? _log.StartOffset;
         if (snapshot is not null)
         {
-            listener.OnSnapshot(snapshot);
+            // A snapshot at offset 0 has no state. Kafka 4.4 puts the bootstrap records there, which count only once a leader has appended them to the log.
+            listener.OnSnapshot(snapshot.Id.Offset == 0 ? snapshot with { Records = [] } : snapshot);
         }
 
         Drive((machine, now) => machine.Start(now, state));

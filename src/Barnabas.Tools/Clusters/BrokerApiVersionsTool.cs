@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Protocol.Apis;
 using Barnabas.Tools.CommandLine;
@@ -24,6 +25,12 @@ internal sealed class BrokerApiVersionsTool : Tool
     internal override async Task<int> RunAsync(Invocation run)
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
+        return await ShowAsync(run, admin).ConfigureAwait(false);
+    }
+
+    /// <summary>Shows the versions of all nodes that the admin client talks to, and returns the exit code.</summary>
+    internal static async Task<int> ShowAsync(Invocation run, AdminClient admin)
+    {
         var nodes = (await admin.DescribeClusterAsync(null, run.Cancellation).ConfigureAwait(false)).Nodes;
         var described = await admin.DescribeApiVersionsAsync(nodes.Select(static node => node.Id), null, run.Cancellation).ConfigureAwait(false);
         var listing = new Listing("API versions", "Broker", "Host", "Port", "Api", "Key", "Lowest", "Highest", "Usable", "Error");

@@ -5,7 +5,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Clusters;
 
-/// <summary><c>kafka-cluster</c>: shows the cluster's id and its brokers, and unregisters brokers that are gone.</summary>
+/// <summary><c>kafka-cluster</c>: shows the cluster's id and its brokers, and unregisters nodes that are gone.</summary>
 internal sealed class ClusterTool : Tool
 {
     private readonly Func<ClusterTool, IEnumerable<Tool>> _others;
@@ -21,13 +21,17 @@ internal sealed class ClusterTool : Tool
 
     internal override string Name => "cluster";
 
-    internal override string Summary => "Shows the cluster's id and its brokers, unregisters brokers, and runs a cluster on this machine.";
+    internal override string Summary => "Shows the cluster's id and its brokers, unregisters nodes, and runs a cluster on this machine.";
 
     internal override string[] Examples => ["cluster-id --bootstrap-server localhost:9092", "start"];
 
     internal override IEnumerable<Option> Options => [.. Connection.WithControllers, Config];
 
-    internal override IEnumerable<Tool> Subtools => [new ClusterIdTool(this), new ListEndpointsTool(this), new UnregisterTool(this), .. _others(this)];
+    internal override IEnumerable<Tool> Subtools =>
+    [
+        new ClusterIdTool(this), new ListEndpointsTool(this), new ApiVersionsTool(this), new UnregisterTool(this), new UnregisterControllerTool(this),
+        .. _others(this),
+    ];
 
     private Connection Connection { get; } = new();
 

@@ -7,6 +7,9 @@ namespace Barnabas.Tools.Features;
 /// <summary>Converts feature levels to and from their text form in command lines and reports. Stateless.</summary>
 internal static class FeatureLevels
 {
+    /// <inheritdoc cref="MetadataVersion.Default"/>
+    public static MetadataVersion OfNewClusters => MetadataVersion.Default;
+
     /// <summary>Parses <c>group.version=1</c>.</summary>
     /// <exception cref="ToolException">The text does not have this form.</exception>
     public static (string Feature, short Level) Parse(string text)

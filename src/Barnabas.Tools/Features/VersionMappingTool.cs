@@ -21,11 +21,11 @@ internal sealed class VersionMappingTool : Tool
 
     internal override IEnumerable<Option> Options => [Release];
 
-    private Option<string?> Release { get; } = Flags.Text("--release-version", "release", "The release, for example 4.0 or 4.0-IV3 (default: the latest).");
+    private Option<string?> Release { get; } = Flags.Text("--release-version", "release", "The release, for example 4.0 or 4.0-IV3 (default: that of a new cluster).");
 
     internal override Task<int> RunAsync(Invocation run)
     {
-        string name = run.Get(Release) ?? MetadataVersion.Latest.Name;
+        string name = run.Get(Release) ?? FeatureLevels.OfNewClusters.Name;
         var version = FeatureLevels.Release(name);
         var listing = new Listing($"Features of {name}", "Feature", "Level").Add(FeatureName.MetadataVersion, (int)version.Level);
         foreach (var (feature, level) in ReleaseFeatures.LevelsAt(version))

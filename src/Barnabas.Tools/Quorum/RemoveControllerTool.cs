@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Errors;
 using Barnabas.Protocol.Wire;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -25,13 +27,15 @@ internal sealed class RemoveControllerTool : Tool
 
     internal override string[] Examples => ["--bootstrap-server localhost:9092 --controller-id 3 --controller-directory-id 07R5amHmR32VDA6jHkGbTA --dry-run"];
 
-    internal override IEnumerable<Option> Options => [Id, DirectoryId, DryRun];
+    internal override IEnumerable<Option> Options => [Id, DirectoryId, DryRun, Unregister];
 
     private Option<int?> Id { get; } = Flags.Number("--controller-id", "id", "The controller's node id.");
 
     private Option<string?> DirectoryId { get; } = Flags.Text("--controller-directory-id", "id", "The id of its metadata directory.");
 
     private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Shows the change without making it.");
+
+    private Option<bool> Unregister { get; } = Flags.Switch("--unregister", "Also unregisters the controller, which should be stopped.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {
@@ -47,18 +51,40 @@ internal sealed class RemoveControllerTool : Tool
             throw new UsageException($"Failed to parse --controller-directory-id: '{text}' is not an id of {KafkaUuid.TextLength} characters, as describe --status shows it.");
         }
 
-        await using (var admin = await _quorum.OpenAdminAsync(run).ConfigureAwait(false))
+        await using var admin = await _quorum.OpenAdminAsync(run).ConfigureAwait(false);
+        if (!run.Has(DryRun))
         {
-            if (!run.Has(DryRun))
+            await admin.RemoveRaftVoterAsync(id, directory, null, run.Cancellation).ConfigureAwait(false);
+            if (run.Has(Unregister))
             {
-                await admin.RemoveRaftVoterAsync(id, directory, null, run.Cancellation).ConfigureAwait(false);
+                await UnregisterAsync(admin, id, run.Cancellation).ConfigureAwait(false);
             }
         }
 
         run.Results.Show(
             new Listing(run.Has(DryRun) ? "Would be removed" : "Removed", "Id", "Directory Id").Add(id, text),
-            // Kafka's tool prints two spaces here.
-            writer => writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{(run.Has(DryRun) ? "DRY RUN of removing " : "Removed ")} KRaft controller {id} with directory id {text}")));
+            writer =>
+            {
+                // Kafka 4.3's tool prints two spaces here.
+                writer.WriteLine($"{(run.Has(DryRun) ? "DRY RUN of removing " : "Removed ")} KRaft controller {id} with directory id {text}");
+                if (run.Has(Unregister))
+                {
+                    writer.WriteLine($"{(run.Has(DryRun) ? "DRY RUN of unregistering" : "Unregistered")} KRaft controller {id}");
+                }
+            });
         return 0;
+    }
+
+    private static async Task UnregisterAsync(AdminClient admin, int id, CancellationToken cancellation)
+    {
+        try
+        {
+            await admin.UnregisterControllerAsync(id, null, cancellation).ConfigureAwait(false);
+        }
+        catch (KafkaException e)
+        {
+            throw new ToolException(
+                $"Controller {id} is no longer a voter, but could not be unregistered: {e.Message} To try again, run kafka-cluster.sh unregister-controller --id {id}.");
+        }
     }
 }

@@ -53,6 +53,24 @@ public sealed class OAuthTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData("true", "", true)]
+    [InlineData("false", "", false)]
+    [InlineData("true", IdentityProvider.Audience, false)]
+    public async Task Any_audience_passes_only_if_that_is_allowed_and_none_is_expected(string allows, string expected, bool passes)
+    {
+        await using var node = new SaslNode();
+        await node.StartAsync(
+            ("sasl.enabled.mechanisms", "OAUTHBEARER"),
+            ("sasl.oauthbearer.jwks.endpoint.url", _provider.KeysUrl),
+            ("sasl.oauthbearer.allow.unverified.issuer", "true"),
+            ("sasl.oauthbearer.allow.unverified.audience", allows),
+            ("sasl.oauthbearer.expected.audience", expected));
+        var login = With(_provider.Issue("alice", static claims => (claims["aud"], claims["iss"]) = ("billing", "https://other.test")));
+
+        Assert.Contains(passes ? "User:alice" : "sasl.oauthbearer.expected.audience", await (passes ? node.LogInAsync(login) : node.RefusalAsync(login)));
+    }
+
     [Fact]
     public async Task New_keys_are_fetched_but_not_for_every_login_and_old_ones_outlast_an_outage()
     {

@@ -60,6 +60,28 @@ public sealed class AuthorizerTests
         string Name() => new(_random.GetItems<char>("xy", _random.Next(1, 6)));
     }
 
+    [Theory]
+    [InlineData("10.2.0.1", true)]
+    [InlineData("::ffff:10.2.0.1", true)]
+    [InlineData("10.1.0.1", false)]
+    [InlineData("11.0.0.1", false)]
+    [InlineData("2001:db8::1", true)]
+    [InlineData("2001:db9::1", false)]
+    public void Ranges_of_hosts_allow_and_deny_from_metadata_version_32_on(string address, bool isAllowed)
+    {
+        Apply([new FeatureLevelRecord { Name = "metadata.version", FeatureLevel = 31 }]);
+        Apply([Entry("t", "a", host: "10.0.0.0/8"), Entry("t", "a", host: "2001:db8::/32"), Entry("t", "*", permission: Acl.Deny, host: "10.1.0.0/16")]);
+        var request = Request("a", address);
+        object? before = request.Authorizer!.AclsVersion;
+        Assert.False(request.Has(Right.WriteTopic, "t") || request.Authorizer.AllowsWritingSomeTopic(request));
+
+        Apply([new FeatureLevelRecord { Name = "metadata.version", FeatureLevel = 32 }]);
+        Assert.Equal((isAllowed, isAllowed), (request.Has(Right.WriteTopic, "t"), request.Authorizer.AllowsWritingSomeTopic(request)));
+
+        // Fetch sessions remember their permissions for as long as this stays the same.
+        Assert.NotSame(before, request.Authorizer.AclsVersion);
+    }
+
     [Fact]
     public void A_check_among_100000_ACLs_allocates_nothing()
     {

@@ -28,7 +28,7 @@ public sealed class ApiVersionsHandlerTests
         {
             var response = await _handler.AskAsync(version, new() { ClientSoftwareName = "kcat", ClientSoftwareVersion = "1.0" });
             Assert.Equal(ErrorCode.None, response.ErrorCode);
-            Assert.Equal([(18, 0, 4), (19, 0, 7)], response.ApiKeys.Select(static api => ((int)api.ApiKey, (int)api.MinVersion, (int)api.MaxVersion)));
+            Assert.Equal([(18, 0, 5), (19, 0, 7)], response.ApiKeys.Select(static api => ((int)api.ApiKey, (int)api.MinVersion, (int)api.MaxVersion)));
         }
     }
 
@@ -39,11 +39,11 @@ public sealed class ApiVersionsHandlerTests
     {
         var response = await _handler.AskAsync(version, new() { ClientSoftwareName = "kcat", ClientSoftwareVersion = "1.0" });
         var supported = response.SupportedFeatures.ToDictionary(static feature => feature.Name, static feature => (feature.MinVersion, feature.MaxVersion));
-        Assert.Equal(((short)7, (short)30), supported["metadata.version"]);
+        Assert.Equal(((short)7, (short)33), supported["metadata.version"]);
         // A level of 0 breaks older Java clients.
         Assert.Equal(version >= 4, supported.ContainsKey("transaction.version"));
         var finalized = response.FinalizedFeatures.ToDictionary(static feature => feature.Name, static feature => (feature.MinVersionLevel, feature.MaxVersionLevel));
-        Assert.Equal(((short)30, (short)30), finalized["metadata.version"]);
+        Assert.Equal(((short)33, (short)33), finalized["metadata.version"]);
         Assert.Equal(((short)2, (short)2), finalized["transaction.version"]);
         Assert.DoesNotContain("kraft.version", finalized.Keys);
         Assert.Equal(_controller.Image.Provenance.LastOffset, response.FinalizedFeaturesEpoch);
@@ -80,7 +80,7 @@ public sealed class ApiVersionsHandlerTests
         var response = await _handler.HandleAsync(context, ReadOnlyMemory<byte>.Empty);
         using var bytes = new MessageWriter();
         response!.Encode(bytes, 0);
-        // Captured from Apache Kafka 4.3: error 35, one API, key 18, versions 0 to 4.
-        Assert.Equal("002300000001001200000004", Convert.ToHexString(bytes.WrittenSpan));
+        // As from Apache Kafka 4.4: error 35, one API, key 18, versions 0 to 5.
+        Assert.Equal("002300000001001200000005", Convert.ToHexString(bytes.WrittenSpan));
     }
 }

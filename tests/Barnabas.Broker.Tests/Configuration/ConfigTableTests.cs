@@ -14,9 +14,6 @@ public sealed class ConfigTableTests
     /// <summary>Apache Kafka's authorizer reads these itself.</summary>
     private static readonly string[] OfAuthorizer = ["super.users", "allow.everyone.if.no.acl.found"];
 
-    /// <summary>Keys of Apache Kafka 4.4.</summary>
-    private static readonly string[] OfLaterVersions = ["max.decompressed.message.bytes"];
-
     /// <summary>Apache Kafka's table has no keys that a file cannot set.</summary>
     private static readonly string[] OnlyDynamic =
         ["leader.replication.throttled.rate", "follower.replication.throttled.rate", "replica.alter.log.dirs.io.max.bytes.per.second"];
@@ -28,7 +25,7 @@ public sealed class ConfigTableTests
     public void Table_against_reference_declares_every_key_alike(string name)
     {
         ConfigTable table = TableOf(name);
-        var newest = ReferenceTables.Read("4.3.0", name);
+        var newest = ReferenceTables.Read("4.4.0", name);
         var older = ReferenceTables.Read("3.9.2", name);
         List<string> differences = [];
         foreach (ReferenceTables.Key expected in newest.Values.Concat(older.Values.Where(key => !newest.ContainsKey(key.Name))))
@@ -67,7 +64,7 @@ public sealed class ConfigTableTests
 
         // Keys of our own say so by their prefix, and are not described unless set.
         differences.AddRange(table.Definitions.Where(key => IsOurs(key) && !key.IsInternal).Select(key => $"{key.Name} is not internal"));
-        differences.AddRange(table.Definitions.Where(key => !IsOurs(key) && !newest.ContainsKey(key.Name) && !older.ContainsKey(key.Name) && !OnlyDynamic.Concat(OfAuthorizer).Concat(OfLaterVersions).Contains(key.Name)).Select(key => $"{key.Name} is not Kafka's"));
+        differences.AddRange(table.Definitions.Where(key => !IsOurs(key) && !newest.ContainsKey(key.Name) && !older.ContainsKey(key.Name) && !OnlyDynamic.Concat(OfAuthorizer).Contains(key.Name)).Select(key => $"{key.Name} is not Kafka's"));
         Assert.Empty(differences);
 
         // Schema validation has Confluent's keys, which users' scripts already set.

@@ -26,7 +26,7 @@ public sealed class TransactionRequestTests
         // The partitions were not added.
         AllAre(ErrorCode.InvalidTxnState, await current.SendAsync(10), await current.SendOffsetsAsync(3, Group, 1));
         AllAre(ErrorCode.TransactionAbortable, await current.SendAsync(11), await current.SendOffsetsAsync(4, Group, 1));
-        AllAre(ErrorCode.None, await current.SendAsync(12), await current.SendOffsetsAsync(5, Group, 1));
+        AllAre(ErrorCode.None, await current.SendAsync(12), await current.SendOffsetsAsync(5, Group, 1), await current.SendOffsetsAsync(6, Group, 1));
 
         Assert.Equal(ErrorCode.InvalidGroupId, await current.SendOffsetsAsync(5, "", 1));
         AllAre(ErrorCode.UnknownTopicOrPartition, await current.AddAsync(3, "unheard-of"), await current.AddAsync(5, "unheard-of"));

@@ -70,6 +70,7 @@ internal sealed record WireProducer(EmbeddedBroker Broker, long ProducerId, shor
             ProducerEpoch = Epoch,
             Topics = [new() { Name = Topic, Partitions = [.. offsets.Select(static offset => new TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition { CommittedOffset = offset })] }],
         };
+        request.Topics[0].TopicId = Broker.Broker.Image.Topics.Find(Topic)!.Id;
         return (await Broker.CallAsync(request, version)).Topics[0].Partitions[0].ErrorCode;
     }
 

@@ -28,6 +28,30 @@ public sealed class ClusterFailureTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Address_that_leads_to_another_broker_sends_the_client_back_to_the_bootstrap_addresses()
+    {
+        var client = await _bench.NewConnectedClientAsync();
+        _bench.Cluster.Next(ApiKey.ApiVersions, FakeReply.Answer(new ApiVersionsResponse { ErrorCode = ErrorCode.RebootstrapRequired }));
+        var error = await Assert.ThrowsAsync<KafkaException>(() => _bench.AskAsync(client));
+        Assert.True(error.IsRetriable);
+        Assert.Contains("is not broker 1 of cluster", error.Message);
+        Assert.Equal([(null, -1), (_bench.Cluster.ClusterId, 1)], _bench.Cluster.Received<ApiVersionsRequest>().Select(static asked => (asked.ClusterId, asked.NodeId)));
+
+        // No caller has asked for metadata, and the bootstrap connection is the only one.
+        await _bench.Time.RunAsync(_bench.Cluster.AskedAsync(ApiKey.Metadata, 2));
+    }
+
+    [Theory]
+    [InlineData(false, MetadataRecoveryStrategy.Rebootstrap)]
+    [InlineData(true, MetadataRecoveryStrategy.None)]
+    public async Task Cluster_is_not_named_without_the_check_or_a_way_to_recover(bool checks, MetadataRecoveryStrategy strategy)
+    {
+        _bench.Options = _bench.Options with { MetadataClusterCheckEnable = checks, MetadataRecoveryStrategy = strategy };
+        await _bench.AskAsync(await _bench.NewConnectedClientAsync());
+        Assert.Equal([null, null], _bench.Cluster.Received<ApiVersionsRequest>().Select(static asked => asked.ClusterId));
+    }
+
+    [Fact]
     public async Task Connection_that_is_lost_is_replaced_again_and_again()
     {
         var client = await _bench.NewConnectedClientAsync();

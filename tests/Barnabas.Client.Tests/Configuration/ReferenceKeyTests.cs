@@ -4,7 +4,7 @@ using Barnabas.Client.Configuration.Definitions;
 
 namespace Barnabas.Client.Tests.Configuration;
 
-/// <summary>Our table of keys against Apache Kafka 4.3's.</summary>
+/// <summary>Our table of keys against Apache Kafka 4.4's.</summary>
 public sealed class ReferenceKeyTests
 {
     /// <summary>Where ours is another on purpose.</summary>
@@ -16,7 +16,7 @@ public sealed class ReferenceKeyTests
     [InlineData(ClientKind.Admin)]
     public void Table_has_the_keys_types_and_defaults_of_Kafka(ClientKind client)
     {
-        string path = Repository.Data("protocol", "4.3.0", "tables", $"config-{client.ToString().ToLowerInvariant()}.json");
+        string path = Repository.Data("protocol", "4.4.0", "tables", $"config-{client.ToString().ToLowerInvariant()}.json");
         using var reference = JsonDocument.Parse(File.ReadAllText(path));
         string[] expected = [.. reference.RootElement.EnumerateArray().Select(Describe).Order(StringComparer.Ordinal)];
         string[] ours = [.. ClientKeys.Of(client).Except([.. TlsKeys.OfLibrdkafka, .. SchemaRegistryKeys.All]).Select(key => Line(key.Name, key.Type.ToString().ToLowerInvariant(), key.DefaultOf(client))).Order(StringComparer.Ordinal)];

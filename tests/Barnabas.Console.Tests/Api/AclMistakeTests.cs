@@ -37,7 +37,7 @@ public sealed class AclMistakeTests(Shop shop)
     [InlineData(AclResourceType.Group, "billing (old), 2", "User:bob")]
     [InlineData(AclResourceType.User, "User:alice", "User:bob")]
     public void An_acl_that_can_apply_is_no_mistake(AclResourceType type, string name, string principal) =>
-        Assert.Null(AclMistakes.Find(new(type, name, principal, AclOperation.Describe)));
+        Assert.Null(AclMistakes.Find(new(type, name, principal, AclOperation.Describe), matchesRanges: false));
 
     [Theory]
     [InlineData("*", null, "<default>")]
@@ -48,4 +48,11 @@ public sealed class AclMistakeTests(Shop shop)
         var refusal = await shop.Site.CallAsync("PUT quotas", new { key = "producer_byte_rate", value = 1, user, clientId }, HttpStatusCode.BadRequest);
         Assert.Contains(words, (string?)refusal["error"]);
     }
+
+    [Theory]
+    [InlineData("10.0.0.0/8", true, false)]
+    [InlineData("10.0.0.0/8", false, true)]
+    [InlineData("10.0.0.0/33", true, true)]
+    public void A_range_must_be_valid_and_applied_by_the_cluster(string host, bool matchesRanges, bool isMistake) =>
+        Assert.Equal(isMistake, AclMistakes.Find(new(AclResourceType.Topic, "t", "User:a", AclOperation.Read) { Host = host }, matchesRanges) is not null);
 }

@@ -45,7 +45,7 @@ public sealed class GuardTests(Shop shop)
     [InlineData("PUT group/offsets?group=billing", "[null]", 400, "needs an offset")]
     [InlineData("GET cluster/drain?broker=1", "{}", 400, "Add a broker")]
     [InlineData("POST cluster/moves", """[{"topic":"shop.orders","partition":0,"to":null}]""", 409, "had already ended")]
-    [InlineData("POST acls", """{"resourceType":"Topic","resourceName":"t","principal":"User:a","operation":"Read","host":"10.0.0.0/8"}""", 400, "one IP address")]
+    [InlineData("POST acls", """{"resourceType":"Topic","resourceName":"t","principal":"User:a","operation":"Read","host":"10.0.0.0/8"}""", 400, "need metadata.version 4.4-IV1")]
     [InlineData("POST acls", """{"resourceType":"Topic","resourceName":"*","principal":"User:a","operation":"Read","patternType":"Prefixed"}""", 400, "As a prefix")]
     public async Task Bad_input_is_named(string call, string body, int status, string words) =>
         Assert.Contains(words, (string?)(await shop.Site.CallAsync(call, JsonNode.Parse(body), (HttpStatusCode)status))["error"]);
@@ -60,12 +60,16 @@ public sealed class GuardTests(Shop shop)
     [Theory]
     [InlineData("User:alice", AclPermission.Deny, "192.0.2.7", true)]
     [InlineData("User:*", AclPermission.Allow, "127.0.0.1", true)]
+    [InlineData("User:alice", AclPermission.Deny, "192.0.2.0/24", true)]
+    [InlineData("User:alice", AclPermission.Deny, "198.51.100.0/24", false)]
+    [InlineData("User:alice", AclPermission.Allow, "127.0.0.0/8", true)]
+    [InlineData("User:alice", AclPermission.Allow, "0.0.0.0/0", false)]
     [InlineData("User:bob", AclPermission.Deny, "192.0.2.7", false)]
     [InlineData("User:alice", AclPermission.Allow, "*", false)]
     public void The_console_is_no_way_around_the_host_of_an_acl(string principal, AclPermission permission, string host, bool isRefused)
     {
         var acls = new AclsImage(AclsImage.Empty.Entries.Add(Guid.Empty, new() { Principal = principal, PermissionType = (sbyte)permission, Host = host, ResourceType = 2, PatternType = 3 }));
-        Assert.Equal(isRefused, Record.Exception(() => HostAcls.Check(acls, "alice", Elsewhere)) is Refusal);
+        Assert.Equal(isRefused, Record.Exception(() => HostAcls.Check(acls, "alice", Elsewhere, matchesRanges: true)) is Refusal);
     }
 
     [Fact]

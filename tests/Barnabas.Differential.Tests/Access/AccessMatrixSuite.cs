@@ -7,7 +7,7 @@ using Barnabas.Protocol.Apis;
 namespace Barnabas.Differential.Tests.Access;
 
 /// <summary>Every API on both kinds of listener, sent in every version by every account, about resources that exist and that do not.</summary>
-public sealed class AccessMatrixSuite : Suite
+public sealed class AccessMatrixSuite() : Suite(apacheVersion: "4.4")
 {
     private static readonly ApiListeners[] s_listeners = [ApiListeners.Broker, ApiListeners.Controller];
 

@@ -25,6 +25,7 @@ internal static class ClusterRows
         Row.Of(cell => new DescribeQuorumRequest { Topics = [new() { TopicName = cell.Topic, Partitions = [new()] }] }),
         Row.Of(_ => new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = "no.such.feature", MaxVersionLevel = 1 }] }),
         Row.Of(_ => new UnregisterBrokerRequest { BrokerId = Unknown }),
+        Row.Of(_ => new UnregisterControllerRequest { ControllerId = Unknown }),
         Row.Of(cell => Acls.Description(cell.Topic, principal: "User:by_name")),
         Row.Of(cell => new CreateAclsRequest { Creations = [Acls.Of(Acls.Topic, cell.Topic, principal: "User:created")] }),
         Row.Of(cell => new DeleteAclsRequest { Filters = [Acls.Deletion(cell.Topic)] }),

@@ -43,7 +43,8 @@ internal static class CoordinatorRows
         // Kafka verifies one request of a transactional id at a time, and tells the others to try again.
         Row.Of(cell => new TxnOffsetCommitRequest
         {
-            TransactionalId = cell.Transaction, GroupId = cell.Group, ProducerId = Producer, Topics = [new() { Name = cell.Topic, Partitions = [new()] }],
+            TransactionalId = cell.Transaction, GroupId = cell.Group, ProducerId = Producer,
+            Topics = [new() { Name = cell.Topic, TopicId = cell.TopicId, Partitions = [new()] }],
         }) with { IsConcurrent = false },
         Row.Of(cell => new WriteTxnMarkersRequest { Markers = [new() { ProducerId = Producer, Topics = [new() { Name = cell.Topic, PartitionIndexes = [9] }] }] }),
         Row.Of(cell => new DescribeTransactionsRequest { TransactionalIds = [cell.Transaction] }, reduce: described => described.TransactionStates[0].TransactionStartTimeMs = 0),

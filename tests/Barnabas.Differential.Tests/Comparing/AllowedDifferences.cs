@@ -47,7 +47,7 @@ internal static partial class AllowedDifferences
         @"sasl\.oauthbearer\.expected\.audience",
     ]);
 
-    /// <summary>Beside these, where the other is Apache Kafka 3.9: which keys there are, and their defaults, is as in 4.3.</summary>
+    /// <summary>Beside these, where the other is Apache Kafka 3.9: which keys there are, and their defaults, is as in 4.4.</summary>
     private static readonly (Regex Path, Func<string, string> Reduce)[] s_olderRules =
     [
         // Version 0 has the field, and 3.9 no longer fills it.
@@ -118,7 +118,7 @@ internal static partial class AllowedDifferences
 
     /// <summary>Where Kafka leaves a client with the bare error, we may say why.</summary>
     private static bool IsMoreWords(string path, string? theirs) =>
-        theirs == "null" && (path.Contains("Produce v", StringComparison.Ordinal) || path.Contains("DescribeProducers v", StringComparison.Ordinal)) && path.EndsWith(".ErrorMessage", StringComparison.Ordinal);
+        theirs == "null" && MoreWords().IsMatch(path);
 
     /// <summary>Where a request surprises Kafka so that it answers UNKNOWN_SERVER_ERROR, we say what is wrong.</summary>
     private static bool IsBetterError(string path, string? theirs, string? own) =>
@@ -154,6 +154,10 @@ internal static partial class AllowedDifferences
     private static string OnlyWhetherThere(string value) => value is "null" or "none" or "\"\"" ? value : "…";
 
     private static string OnlyWhetherKnown(string value) => value is "-1" or "none" or "null" ? value : "…";
+
+    /// <summary>Since 4.4, Kafka has no message when it refuses to alter the configuration of a broker.</summary>
+    [GeneratedRegex(@"((Produce|DescribeProducers) v.*|AlterConfigs v\d+\.Responses\[\d*\])\.ErrorMessage$")]
+    private static partial Regex MoreWords();
 
     [GeneratedRegex(@"DescribeConfigs.*\.Configs\[[^\]]*\]\.")]
     private static partial Regex ConfigKey();

@@ -46,7 +46,7 @@ public abstract class Suite(string apacheVersion = "4.3") : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Expected = Recording.Read(OffersCase).Variants.ToDictionary(static one => Enum.Parse<ApiListeners>(one.Key.Label), static one => Offers.Parse(one.Value));
-        await StartAsync(new EmbeddedNode(NeedsFiles));
+        await StartAsync(new EmbeddedNode(NeedsFiles) { Release = apacheVersion == "4.4" ? "4.4" : "4.3" });
     }
 
     public virtual async ValueTask DisposeAsync()

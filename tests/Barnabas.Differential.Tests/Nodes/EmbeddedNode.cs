@@ -22,6 +22,9 @@ internal sealed class EmbeddedNode(bool needsFiles = false) : Node
 
     public string ClusterId { get; init; } = "4L6g3nShT-eMCtK--X86sw";
 
+    /// <summary>The release whose feature levels the node is formatted with.</summary>
+    public string Release { get; init; } = "4.3";
+
     public override bool IsApache => false;
 
     public override string Log => _log.ToString();
@@ -30,12 +33,13 @@ internal sealed class EmbeddedNode(bool needsFiles = false) : Node
     {
         var configuration = BrokerConfiguration.Parse(Settings);
         var random = new Random();
+        var features = BootstrapRecords.Create(MetadataVersion.FromName(Release)!);
         new StorageFormatter(new StorageContext(TimeProvider.System, random) { Disk = _disk }, random).Format(new FormatOptions
         {
             LogDirectories = [DataDirectory],
             ClusterId = ClusterId,
             NodeId = configuration.NodeId,
-            BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.Latest).Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
+            BootstrapRecords = [.. features.Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
             InitialVoters = configuration.QuorumVoters.Count > 0 ? null : [new(configuration.NodeId, Guid.NewGuid(), "CONTROLLER", "127.0.0.1", (ushort)ControllerPort)],
         });
         _broker = await KafkaBroker.StartAsync(new BrokerOptions { Configuration = configuration, Disk = _disk, Logging = new LoggerLevels(_log, LogLevel.Information) });

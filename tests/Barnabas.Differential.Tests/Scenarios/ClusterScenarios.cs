@@ -15,6 +15,14 @@ internal static class ClusterScenarios
         new("ApiVersions with an empty software name", ApiKey.ApiVersions, async (peer, version) => await AskApiVersionsAsync(peer, version, "", "")),
         new("ApiVersions from the future", ApiKey.ApiVersions, async (peer, version) =>
             await peer.AskAsync(new ApiVersionsRequest { ClientSoftwareName = "a", ClientSoftwareVersion = "1" }, (short)(90 + version), 3)),
+        new Scenario("ApiVersions for a cluster and a node", ApiKey.ApiVersions, async (peer, version) =>
+        {
+            string own = (await peer.PrepareAsync(new DescribeClusterRequest(), 0)).ClusterId;
+            foreach (var (cluster, node) in ((string?, int)[])[(own, 1), (own, 2), ("other", 1), (own, -1), (null, 1)])
+            {
+                await peer.AskAsync(new ApiVersionsRequest { ClientSoftwareName = "a", ClientSoftwareVersion = "1", ClusterId = cluster, NodeId = node }, version);
+            }
+        }).OnlyIn(5),
         new("Version from the future", ApiKey.Metadata, async (peer, version) =>
             await peer.AskAsync(new MetadataRequest { Topics = [] }, (short)(90 + version), 12)),
         Scenario.Of("DescribeCluster", ApiKey.DescribeCluster, _ => new DescribeClusterRequest()),

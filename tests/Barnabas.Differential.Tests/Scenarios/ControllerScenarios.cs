@@ -61,6 +61,13 @@ internal static class ControllerScenarios
             await peer.AskAsync(new BrokerHeartbeatRequest { BrokerId = id, BrokerEpoch = epoch, CurrentMetadataOffset = epoch }, 1);
         }),
         Scenario.Of("UnregisterBroker of an unknown broker", ApiKey.UnregisterBroker, static _ => new UnregisterBrokerRequest { BrokerId = Unknown }),
+        new("UnregisterController", ApiKey.UnregisterController, static async (peer, version) =>
+        {
+            await peer.AskAsync(new ControllerRegistrationRequest { ControllerId = 77, Listeners = [new() { Name = "CONTROLLER", Host = "127.0.0.1", Port = 1 }] }, 0);
+            await peer.AskAsync(new UnregisterControllerRequest { ControllerId = 77 }, version);
+            await peer.AskAsync(new UnregisterControllerRequest { ControllerId = 77 }, version);
+        }),
+        Scenario.Of("UnregisterController of the active one", ApiKey.UnregisterController, static _ => new UnregisterControllerRequest { ControllerId = 1 }),
         Scenario.Of("AllocateProducerIds of an unknown broker", ApiKey.AllocateProducerIds, static _ => new AllocateProducerIdsRequest { BrokerId = Unknown, BrokerEpoch = 5 }),
         new("AllocateProducerIds", ApiKey.AllocateProducerIds, static async (peer, version) =>
         {

@@ -2,7 +2,7 @@ using Barnabas.Protocol.Apis;
 
 namespace Barnabas.Differential.Tests.Scenarios;
 
-/// <summary>The requests of other nodes to the controller, in every version that Apache Kafka 4.3 offers.</summary>
+/// <summary>The requests of other nodes to the controller, in every version that Apache Kafka 4.4 offers.</summary>
 public sealed class ControllerSuite() : ScenarioSuite(ApiListeners.Controller)
 {
     internal static Scenario[] All { get; } = [.. ControllerScenarios.All, .. PartitionScenarios.All];

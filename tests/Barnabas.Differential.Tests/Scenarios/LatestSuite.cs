@@ -2,7 +2,7 @@ using Barnabas.Protocol.Apis;
 
 namespace Barnabas.Differential.Tests.Scenarios;
 
-/// <summary>The requests of clients to a broker, in every version that Apache Kafka 4.3 offers.</summary>
+/// <summary>The requests of clients to a broker, in every version that Apache Kafka 4.4 offers.</summary>
 public sealed class LatestSuite : ScenarioSuite
 {
     /// <summary>The lowest version that Apache Kafka serves. It offers lower ones for show, because librdkafka looks for Produce v0.</summary>

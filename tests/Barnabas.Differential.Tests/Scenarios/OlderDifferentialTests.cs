@@ -15,7 +15,7 @@ public sealed class OlderDifferentialTests(OlderSuite suite) : IClassFixture<Old
     public async Task Every_dropped_version_is_offered_and_compared()
     {
         var (theirs, ours) = (suite.Expected[ApiListeners.Broker], suite.Actual[ApiListeners.Broker]);
-        using var apis = JsonDocument.Parse(await File.ReadAllTextAsync(Repository.Data("protocol", "4.3.0", "tables", "apis.json")));
+        using var apis = JsonDocument.Parse(await File.ReadAllTextAsync(Repository.Data("protocol", "4.4.0", "tables", "apis.json")));
         var oldest = apis.RootElement.EnumerateArray()
             .Where(api => api.TryGetProperty("oldest", out _))
             .ToDictionary(api => (ApiKey)api.GetProperty("key").GetInt16(), api => api.GetProperty("oldest").GetInt16());

@@ -53,6 +53,12 @@ internal static class ProduceScenarios
         Sends("Produce tomorrow", Batches.At(Batches.Tomorrow)),
         SendsTo("Produce timestamp too old", ["message.timestamp.before.max.ms=60000"], Batches.Of("a", "b")),
         SendsTo("Produce too large", ["max.message.bytes=100"], Batches.Of(new string('x', 200))),
+        SendsTo(
+            "Produce with a limit for decompressed records",
+            ["max.decompressed.message.bytes=100"],
+            Compressed(CompressionCodec.Gzip),
+            Batches.With(new RecordBatchOptions { Codec = CompressionCodec.Gzip }, "a", new string('x', 200)),
+            Batches.Of(new string('x', 200))).OnlyIn(12),
         SendsTo("Produce larger than a segment", ["segment.bytes=1048576", "max.message.bytes=3000000"], Batches.Of(new string('x', 1_100_000))),
         SendsTo("Produce without key to a compacted topic", ["cleanup.policy=compact"], Batches.WithoutKey()),
         SendsTo("Produce with the topic's codec", ["compression.type=gzip"], Batches.Of("a", "b")),

@@ -8,7 +8,7 @@ namespace Barnabas.Differential.Tests.Scenarios;
 /// <summary>Plays scenarios to one listener, each in a range of versions.</summary>
 /// <param name="listener">The kind of listener that gets the requests.</param>
 /// <param name="apacheVersion">The release of Apache Kafka that is recorded.</param>
-public abstract class ScenarioSuite(ApiListeners listener = ApiListeners.Broker, string apacheVersion = "4.3") : Suite(apacheVersion)
+public abstract class ScenarioSuite(ApiListeners listener = ApiListeners.Broker, string apacheVersion = "4.4") : Suite(apacheVersion)
 {
     private Peer? _peer;
 

@@ -61,7 +61,7 @@ internal sealed partial class RequestDigest(Func<string, string>? nameOf = null)
         switch (value)
         {
             case IMessage message:
-                foreach (var property in Transcript.PropertiesOf(message.GetType()))
+                foreach (var property in Transcript.FieldsOf(message))
                 {
                     object? field = property.GetValue(message);
                     Append(text, s_madeUp.Contains(property.Name) ? field is null or -1 or -1L : field);

@@ -59,7 +59,7 @@ internal sealed class Transcript(Func<string, string>? nameOf = null)
                 WalkList(path, list);
                 break;
             case IMessage message:
-                foreach (var property in PropertiesOf(message.GetType()))
+                foreach (var property in FieldsOf(message))
                 {
                     Walk($"{path}.{property.Name}", property.GetValue(message));
                 }
@@ -103,6 +103,8 @@ internal sealed class Transcript(Func<string, string>? nameOf = null)
     private void Line(string path, string value) => _lines.Add(new(
         path, value.Length > Longest ? $"{value[..ShownOfLong]}… ({value.Length} characters, hash {RequestDigest.Hash(value)})" : value.ReplaceLineEndings(@"\n").TrimEnd()));
 
-    public static PropertyInfo[] PropertiesOf(Type type) => s_properties.GetOrAdd(type, static t =>
+    public static IEnumerable<PropertyInfo> FieldsOf(IMessage message) => PropertiesOf(message.GetType()).Where(field => !LaterFields.IsUnset(message, field));
+
+    private static PropertyInfo[] PropertiesOf(Type type) => s_properties.GetOrAdd(type, static t =>
         [.. t.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(p => p.Name != "UnknownTaggedFields" && p.GetIndexParameters().Length == 0).OrderBy(p => p.MetadataToken)]);
 }

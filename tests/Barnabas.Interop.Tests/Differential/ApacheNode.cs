@@ -13,7 +13,7 @@ internal sealed class ApacheNode(string version = "4.3") : Node
 
     public override Task StartAsync()
     {
-        var kind = version == BrokerKind.Apache39.Version() ? BrokerKind.Apache39 : BrokerKind.Apache;
+        var kind = Enum.GetValues<BrokerKind>().First(kind => kind != BrokerKind.Barnabas && kind.Version() == version);
         _process = new BrokerProcess(kind, null, [.. Settings.Select(static setting => (setting.Key, setting.Value))]) { Port = Port };
         return _process.StartAsync();
     }

@@ -11,13 +11,13 @@ public sealed class FeatureUpdateTests
     private const sbyte SafeDowngrade = 2;
 
     [Theory]
-    [InlineData(FeatureName.MetadataVersion, 31, Upgrade, "Invalid update version 31 for feature metadata.version. Local controller 1 only supports versions 7-30")]
+    [InlineData(FeatureName.MetadataVersion, 34, Upgrade, "Invalid update version 34 for feature metadata.version. Local controller 1 only supports versions 7-33")]
     [InlineData("unknown", 1, Upgrade, "Invalid update version 1 for feature unknown. Local controller 1 does not support this feature.")]
     [InlineData("unknown", 0, SafeDowngrade, "Invalid update version 0 for feature unknown. Feature unknown not found.")]
     [InlineData(FeatureName.TransactionVersion, 1, Upgrade,
         "Invalid update version 1 for feature transaction.version. Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade.")]
     [InlineData(FeatureName.MetadataVersion, 7, SafeDowngrade,
-        "Unsupported metadata.version downgrade from 30 to 7. Refusing to perform the requested downgrade because it might delete metadata information.")]
+        "Unsupported metadata.version downgrade from 33 to 7. Refusing to perform the requested downgrade because it might delete metadata information.")]
     public void Update_that_cannot_be_is_refused(string feature, short level, sbyte type, string message)
     {
         UpdateFeaturesResponse response = Update(new TestController(), feature, level, type);

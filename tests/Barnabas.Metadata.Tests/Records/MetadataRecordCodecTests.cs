@@ -23,12 +23,15 @@ public sealed class MetadataRecordCodecTests
     public void Bytes_that_are_no_record_are_refused(string hex) =>
         Assert.Throws<MetadataRecordException>(() => MetadataRecordCodec.Decode(Convert.FromHexString(hex)));
 
-    [Fact]
-    public void Bootstrap_is_what_Kafka_formats_with() => Assert.Equal(
-        ["metadata.version=30", "eligible.leader.replicas.version=1", "group.version=1", "share.version=1", "streams.version=1", "transaction.version=2"],
-        BootstrapRecords.Create(MetadataVersion.Latest).Select(r => (FeatureLevelRecord)r.Message).Select(r => $"{r.Name}={r.FeatureLevel}"));
+    [Theory]
+    [InlineData(30, 1)]
+    [InlineData(33, 2)]
+    public void Bootstrap_is_what_Kafka_formats_with(short level, short share) => Assert.Equal(
+        [$"metadata.version={level}", "eligible.leader.replicas.version=1", "group.version=1", $"share.version={share}", "streams.version=1", "transaction.version=2"],
+        BootstrapRecords.Create(MetadataVersion.FromLevel(level)).Select(r => (FeatureLevelRecord)r.Message).Select(r => $"{r.Name}={r.FeatureLevel}"));
 
     [Theory]
+    [InlineData("4.4", 33)]
     [InlineData("4.3", 30)]
     [InlineData("4.2-IV0", 28)]
     [InlineData("3.9-IV0", 21)]

@@ -19,7 +19,7 @@ public sealed class VersionNegotiationTests : IAsyncDisposable
     {
         _bench.Broker.Support(ApiKey.ApiVersions, 0, 2);
         await _bench.AskAsync();
-        Assert.Equal([4, 2], AskedVersions);
+        Assert.Equal([5, 2], AskedVersions);
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class VersionNegotiationTests : IAsyncDisposable
     {
         _bench.Cluster.Next(ApiKey.ApiVersions, FakeReply.Answer(new ApiVersionsResponse { ErrorCode = ErrorCode.UnsupportedVersion }, version: 0));
         await _bench.AskAsync();
-        Assert.Equal([4, 0], AskedVersions);
+        Assert.Equal([5, 0], AskedVersions);
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class VersionNegotiationTests : IAsyncDisposable
         _bench.Cluster.Next(ApiKey.ApiVersions, FakeReply.Answer(new ApiVersionsResponse { ErrorCode = ErrorCode.UnsupportedVersion }, version: 0));
         await Assert.ThrowsAsync<BrokerLinkException>(() => _bench.AskAsync());
         await _bench.AskUntilAnsweredAsync();
-        Assert.Equal([4, 0, 4], AskedVersions);
+        Assert.Equal([5, 0, 5], AskedVersions);
     }
 
     [Fact]

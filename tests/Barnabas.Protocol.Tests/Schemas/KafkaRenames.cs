@@ -1,6 +1,6 @@
 namespace Barnabas.Protocol.Tests.Schemas;
 
-/// <summary>What Kafka 4.3 calls otherwise than 3.9 without a difference in bytes, and the little that it gave other bytes. Stateless.</summary>
+/// <summary>The names that differ between Kafka 3.9, Kafka 4.4 and our schemas, and the few messages whose bytes differ. Stateless.</summary>
 internal static class KafkaRenames
 {
     private static readonly Dictionary<string, string> Messages = new()
@@ -17,6 +17,11 @@ internal static class KafkaRenames
         [("ListConfigResourcesResponse", "ClientMetricsResources")] = "ConfigResources",
         [("ListConfigResourcesResponse", "ClientMetricsResource")] = "ConfigResource",
         [("ListConfigResourcesResponse", "Name")] = "ResourceName",
+
+        // Kafka 4.4 renamed fields that we had released as public properties.
+        [("TxnOffsetCommitRequest", "GenerationIdOrMemberEpoch")] = "GenerationId",
+        [("StreamsGroupHeartbeatResponse", "AcceptableRecoveryLagLegacy")] = "AcceptableRecoveryLag",
+        [("StreamsGroupHeartbeatResponse", "AcceptableRecoveryLag")] = "AcceptableRecoveryLag64",
     };
 
     /// <summary>

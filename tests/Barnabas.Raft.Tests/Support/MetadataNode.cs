@@ -45,7 +45,8 @@ internal sealed class MetadataNode : IAsyncDisposable
                 LogDirectories = [directory],
                 ClusterId = formatter.NewClusterId(),
                 NodeId = 1,
-                BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.Latest).Select(r => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(r))],
+                // Apache Kafka 4.3 opens some of these directories.
+                BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.FromName("4.3")!).Select(r => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(r))],
                 InitialVoters = standalone ? [new InitialVoter(1, KafkaUuid.Create(random), "CONTROLLER", "127.0.0.1", (ushort)(port + 1000))] : null,
             });
         }

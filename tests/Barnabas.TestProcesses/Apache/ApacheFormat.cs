@@ -29,9 +29,17 @@ public static partial class ApacheFormat
     private static void Copy(string from, string to)
     {
         Directory.CreateDirectory(to);
+        foreach (string directory in Directory.GetDirectories(from))
+        {
+            Copy(directory, Path.Combine(to, Path.GetFileName(directory)));
+        }
+
         foreach (string file in Directory.GetFiles(from))
         {
-            File.Copy(file, Path.Combine(to, Path.GetFileName(file)), overwrite: true);
+            // A snapshot is read-only, and cannot be overwritten.
+            string copy = Path.Combine(to, Path.GetFileName(file));
+            File.Delete(copy);
+            File.Copy(file, copy);
         }
     }
 

@@ -8,6 +8,7 @@ public static class BrokerKinds
     {
         BrokerKind.Apache => "4.3",
         BrokerKind.Apache39 => "3.9",
+        BrokerKind.Apache44 => "4.4",
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "Not an Apache Kafka."),
     };
 }

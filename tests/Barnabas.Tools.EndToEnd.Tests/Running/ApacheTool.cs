@@ -7,9 +7,8 @@ internal static class ApacheTool
     /// A recording needs the exact text, so each call starts a plain JVM: a <see cref="ToolSession"/> passes output on by lines, and the
     /// <see cref="ClassArchive"/> changes the order of the JSON properties that the verifiable tools find by reflection.
     /// </summary>
-    public static async Task<ToolResult> RunAsync(string tool, string[] arguments, string input)
+    public static async Task<ToolResult> RunAsync(string version, string tool, string[] arguments, string input)
     {
-        string version = tool is "metadata-shell" or "streams-application-reset" ? "4.4" : "4.3";
         ApacheKafka.Require(version);
         var result = await Tool.RunAsync("java", JavaCommand.Describe(version, ["-Xmx256m"], Tool.MainClass(tool, version), arguments), input);
         return new(result.ExitCode, result.Out, result.Error);

@@ -11,6 +11,7 @@ public sealed class ClusterToolsTests(ToolsCluster cluster)
     [InlineData("log-dirs", "log-dirs", "--describe --topic-list orders")]
     [InlineData("log-dirs-unknown-broker", "log-dirs", "--describe --broker-list 7")]
     [InlineData("broker-api-versions", "broker-api-versions", "")]
+    [InlineData("cluster-api-versions", "cluster", "api-versions")]
     [InlineData("cluster-id", "cluster", "cluster-id")]
     [InlineData("cluster-endpoints", "cluster", "list-endpoints")]
     [InlineData("cluster-endpoints-fenced", "cluster", "list-endpoints --include-fenced-brokers")]
@@ -24,6 +25,14 @@ public sealed class ClusterToolsTests(ToolsCluster cluster)
     {
         Assert.Contains("Broker ID 77 is not currently registered", (await RunAsync("cluster", "unregister --id 77")).Failed().Error);
         Assert.Contains("--id is missing", (await RunAsync("cluster", "unregister")).Failed().Error);
+    }
+
+    [Fact]
+    public async Task Unregistering_a_controller_names_the_level_that_it_needs()
+    {
+        Assert.Contains("needs metadata.version 4.4-IV2", (await RunAsync("cluster", "unregister-controller --id 77")).Failed().Error);
+        var dryRun = await RunAsync("metadata-quorum", "remove-controller -i 77 -d 07R5amHmR32VDA6jHkGbTA --unregister --dry-run");
+        Assert.Contains("DRY RUN of unregistering KRaft controller 77", dryRun.Succeeded().Out);
     }
 
     [Fact]
@@ -41,7 +50,7 @@ public sealed class ClusterToolsTests(ToolsCluster cluster)
     }
 
     [Theory]
-    [InlineData("cluster", "", "Specify a command: cluster-id, list-endpoints, unregister, start, status, stop, kill, delete.")]
+    [InlineData("cluster", "", "Specify a command: cluster-id, list-endpoints, api-versions, unregister, unregister-controller, start, status, stop, kill, delete.")]
     [InlineData("cluster", "cluster-id --config a --command-config b", "are the same flag")]
     [InlineData("cluster", "list-endpoints --bootstrap-controller 127.0.0.1:1", "--bootstrap-server and --bootstrap-controller cannot be used together")]
     [InlineData("metadata-quorum", "add-controller", "You must supply the configuration file of the controller you are adding when using add-controller")]

@@ -9,6 +9,7 @@ public sealed class FeaturesToolTests(ToolsCluster cluster)
 {
     [Theory]
     [InlineData("features-describe", "describe")]
+    [InlineData("features-mapping-4.4", "version-mapping --release-version 4.4")]
     [InlineData("features-upgrade-same", "upgrade --feature group.version=1 --dry-run")]
     [InlineData("features-upgrade-too-high", "upgrade --feature group.version=9 --dry-run")]
     [InlineData("features-upgrade-nothing", "upgrade")]
@@ -31,7 +32,7 @@ public sealed class FeaturesToolTests(ToolsCluster cluster)
     public async Task Features_are_a_document_in_json()
     {
         var rows = JsonDocument.Parse((await OurTool.RunAsync("features", $"--bootstrap-server {cluster.BootstrapServers} describe --output json")).Succeeded().Out).RootElement;
-        Assert.Contains(rows.EnumerateArray(), static row => row.GetProperty("feature").GetString() == "metadata.version" && row.GetProperty("supportedMaxVersion").GetString() == "4.3-IV0");
+        Assert.Contains(rows.EnumerateArray(), static row => row.GetProperty("feature").GetString() == "metadata.version" && row.GetProperty("supportedMaxVersion").GetString() == "4.4-IV2");
     }
 
     [Theory]

@@ -10,6 +10,9 @@ namespace Barnabas.Tools.Tests.Running;
 /// </summary>
 internal static partial class Comparison
 {
+    /// <summary>The files that come from the tools of 4.4.0 instead, because they show what 4.3.0 does not know.</summary>
+    private static readonly string[] OfKafka44 = ["broker-api-versions", "cluster-api-versions", "features-describe", "features-mapping-4.4"];
+
     private static string SourceFolder => Path.Combine(Repository.Root, "tests", "Barnabas.Tools.Tests", "Expected");
 
     /// <param name="cluster">Both are asked about it.</param>
@@ -55,7 +58,8 @@ internal static partial class Comparison
     {
         if (Recording.IsOn)
         {
-            var apache = await Recording.RunApacheToolAsync(tool, theirs, input);
+            string version = OfKafka44.Contains(name) || tool is "metadata-shell" or "streams-application-reset" ? "4.4" : "4.3";
+            var apache = await Recording.RunApacheToolAsync(version, tool, theirs, input);
             await File.WriteAllTextAsync(Path.Combine(SourceFolder, name + ".txt"), shape(Describe(apache, text => named(text, "them"))));
         }
 

@@ -12,14 +12,15 @@ internal static class Recording
 
     private static readonly Lazy<Runner> Loaded = new(Load);
 
-    internal delegate Task<ToolResult> Runner(string tool, string[] arguments, string input);
+    internal delegate Task<ToolResult> Runner(string version, string tool, string[] arguments, string input);
 
     public static bool IsOn { get; } = Environment.GetEnvironmentVariable("BARNABAS_RECORD_APACHE") == "1";
 
+    /// <param name="version">Of Apache Kafka.</param>
     /// <param name="tool">By the name of its kafka-*.sh.</param>
     /// <param name="arguments">What follows it.</param>
     /// <param name="input">Standard input.</param>
-    public static Task<ToolResult> RunApacheToolAsync(string tool, string[] arguments, string input) => Loaded.Value(tool, arguments, input);
+    public static Task<ToolResult> RunApacheToolAsync(string version, string tool, string[] arguments, string input) => Loaded.Value(version, tool, arguments, input);
 
     internal static Runner Load()
     {

@@ -105,7 +105,7 @@ public sealed class StorageToolTests : IDisposable
     [InlineData("format -c {config} -t x -f group.version=7", "No feature:group.version with feature level 7")]
     [InlineData("format -c {config} -t x -r 3.9 -f eligible.leader.replicas.version=1", "depends on metadata.version level 23")]
     [InlineData("format -c {config} -t x -r 4.0 -f metadata.version=20", "Use --release-version instead")]
-    [InlineData("format -c {config} -t x -f metadata.version=99", "No MetadataVersion with feature level 99. Valid feature levels are from 7 to 30.")]
+    [InlineData("format -c {config} -t x -f metadata.version=99", "No MetadataVersion with feature level 99. Valid feature levels are from 7 to 33.")]
     [InlineData("format -c {config} -t x -s -N", "--standalone and --no-initial-controllers cannot be used together")]
     [InlineData("format -c {config} -t x -s", "You cannot specify controller.quorum.voters and format the node with --initial-controllers or --standalone.")]
     [InlineData("format -c {config} -t x -f kraft.version=1", "Cannot set kraft.version to 1 unless controller.quorum.voters is empty and one of the flags")]

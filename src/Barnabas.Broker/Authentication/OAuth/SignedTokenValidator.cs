@@ -12,6 +12,8 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
     public const string IssuerKey = "sasl.oauthbearer.expected.issuer";
     public const string AudienceKey = "sasl.oauthbearer.expected.audience";
 
+    private const string AnyIssuerKey = "sasl.oauthbearer.allow.unverified.issuer";
+    private const string AnyAudienceKey = "sasl.oauthbearer.allow.unverified.audience";
     private const string SkewKey = "sasl.oauthbearer.clock.skew.seconds";
 
     /// <summary>Only public-key signatures: with any other kind, anyone who can read the key set could sign.</summary>
@@ -21,8 +23,15 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
     private readonly JsonWebTokenHandler _handler = new() { MaximumTokenSizeInBytes = int.MaxValue };
     private readonly string? _issuer = settings[IssuerKey];
     private readonly string[] _audiences = JavaText.Items(settings[AudienceKey], ',');
+    private readonly bool _allowsAnyAudience = IsOn(settings, AnyAudienceKey);
     private readonly ClaimRules _rules =
         new(settings["sasl.oauthbearer.sub.claim.name"] ?? "sub", TimeSpan.FromSeconds(settings.Number(SkewKey) ?? 0), SkewKey) { TrimsSubject = true };
+
+    /// <summary>The keys of the claims that are neither expected to have a value, nor left unverified on purpose.</summary>
+    public IEnumerable<string> MissingKeys =>
+        from claim in new[] { (Expected: IssuerKey, Waiver: AnyIssuerKey), (Expected: AudienceKey, Waiver: AnyAudienceKey) }
+        where settings[claim.Expected] is null && !IsOn(settings, claim.Waiver)
+        select claim.Expected;
 
     /// <exception cref="IOException">The provider's keys are not available.</exception>
     public async ValueTask<LoginStep> ValidateAsync(string token)
@@ -52,6 +61,8 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
             : LoginStep.Refused.Openly($"the token is not signed by a key at the broker's {SigningKeys.UrlKey}, which has no key {TokenForm.Quote(id)}");
     }
 
+    private static bool IsOn(SaslSettings settings, string key) => string.Equals(settings[key], "true", StringComparison.OrdinalIgnoreCase);
+
     private async ValueTask<LoginStep> VerifyAsync(string token, JsonClaims claims, SecurityKey[] usable)
     {
         TokenValidationParameters expected = new()
@@ -61,7 +72,7 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
             ValidateIssuer = _issuer is not null,
             ValidIssuer = _issuer,
             // As in Kafka, a token that names an audience is refused by a broker that expects none, because it was issued for another service.
-            ValidateAudience = _audiences.Length > 0 || claims.ListOf("aud").Length > 0,
+            ValidateAudience = _audiences.Length > 0 || (!_allowsAnyAudience && claims.ListOf("aud").Length > 0),
             ValidAudiences = _audiences,
             IgnoreTrailingSlashWhenValidatingAudience = false,
             // The rules check the times, by the broker's injected clock.

@@ -77,5 +77,7 @@ internal static class GroupsConfigs
             .Doc("Segment size of __consumer_offsets."),
         Int("offsets.topic.compression.codec", High).Default(0).ActedOn()
             .Doc("Compression codec of __consumer_offsets, by number."),
+        Boolean("group.consumer.assignor.offload.enable", Medium, ClusterWide).Default(true).Internal()
+            .Doc("Compute the assignments of consumer groups on a background thread."),
     ];
 }

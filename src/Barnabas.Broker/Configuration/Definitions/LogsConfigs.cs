@@ -66,8 +66,8 @@ internal static class LogsConfigs
             .Doc("Allocate the full size of a new segment at once."),
         Int("num.recovery.threads.per.data.dir", High, ClusterWide).Default(2).AtLeast(1).ActedOn()
             .Doc("Threads per directory that load logs at start and flush them at shutdown."),
-        Int("max.decompressed.message.bytes", Medium, ClusterWide).Default(2_147_483_639).Between(1, 2_147_483_639).Internal().ActedOn()
-            .Doc("Largest record inside a compressed batch (Kafka 4.4). Setting it makes the broker decompress every produced batch."),
+        Int("max.decompressed.message.bytes", Medium, ClusterWide).Default(2_147_483_639).Between(1, 2_147_483_639).ActedOn()
+            .Doc("Largest record inside a compressed batch. Setting it makes the broker decompress every produced batch."),
         Int("message.max.bytes", High, ClusterWide).Default(1_048_588).AtLeast(0).ActedOn()
             .Doc("Largest record batch accepted, after compression."),
         String("log.message.timestamp.type", Medium, ClusterWide).Default("CreateTime").OneOf("CreateTime", "LogAppendTime").ActedOn()

@@ -64,9 +64,13 @@ internal static class SaslConfigs
             .Doc("Name of the claim with the scope."),
         String("sasl.oauthbearer.sub.claim.name", Low).Default("sub").ActedOn()
             .Doc("Name of the claim with the subject."),
-        List("sasl.oauthbearer.expected.audience", Low).Default("").Distinct().ActedOn()
+        Boolean("sasl.oauthbearer.allow.unverified.audience", Medium).Default(false).ActedOn()
+            .Doc("Accept tokens for any audience if sasl.oauthbearer.expected.audience is not set."),
+        Boolean("sasl.oauthbearer.allow.unverified.issuer", Medium).Default(false).ActedOn()
+            .Doc("Accept tokens of any issuer without a warning if sasl.oauthbearer.expected.issuer is not set."),
+        List("sasl.oauthbearer.expected.audience", High).Default("").Distinct().ActedOn()
             .Doc("Accepted audiences; a token must name one of them."),
-        String("sasl.oauthbearer.expected.issuer", Low).ActedOn()
+        String("sasl.oauthbearer.expected.issuer", High).ActedOn()
             .Doc("Issuer that a token must name."),
         Int("sasl.oauthbearer.clock.skew.seconds", Low).Default(30).ActedOn()
             .Doc("Accepted difference between the clocks of issuer and broker."),

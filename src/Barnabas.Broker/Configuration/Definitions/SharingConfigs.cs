@@ -85,5 +85,13 @@ internal static class SharingConfigs
             .Doc("Compression codec of __share_group_state, by number."),
         Int("share.coordinator.state.topic.prune.interval.ms", Low).Default(300_000).AtLeast(1).Internal()
             .Doc("Interval between removals of outdated share state."),
+        Boolean("errors.deadletterqueue.auto.create.topics.enable", Medium, ClusterWide).Default(false)
+            .Doc("Create the dead-letter topic of a share group if it does not exist."),
+        String("errors.deadletterqueue.topic.name.prefix", Medium, ClusterWide).Default("dlq.")
+            .Doc("Prefix that the names of share groups' dead-letter topics must have."),
+        Boolean("group.share.assignor.offload.enable", Medium, ClusterWide).Default(true).Internal()
+            .Doc("Compute the assignments of share groups on a background thread."),
+        String("group.share.dlq.manager.class.name", Medium).Default("org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager").Internal()
+            .Doc("Class that writes the dead letters of share groups."),
     ];
 }

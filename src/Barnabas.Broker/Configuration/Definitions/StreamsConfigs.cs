@@ -35,5 +35,23 @@ internal static class StreamsConfigs
             .Doc("Largest streams.num.standby.replicas that a group may set."),
         Int("group.streams.max.size", Medium).Default(int.MaxValue).AtLeast(1)
             .Doc("Largest number of members in a streams group."),
+        Long("group.streams.acceptable.recovery.lag", Medium).Default(10_000).AtLeast(0).Internal()
+            .Doc("Lag, in records, up to which a copy of a task counts as caught up."),
+        Boolean("group.streams.assignor.offload.enable", Medium, ClusterWide).Default(true).Internal()
+            .Doc("Compute the assignments of streams groups on a background thread."),
+        List("group.streams.assignors", Medium).Default("sticky").DistinctNonEmpty()
+            .Doc("Server-side assignors of streams groups; the first is the default."),
+        Int("group.streams.max.warmup.replicas", Medium).Default(20).AtLeast(0).Internal()
+            .Doc("Largest streams.num.warmup.replicas that a group may set."),
+        Int("group.streams.min.task.offset.interval.ms", Medium).Default(15_000).AtLeast(1).Internal()
+            .Doc("Smallest streams.task.offset.interval.ms that a group may set."),
+        Int("group.streams.num.warmup.replicas", Medium).Default(2).AtLeast(0).Internal()
+            .Doc("Most copies of tasks that warm up at a time."),
+        List("group.streams.rack.aware.assignment.tags", Low).Default("").Distinct()
+            .Doc("Client tags across whose values standby tasks are spread."),
+        Int("group.streams.task.offset.interval.ms", Medium).Default(60_000).AtLeast(1).Internal()
+            .Doc("Interval at which members report the offsets of their tasks."),
+        Class("group.streams.topology.description.plugin.class", Medium)
+            .Doc("Java class that stores the topology descriptions of streams groups."),
     ];
 }

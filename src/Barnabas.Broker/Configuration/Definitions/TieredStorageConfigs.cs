@@ -78,5 +78,9 @@ internal static class TieredStorageConfigs
             .Doc("Size above which segments that are in remote storage are deleted from the local disk; -2 follows log.retention.bytes."),
         Boolean("follower.fetch.last.tiered.offset.enable", Medium, ClusterWide).Default(false)
             .Doc("Let a new follower start at the last offset in remote storage."),
+        Long("log.remote.copy.lag.bytes", Medium, ClusterWide).Default(-1).AtLeast(-1)
+            .Doc("How many bytes must follow a segment before it is copied to remote storage."),
+        Long("log.remote.copy.lag.ms", Medium, ClusterWide).Default(0).AtLeast(-1)
+            .Doc("How old a segment must be before it is copied to remote storage."),
     ];
 }

@@ -31,6 +31,8 @@ internal static class TopicConfigs
             .Doc("How the subject for confluent.value.schema.validation is named."),
         Long("delete.retention.ms", Medium, ClusterWide).Default(86_400_000).AtLeast(0).From("log.cleaner.delete.retention.ms").ActedOn()
             .Doc("How long a tombstone is kept after its log has been compacted."),
+        Boolean("errors.deadletterqueue.group.enable", Medium, ClusterWide).Default(false)
+            .Doc("Let share groups use this topic for their dead letters."),
         Long("file.delete.delay.ms", Medium, ClusterWide).Default(60_000).AtLeast(0).From("log.segment.delete.delay.ms").ActedOn()
             .Doc("How long a deleted file stays on disk under another name."),
         Long("flush.messages", Medium, ClusterWide).Default(long.MaxValue).AtLeast(1).From("log.flush.interval.messages").ActedOn()
@@ -52,8 +54,8 @@ internal static class TopicConfigs
         Long("max.compaction.lag.ms", Medium, ClusterWide).Default(long.MaxValue).AtLeast(1).From("log.cleaner.max.compaction.lag.ms").ActedOn()
             .Doc("Maximum age of a record before it must be compacted."),
         Int("max.decompressed.message.bytes", Medium, ClusterWide).Default(2_147_483_639).Between(1, 2_147_483_639)
-            .From("max.decompressed.message.bytes").Internal().ActedOn()
-            .Doc("Largest record inside a compressed batch (Kafka 4.4). Setting it makes the broker decompress every produced batch."),
+            .From("max.decompressed.message.bytes").ActedOn()
+            .Doc("Largest record inside a compressed batch. Setting it makes the broker decompress every produced batch."),
         Int("max.message.bytes", Medium, ClusterWide).Default(1_048_588).AtLeast(0).From("message.max.bytes").ActedOn()
             .Doc("Largest record batch accepted, after compression."),
         Boolean("message.downconversion.enable", Low, ClusterWide).Default(true).From("log.message.downconversion.enable").Only39()
@@ -81,6 +83,10 @@ internal static class TopicConfigs
             .Doc("Smallest number of in-sync replicas for a write with acks=all."),
         Boolean("preallocate", Medium, ClusterWide).Default(false).From("log.preallocate").ActedOn()
             .Doc("Allocate the full size of a new segment at once."),
+        Long("remote.copy.lag.bytes", Medium, ClusterWide).Default(-1).AtLeast(-1).From("log.remote.copy.lag.bytes")
+            .Doc("How many bytes must follow a segment before it is copied to remote storage."),
+        Long("remote.copy.lag.ms", Medium, ClusterWide).Default(0).AtLeast(-1).From("log.remote.copy.lag.ms")
+            .Doc("How old a segment must be before it is copied to remote storage."),
         Boolean("remote.log.copy.disable", Medium, ClusterWide).Default(false)
             .Doc("Stop copying segments to remote storage."),
         Boolean("remote.log.delete.on.disable", Medium, ClusterWide).Default(false)

@@ -32,6 +32,16 @@ internal sealed class ClusterCalls(CallRunner runner)
         options,
         cancellation);
 
+    public Task<Done> UnregisterControllerAsync(int controller, CallOptions? options, CancellationToken cancellation) => runner.RunAsync(
+        new KeyedCall<int, Done>("unregisterController", new ControllerPlacement<int>(runner.Cluster), async ask =>
+        {
+            var response = await ask.SendAsync(new UnregisterControllerRequest { ControllerId = controller }).ConfigureAwait(false);
+            ask.ThrowIf(response.ErrorCode, response.ErrorMessage);
+            ask.Set(0, default);
+        }),
+        options,
+        cancellation);
+
     public Task<Outcomes<int, ImmutableArray<ApiVersionRange>>> DescribeApiVersionsAsync(IEnumerable<int> brokers, CallOptions? options, CancellationToken cancellation) => runner.RunAsync(
         new KeyedCall<int, ImmutableArray<ApiVersionRange>>("describeApiVersions", new BrokerPlacement<int>(runner.Cluster, static broker => broker), static async ask =>
         {

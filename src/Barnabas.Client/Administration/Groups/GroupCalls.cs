@@ -20,7 +20,7 @@ internal sealed class GroupCalls(CallRunner runner, GroupDescriptionCalls descri
                 }
                 else
                 {
-                    ask.Fail(result.GroupId, result.ErrorCode);
+                    ask.Fail(result.GroupId, result.ErrorCode, result.ErrorMessage);
                 }
             }
         }),

@@ -9,6 +9,7 @@ internal static class ConnectionKeys
     [
         List("bootstrap.servers", null, "Some brokers as host:port, separated by commas; the others are found through them.").For(ClientKind.Admin, "").ActedOn(),
         List("bootstrap.controllers", "", "Some controllers as host:port, separated by commas, to talk to instead of brokers.").Of(ClientKind.Admin).ActedOn(),
+        Long("bootstrap.resolve.timeout.ms", 0, "How long to keep trying to resolve the names of the bootstrap addresses.").From(0),
         Text("client.id", "", "The client's name in the broker's logs and quotas.").ActedOn(),
         Text("client.rack", "", "The client's rack, so that a consumer can read from a nearby replica.").Of(ClientKind.Consumer).ActedOn(),
         Text("client.dns.lookup", "use_all_dns_ips", "Whether to try all addresses of a host name.").Allowing(AllowedValues.OneOf("use_all_dns_ips", "resolve_canonical_bootstrap_servers_only")),
@@ -25,6 +26,7 @@ internal static class ConnectionKeys
         Int("send.buffer.bytes", -1, "The socket's send buffer. -1 lets the operating system size it for each connection; a fixed size, such as Kafka's default, never adapts.").From(-1).ActedOn(),
         Int("receive.buffer.bytes", -1, "The socket's receive buffer. -1 lets the operating system size it for each connection; a fixed size, such as Kafka's default, never adapts.").From(-1).ActedOn(),
         Long("metadata.max.age.ms", 300_000, "Metadata is refreshed after this time even if nothing seems to have changed.").From(0).ActedOn(),
+        Flag("metadata.cluster.check.enable", true, "Whether brokers are asked to confirm their cluster and id on each new connection.").ActedOn(),
         Text("metadata.recovery.strategy", "rebootstrap", "Whether to start again from bootstrap.servers if no known broker responds.").Allowing(AllowedValues.OneOfIgnoringCase("rebootstrap", "none")).ActedOn(),
         Long("metadata.recovery.rebootstrap.trigger.ms", 300_000, "Without metadata for this long, the client starts again from bootstrap.servers.").From(0).ActedOn(),
         Text("security.protocol", "PLAINTEXT", "How connections are protected.").Allowing(AllowedValues.OneOfIgnoringCase("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")).ActedOn(),

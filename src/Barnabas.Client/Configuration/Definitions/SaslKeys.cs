@@ -39,6 +39,8 @@ internal static class SaslKeys
         Text("sasl.oauthbearer.client.credentials.client.id", null, "The client id for token requests.").ActedOn(),
         Secret("sasl.oauthbearer.client.credentials.client.secret", "The client secret for token requests.").ActedOn(),
         Int("sasl.oauthbearer.clock.skew.seconds", 30, "How far the clocks of client and token provider may differ."),
+        Flag("sasl.oauthbearer.allow.unverified.audience", false, "Whether a broker accepts tokens for any audience."),
+        Flag("sasl.oauthbearer.allow.unverified.issuer", false, "Whether a broker accepts tokens of any issuer."),
         List("sasl.oauthbearer.expected.audience", "", "The audiences that a token may have."),
         Text("sasl.oauthbearer.expected.issuer", null, "The issuer that a token must have."),
         Flag("sasl.oauthbearer.header.urlencode", false, "Whether credentials are URL-encoded in the header.").ActedOn(),

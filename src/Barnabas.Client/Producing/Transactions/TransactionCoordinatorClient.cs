@@ -22,6 +22,9 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
     private const short LastOldTxnOffsetCommit = 4;
     private const short LastClientAddPartitions = 3;
 
+    /// <summary>Later versions need topic ids, and a producer has no metadata of the topics whose offsets it commits.</summary>
+    private const short LastTxnOffsetCommitByName = 5;
+
     /// <summary>The markers of the last transaction take a few milliseconds.</summary>
     private static readonly TimeSpan ConcurrentPause = TimeSpan.FromMilliseconds(20);
 
@@ -89,7 +92,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
         ApiKey.TxnOffsetCommit,
         request,
         static answer => WorstOf(from topic in answer.Topics from partition in topic.Partitions select partition.ErrorCode),
-        hasEpochs ? short.MaxValue : LastOldTxnOffsetCommit,
+        hasEpochs ? LastTxnOffsetCommitByName : LastOldTxnOffsetCommit,
         (CoordinatorType.Group, request.GroupId),
         isAborting);
 

@@ -10,6 +10,9 @@ namespace Barnabas.Coordination.Groups.Offsets;
 /// </summary>
 internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics deleted, IGroupConfiguration configuration)
 {
+    /// <summary>Older clients know only ILLEGAL_GENERATION for a missing group or a stale epoch (KIP-1319).</summary>
+    private const short FirstVersionWithExactErrors = 6;
+
     /// <summary>Stores the offsets of existing topics. An error of the group or the member is reported for every partition.</summary>
     public void Commit(Decision decision, ClientOrigin origin, TxnOffsetCommitRequest request, PendingReply<TxnOffsetCommitResponse> reply) =>
         Commit(decision, origin, request, name => decision.Topics.Find(name)?.Id ?? Guid.Empty, reply);
@@ -61,10 +64,11 @@ internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics dele
 
     private ErrorCode Check(TxnOffsetCommitRequest request, ClientOrigin origin, Func<string, Guid> topicIdOf)
     {
+        bool isExact = origin.ApiVersion >= FirstVersionWithExactErrors;
         if (groups.Find(request.GroupId) is not { } group)
         {
             // A client that sends a generation was once a member.
-            return request.GenerationId < 0 ? ErrorCode.None : ErrorCode.IllegalGeneration;
+            return request.GenerationId < 0 ? ErrorCode.None : isExact ? ErrorCode.GroupIdNotFound : ErrorCode.IllegalGeneration;
         }
 
         var error = group.CheckOffsetCommit(request.MemberId, request.GroupInstanceId, request.GenerationId, isTransactional: true, origin.ApiVersion);
@@ -73,7 +77,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics dele
             error = CheckPartitions(group, request, topicIdOf);
         }
 
-        return error is ErrorCode.StaleMemberEpoch or ErrorCode.FencedMemberEpoch ? ErrorCode.IllegalGeneration : error;
+        return error == ErrorCode.FencedMemberEpoch || (error == ErrorCode.StaleMemberEpoch && !isExact) ? ErrorCode.IllegalGeneration : error;
     }
 
     /// <summary>A consumer group accepts older member epochs, so this check is what fences a member that has lost a partition.</summary>

@@ -116,6 +116,24 @@ internal sealed class ClusterControl(ControllerOptions options, BrokerSessions s
         return ControllerResults.Of([new VersionedRecord(record, 0)], new ControllerRegistrationResponse());
     }
 
+    /// <summary>Why the cluster's metadata.version does not allow unregistering controllers, if it does not.</summary>
+    public static ApiError CheckControllerUnregistration(MetadataImage image) => image.Features.MetadataVersion.SupportsControllerUnregistration
+        ? ApiError.None
+        : new(ErrorCode.UnsupportedVersion, $"Unregistering a controller needs metadata.version 4.4-IV2, and this cluster has {image.Features.MetadataVersion}.");
+
+    /// <summary>Forgets a controller, whose supported features then no longer hold back an upgrade (KIP-1312). The voters stay as they are.</summary>
+    public ControllerResult<UnregisterControllerResponse> UnregisterController(MetadataImage image, UnregisterControllerRequest request)
+    {
+        int id = request.ControllerId;
+        ApiError error = CheckControllerUnregistration(image) is { IsFailure: true } tooOld ? tooOld
+            : id == options.NodeId ? new(ErrorCode.InvalidRequest, $"Controller {id} is the active controller. Stop it before you unregister it.")
+            : !image.Cluster.Controllers.ContainsKey(id) ? new(ErrorCode.ControllerIdNotRegistered, $"Controller ID {id} is not currently registered.")
+            : ApiError.None;
+        return error.IsFailure
+            ? ControllerResults.Reply(new UnregisterControllerResponse { ErrorCode = error.Code, ErrorMessage = error.Message })
+            : ControllerResults.Of([new VersionedRecord(new UnregisterControllerRecord { ControllerId = id }, 0)], new UnregisterControllerResponse());
+    }
+
     private ErrorCode Check(MetadataImage image, BrokerRegistrationRequest request, BrokerRegistration? existing, ControllerContext context)
     {
         if (request.ClusterId != options.ClusterId)

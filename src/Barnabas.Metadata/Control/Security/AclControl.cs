@@ -25,8 +25,10 @@ internal sealed class AclControl(Random random)
         foreach (AclBinding binding in request.Creations.Select(AclBinding.Of))
         {
             string? fault = excess ?? binding.Fault ?? FaultInZooKeeper(image, binding.Name);
-            response.Results.Add(fault is null ? new() : new() { ErrorCode = ErrorCode.InvalidRequest, ErrorMessage = fault });
-            if (fault is null && seen.Add(binding) && !image.Acls.Index.Contains(binding))
+            bool exists = fault is null && image.Acls.Index.Contains(binding);
+            ApiError error = fault is not null ? new(ErrorCode.InvalidRequest, fault) : exists ? ApiError.None : CheckHost(image.Features, binding.Host);
+            response.Results.Add(error.IsFailure ? new() { ErrorCode = error.Code, ErrorMessage = error.Message } : new());
+            if (!error.IsFailure && !exists && seen.Add(binding))
             {
                 records.Add(new(binding.ToRecord(NewId(image.Acls)), 0));
             }
@@ -56,6 +58,21 @@ internal sealed class AclControl(Random random)
         // If the deletion takes several batches, every DENY outlasts the ALLOW that it restricts.
         var ordered = deleted.Distinct().OrderBy(static acl => acl.PermissionType == Acl.Deny);
         return ControllerResults.InBatches([.. ordered.Select(static acl => new VersionedRecord(new RemoveAccessControlEntryRecord { Id = acl.Id }, 0))], response);
+    }
+
+    /// <summary>A cluster on ZooKeeper stores any text as a host, as Kafka 3.9 does.</summary>
+    private static ApiError CheckHost(FeaturesImage features, string host)
+    {
+        if (!features.MetadataVersion.SupportsAclRanges)
+        {
+            return AddressRange.IsMeant(host) && !features.UsesZooKeeper
+                ? new(ErrorCode.UnsupportedVersion, $"A range of hosts needs metadata.version 4.4-IV1, and this cluster has {features.MetadataVersion}.")
+                : ApiError.None;
+        }
+
+        return host.Length == 0 || (AddressRange.IsMeant(host) && AddressRange.Parse(host) is null)
+            ? new(ErrorCode.InvalidRequest, "The host must be *, an IP address, or a CIDR range such as 10.0.0.0/8 or 2001:db8::/32.")
+            : ApiError.None;
     }
 
     private static string? FaultInZooKeeper(MetadataImage image, string name) => image.Features.UsesZooKeeper && !KafkaPaths.IsName(name)

@@ -30,7 +30,7 @@ public static class ApiTable
         new(ApiKey.DescribeGroups, 0, 6, 6, 5, ApiListeners.Broker, false, false),
         new(ApiKey.ListGroups, 0, 5, 5, 3, ApiListeners.Broker, false, false),
         new(ApiKey.SaslHandshake, 0, 1, 1, short.MaxValue, ApiListeners.Broker | ApiListeners.Controller, false, false),
-        new(ApiKey.ApiVersions, 0, 4, 4, 3, ApiListeners.Broker | ApiListeners.Controller, false, false),
+        new(ApiKey.ApiVersions, 0, 5, 5, 3, ApiListeners.Broker | ApiListeners.Controller, false, false),
         new(ApiKey.CreateTopics, 0, 7, 7, 5, ApiListeners.Broker | ApiListeners.Controller, false, true),
         new(ApiKey.DeleteTopics, 0, 6, 6, 4, ApiListeners.Broker | ApiListeners.Controller, false, true),
         new(ApiKey.DeleteRecords, 0, 2, 2, 2, ApiListeners.Broker, false, false),
@@ -40,7 +40,7 @@ public static class ApiTable
         new(ApiKey.AddOffsetsToTxn, 0, 4, 4, 3, ApiListeners.Broker, false, false),
         new(ApiKey.EndTxn, 0, 5, 5, 3, ApiListeners.Broker, false, false),
         new(ApiKey.WriteTxnMarkers, 0, 2, 2, 1, ApiListeners.Broker, true, false),
-        new(ApiKey.TxnOffsetCommit, 0, 5, 5, 3, ApiListeners.Broker, false, false),
+        new(ApiKey.TxnOffsetCommit, 0, 6, 6, 3, ApiListeners.Broker, false, false),
         new(ApiKey.DescribeAcls, 0, 3, 3, 2, ApiListeners.Broker | ApiListeners.Controller, false, false),
         new(ApiKey.CreateAcls, 0, 3, 3, 2, ApiListeners.Broker | ApiListeners.Controller, false, true),
         new(ApiKey.DeleteAcls, 0, 3, 3, 2, ApiListeners.Broker | ApiListeners.Controller, false, true),
@@ -54,7 +54,7 @@ public static class ApiTable
         new(ApiKey.RenewDelegationToken, 0, 2, 2, 2, ApiListeners.Broker | ApiListeners.Controller, false, true),
         new(ApiKey.ExpireDelegationToken, 0, 2, 2, 2, ApiListeners.Broker | ApiListeners.Controller, false, true),
         new(ApiKey.DescribeDelegationToken, 0, 3, 3, 2, ApiListeners.Broker | ApiListeners.Controller, false, false),
-        new(ApiKey.DeleteGroups, 0, 2, 2, 2, ApiListeners.Broker, false, false),
+        new(ApiKey.DeleteGroups, 0, 3, 3, 2, ApiListeners.Broker, false, false),
         new(ApiKey.ElectLeaders, 0, 2, 2, 2, ApiListeners.Broker | ApiListeners.Controller, false, true),
         new(ApiKey.IncrementalAlterConfigs, 0, 1, 1, 1, ApiListeners.Broker | ApiListeners.Controller, false, true),
         new(ApiKey.AlterPartitionReassignments, 0, 1, 1, 0, ApiListeners.Broker | ApiListeners.Controller, false, true),
@@ -100,11 +100,13 @@ public static class ApiTable
         new(ApiKey.WriteShareGroupState, 0, 1, 1, 0, ApiListeners.Broker, true, false),
         new(ApiKey.DeleteShareGroupState, 0, 0, 0, 0, ApiListeners.Broker, true, false),
         new(ApiKey.ReadShareGroupStateSummary, 0, 1, 1, 0, ApiListeners.Broker, true, false),
-        new(ApiKey.StreamsGroupHeartbeat, 0, 0, 0, 0, ApiListeners.Broker, false, false),
-        new(ApiKey.StreamsGroupDescribe, 0, 0, 0, 0, ApiListeners.Broker, false, false),
+        new(ApiKey.StreamsGroupHeartbeat, 0, 1, 1, 0, ApiListeners.Broker, false, false),
+        new(ApiKey.StreamsGroupDescribe, 0, 1, 1, 0, ApiListeners.Broker, false, false),
         new(ApiKey.DescribeShareGroupOffsets, 0, 1, 1, 0, ApiListeners.Broker, false, false),
         new(ApiKey.AlterShareGroupOffsets, 0, 0, 0, 0, ApiListeners.Broker, false, false),
         new(ApiKey.DeleteShareGroupOffsets, 0, 0, 0, 0, ApiListeners.Broker, false, false),
+        new(ApiKey.StreamsGroupTopologyDescriptionUpdate, 0, 0, 0, 0, ApiListeners.Broker, false, false),
+        new(ApiKey.UnregisterController, 0, 0, 0, 0, ApiListeners.Broker | ApiListeners.Controller, false, true),
     ];
 
     /// <summary>Ascending by key.</summary>
@@ -209,6 +211,8 @@ public static class ApiTable
         ApiKey.DescribeShareGroupOffsets => new DescribeShareGroupOffsetsRequest(),
         ApiKey.AlterShareGroupOffsets => new AlterShareGroupOffsetsRequest(),
         ApiKey.DeleteShareGroupOffsets => new DeleteShareGroupOffsetsRequest(),
+        ApiKey.StreamsGroupTopologyDescriptionUpdate => new StreamsGroupTopologyDescriptionUpdateRequest(),
+        ApiKey.UnregisterController => new UnregisterControllerRequest(),
         _ => throw new ArgumentOutOfRangeException(nameof(key), key, null),
     };
 
@@ -308,6 +312,8 @@ public static class ApiTable
         ApiKey.DescribeShareGroupOffsets => new DescribeShareGroupOffsetsResponse(),
         ApiKey.AlterShareGroupOffsets => new AlterShareGroupOffsetsResponse(),
         ApiKey.DeleteShareGroupOffsets => new DeleteShareGroupOffsetsResponse(),
+        ApiKey.StreamsGroupTopologyDescriptionUpdate => new StreamsGroupTopologyDescriptionUpdateResponse(),
+        ApiKey.UnregisterController => new UnregisterControllerResponse(),
         _ => throw new ArgumentOutOfRangeException(nameof(key), key, null),
     };
 }

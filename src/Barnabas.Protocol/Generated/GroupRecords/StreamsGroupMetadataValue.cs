@@ -28,6 +28,10 @@ public sealed class StreamsGroupMetadataValue : IMessageType<StreamsGroupMetadat
 
     public List<LastAssignmentConfig>? LastAssignmentConfigs { get; set; } = [];
 
+    public int StoredDescriptionTopologyEpoch { get; set; } = -1;
+
+    public int FailedDescriptionTopologyEpoch { get; set; } = -1;
+
     public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
     public static StreamsGroupMetadataValue Decode(ReadOnlyMemory<byte> bytes, short version)
@@ -54,6 +58,12 @@ public sealed class StreamsGroupMetadataValue : IMessageType<StreamsGroupMetadat
                 case 1:
                     LastAssignmentConfigs = LastAssignmentConfig.ReadList(ref reader, version, null, reader.ReadNullableArrayLength(true, 3, "LastAssignmentConfigs"));
                     break;
+                case 2:
+                    StoredDescriptionTopologyEpoch = reader.ReadInt32();
+                    break;
+                case 3:
+                    FailedDescriptionTopologyEpoch = reader.ReadInt32();
+                    break;
                 default:
                     (UnknownTaggedFields ??= []).Add(reader.ReadUnknownTag(tag, end));
                     break;
@@ -71,6 +81,10 @@ public sealed class StreamsGroupMetadataValue : IMessageType<StreamsGroupMetadat
         tags += hasValidatedTopologyEpoch ? 1 : 0;
         bool hasLastAssignmentConfigs = LastAssignmentConfigs is not { Count: 0 };
         tags += hasLastAssignmentConfigs ? 1 : 0;
+        bool hasStoredDescriptionTopologyEpoch = StoredDescriptionTopologyEpoch != -1;
+        tags += hasStoredDescriptionTopologyEpoch ? 1 : 0;
+        bool hasFailedDescriptionTopologyEpoch = FailedDescriptionTopologyEpoch != -1;
+        tags += hasFailedDescriptionTopologyEpoch ? 1 : 0;
         writer.WriteUnsignedVarint((uint)tags);
         int unknown = 0;
         if (hasValidatedTopologyEpoch)
@@ -85,6 +99,20 @@ public sealed class StreamsGroupMetadataValue : IMessageType<StreamsGroupMetadat
             unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 1);
             int start = writer.BeginTag(1);
             writer.WriteList(LastAssignmentConfigs, version, true, true, "LastAssignmentConfigs");
+            writer.EndTag(start);
+        }
+        if (hasStoredDescriptionTopologyEpoch)
+        {
+            unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 2);
+            int start = writer.BeginTag(2);
+            writer.WriteInt32(StoredDescriptionTopologyEpoch);
+            writer.EndTag(start);
+        }
+        if (hasFailedDescriptionTopologyEpoch)
+        {
+            unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 3);
+            int start = writer.BeginTag(3);
+            writer.WriteInt32(FailedDescriptionTopologyEpoch);
             writer.EndTag(start);
         }
         writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);

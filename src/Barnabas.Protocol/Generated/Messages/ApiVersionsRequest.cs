@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Messages;
 
-/// <summary>Request of ApiVersions (API key 18), versions 0 to 4.</summary>
+/// <summary>Request of ApiVersions (API key 18), versions 0 to 5.</summary>
 public sealed class ApiVersionsRequest : IRequest<ApiVersionsResponse>, IMessageType<ApiVersionsRequest>
 {
     public static ApiKey Key => ApiKey.ApiVersions;
@@ -18,7 +18,7 @@ public sealed class ApiVersionsRequest : IRequest<ApiVersionsResponse>, IMessage
 
     public static short LowestVersion => 0;
 
-    public static short HighestVersion => 4;
+    public static short HighestVersion => 5;
 
     public static short FirstFlexibleVersion => 3;
 
@@ -27,6 +27,12 @@ public sealed class ApiVersionsRequest : IRequest<ApiVersionsResponse>, IMessage
 
     /// <summary>Versions 3+.</summary>
     public string ClientSoftwareVersion { get; set; } = "";
+
+    /// <summary>Versions 5+.</summary>
+    public string? ClusterId { get; set; }
+
+    /// <summary>Versions 5+.</summary>
+    public int NodeId { get; set; } = -1;
 
     public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
@@ -40,7 +46,7 @@ public sealed class ApiVersionsRequest : IRequest<ApiVersionsResponse>, IMessage
 
     public void Decode(ref MessageReader reader, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("ApiVersionsRequest", version, 0, 4);
+        ProtocolException.ThrowIfUnknownVersion("ApiVersionsRequest", version, 0, 5);
         bool flexible = version >= 3;
         if (version >= 3)
         {
@@ -50,6 +56,14 @@ public sealed class ApiVersionsRequest : IRequest<ApiVersionsResponse>, IMessage
         {
             ClientSoftwareVersion = reader.ReadString(flexible, "ClientSoftwareVersion");
         }
+        if (version == 5)
+        {
+            ClusterId = reader.ReadNullableString(flexible, "ClusterId");
+        }
+        if (version == 5)
+        {
+            NodeId = reader.ReadInt32();
+        }
         if (flexible)
         {
             UnknownTaggedFields = reader.ReadTaggedFields();
@@ -58,7 +72,7 @@ public sealed class ApiVersionsRequest : IRequest<ApiVersionsResponse>, IMessage
 
     public void Encode(MessageWriter writer, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("ApiVersionsRequest", version, 0, 4);
+        ProtocolException.ThrowIfUnknownVersion("ApiVersionsRequest", version, 0, 5);
         bool flexible = version >= 3;
         if (version >= 3)
         {
@@ -67,6 +81,14 @@ public sealed class ApiVersionsRequest : IRequest<ApiVersionsResponse>, IMessage
         if (version >= 3)
         {
             writer.WriteString(ClientSoftwareVersion, flexible, "ClientSoftwareVersion");
+        }
+        if (version == 5)
+        {
+            writer.WriteNullableString(ClusterId, flexible, "ClusterId");
+        }
+        if (version == 5)
+        {
+            writer.WriteInt32(NodeId);
         }
         if (flexible)
         {

@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Messages;
 
-/// <summary>Response of ApiVersions (API key 18), versions 0 to 4.</summary>
+/// <summary>Response of ApiVersions (API key 18), versions 0 to 5.</summary>
 public sealed class ApiVersionsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ApiVersionsResponse>
 {
     public static ApiKey Key => ApiKey.ApiVersions;
@@ -18,7 +18,7 @@ public sealed class ApiVersionsResponse : IThrottledResponse, IThrottleable, IEr
 
     public static short LowestVersion => 0;
 
-    public static short HighestVersion => 4;
+    public static short HighestVersion => 5;
 
     public static short FirstFlexibleVersion => 3;
 
@@ -53,7 +53,7 @@ public sealed class ApiVersionsResponse : IThrottledResponse, IThrottleable, IEr
 
     public void Decode(ref MessageReader reader, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("ApiVersionsResponse", version, 0, 4);
+        ProtocolException.ThrowIfUnknownVersion("ApiVersionsResponse", version, 0, 5);
         bool flexible = version >= 3;
         ErrorCode = (ErrorCode)reader.ReadInt16();
         ApiVersion.ReadList(ref reader, version, ApiKeys, reader.ReadArrayLength(flexible, 6, "ApiKeys"));
@@ -90,7 +90,7 @@ public sealed class ApiVersionsResponse : IThrottledResponse, IThrottleable, IEr
 
     public void Encode(MessageWriter writer, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("ApiVersionsResponse", version, 0, 4);
+        ProtocolException.ThrowIfUnknownVersion("ApiVersionsResponse", version, 0, 5);
         bool flexible = version >= 3;
         writer.WriteInt16((short)ErrorCode);
         writer.WriteList(ApiKeys, version, flexible, false, "ApiKeys");

@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Messages;
 
-/// <summary>Request of DeleteGroups (API key 42), versions 0 to 2.</summary>
+/// <summary>Request of DeleteGroups (API key 42), versions 0 to 3.</summary>
 public sealed class DeleteGroupsRequest : IRequest<DeleteGroupsResponse>, IMessageType<DeleteGroupsRequest>
 {
     public static ApiKey Key => ApiKey.DeleteGroups;
@@ -18,7 +18,7 @@ public sealed class DeleteGroupsRequest : IRequest<DeleteGroupsResponse>, IMessa
 
     public static short LowestVersion => 0;
 
-    public static short HighestVersion => 2;
+    public static short HighestVersion => 3;
 
     public static short FirstFlexibleVersion => 2;
 
@@ -36,8 +36,8 @@ public sealed class DeleteGroupsRequest : IRequest<DeleteGroupsResponse>, IMessa
 
     public void Decode(ref MessageReader reader, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("DeleteGroupsRequest", version, 0, 2);
-        bool flexible = version == 2;
+        ProtocolException.ThrowIfUnknownVersion("DeleteGroupsRequest", version, 0, 3);
+        bool flexible = version >= 2;
         reader.ReadStringList(GroupsNames, reader.ReadArrayLength(flexible, 1, "GroupsNames"), flexible, "GroupsNames");
         if (flexible)
         {
@@ -47,8 +47,8 @@ public sealed class DeleteGroupsRequest : IRequest<DeleteGroupsResponse>, IMessa
 
     public void Encode(MessageWriter writer, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("DeleteGroupsRequest", version, 0, 2);
-        bool flexible = version == 2;
+        ProtocolException.ThrowIfUnknownVersion("DeleteGroupsRequest", version, 0, 3);
+        bool flexible = version >= 2;
         writer.WriteStringList(GroupsNames, flexible, false, "GroupsNames");
         if (flexible)
         {

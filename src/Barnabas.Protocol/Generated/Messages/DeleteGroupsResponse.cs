@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Messages;
 
-/// <summary>Response of DeleteGroups (API key 42), versions 0 to 2.</summary>
+/// <summary>Response of DeleteGroups (API key 42), versions 0 to 3.</summary>
 public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<DeleteGroupsResponse>
 {
     public static ApiKey Key => ApiKey.DeleteGroups;
@@ -18,7 +18,7 @@ public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IE
 
     public static short LowestVersion => 0;
 
-    public static short HighestVersion => 2;
+    public static short HighestVersion => 3;
 
     public static short FirstFlexibleVersion => 2;
 
@@ -38,8 +38,8 @@ public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IE
 
     public void Decode(ref MessageReader reader, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("DeleteGroupsResponse", version, 0, 2);
-        bool flexible = version == 2;
+        ProtocolException.ThrowIfUnknownVersion("DeleteGroupsResponse", version, 0, 3);
+        bool flexible = version >= 2;
         ThrottleTimeMs = reader.ReadInt32();
         DeletableGroupResult.ReadList(ref reader, version, Results, reader.ReadArrayLength(flexible, 4, "Results"));
         if (flexible)
@@ -50,8 +50,8 @@ public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IE
 
     public void Encode(MessageWriter writer, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("DeleteGroupsResponse", version, 0, 2);
-        bool flexible = version == 2;
+        ProtocolException.ThrowIfUnknownVersion("DeleteGroupsResponse", version, 0, 3);
+        bool flexible = version >= 2;
         writer.WriteInt32(ThrottleTimeMs);
         writer.WriteList(Results, version, flexible, false, "Results");
         if (flexible)
@@ -78,13 +78,20 @@ public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IE
 
         public ErrorCode ErrorCode { get; set; }
 
+        /// <summary>Versions 3+.</summary>
+        public string? ErrorMessage { get; set; }
+
         public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
         public void Decode(ref MessageReader reader, short version)
         {
-            bool flexible = version == 2;
+            bool flexible = version >= 2;
             GroupId = reader.ReadString(flexible, "GroupId");
             ErrorCode = (ErrorCode)reader.ReadInt16();
+            if (version == 3)
+            {
+                ErrorMessage = reader.ReadNullableString(flexible, "ErrorMessage");
+            }
             if (flexible)
             {
                 UnknownTaggedFields = reader.ReadTaggedFields();
@@ -93,9 +100,13 @@ public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IE
 
         public void Encode(MessageWriter writer, short version)
         {
-            bool flexible = version == 2;
+            bool flexible = version >= 2;
             writer.WriteString(GroupId, flexible, "GroupId");
             writer.WriteInt16((short)ErrorCode);
+            if (version == 3)
+            {
+                writer.WriteNullableString(ErrorMessage, flexible, "ErrorMessage");
+            }
             if (flexible)
             {
                 writer.WriteTaggedFields(UnknownTaggedFields);

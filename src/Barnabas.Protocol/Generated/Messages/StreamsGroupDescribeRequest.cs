@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Messages;
 
-/// <summary>Request of StreamsGroupDescribe (API key 89), version 0.</summary>
+/// <summary>Request of StreamsGroupDescribe (API key 89), versions 0 to 1.</summary>
 public sealed class StreamsGroupDescribeRequest : IRequest<StreamsGroupDescribeResponse>, IMessageType<StreamsGroupDescribeRequest>
 {
     public static ApiKey Key => ApiKey.StreamsGroupDescribe;
@@ -18,13 +18,16 @@ public sealed class StreamsGroupDescribeRequest : IRequest<StreamsGroupDescribeR
 
     public static short LowestVersion => 0;
 
-    public static short HighestVersion => 0;
+    public static short HighestVersion => 1;
 
     public static short FirstFlexibleVersion => 0;
 
     public List<string> GroupIds { get; set; } = [];
 
     public bool IncludeAuthorizedOperations { get; set; }
+
+    /// <summary>Versions 1+.</summary>
+    public bool IncludeTopologyDescription { get; set; }
 
     public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
@@ -38,17 +41,29 @@ public sealed class StreamsGroupDescribeRequest : IRequest<StreamsGroupDescribeR
 
     public void Decode(ref MessageReader reader, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("StreamsGroupDescribeRequest", version, 0, 0);
+        ProtocolException.ThrowIfUnknownVersion("StreamsGroupDescribeRequest", version, 0, 1);
         reader.ReadStringList(GroupIds, reader.ReadArrayLength(true, 1, "GroupIds"), true, "GroupIds");
         IncludeAuthorizedOperations = reader.ReadBoolean();
+        if (version == 1)
+        {
+            IncludeTopologyDescription = reader.ReadBoolean();
+        }
         UnknownTaggedFields = reader.ReadTaggedFields();
     }
 
     public void Encode(MessageWriter writer, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("StreamsGroupDescribeRequest", version, 0, 0);
+        ProtocolException.ThrowIfUnknownVersion("StreamsGroupDescribeRequest", version, 0, 1);
         writer.WriteStringList(GroupIds, true, false, "GroupIds");
         writer.WriteBoolean(IncludeAuthorizedOperations);
+        if (version == 1)
+        {
+            writer.WriteBoolean(IncludeTopologyDescription);
+        }
+        else if (IncludeTopologyDescription)
+        {
+            ProtocolException.ThrowFieldNotInVersion("IncludeTopologyDescription", version);
+        }
         writer.WriteTaggedFields(UnknownTaggedFields);
     }
 }

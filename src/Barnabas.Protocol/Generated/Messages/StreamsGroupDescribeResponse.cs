@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Messages;
 
-/// <summary>Response of StreamsGroupDescribe (API key 89), version 0.</summary>
+/// <summary>Response of StreamsGroupDescribe (API key 89), versions 0 to 1.</summary>
 public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<StreamsGroupDescribeResponse>
 {
     public static ApiKey Key => ApiKey.StreamsGroupDescribe;
@@ -18,7 +18,7 @@ public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottle
 
     public static short LowestVersion => 0;
 
-    public static short HighestVersion => 0;
+    public static short HighestVersion => 1;
 
     public static short FirstFlexibleVersion => 0;
 
@@ -38,7 +38,7 @@ public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottle
 
     public void Decode(ref MessageReader reader, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("StreamsGroupDescribeResponse", version, 0, 0);
+        ProtocolException.ThrowIfUnknownVersion("StreamsGroupDescribeResponse", version, 0, 1);
         ThrottleTimeMs = reader.ReadInt32();
         DescribedGroup.ReadList(ref reader, version, Groups, reader.ReadArrayLength(true, 20, "Groups"));
         UnknownTaggedFields = reader.ReadTaggedFields();
@@ -46,7 +46,7 @@ public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottle
 
     public void Encode(MessageWriter writer, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("StreamsGroupDescribeResponse", version, 0, 0);
+        ProtocolException.ThrowIfUnknownVersion("StreamsGroupDescribeResponse", version, 0, 1);
         writer.WriteInt32(ThrottleTimeMs);
         writer.WriteList(Groups, version, true, false, "Groups");
         writer.WriteTaggedFields(UnknownTaggedFields);
@@ -80,6 +80,15 @@ public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottle
 
         public int AuthorizedOperations { get; set; } = -2147483648;
 
+        /// <summary>Versions 1+.</summary>
+        public TopologyDescription? TopologyDescription { get; set; }
+
+        /// <summary>Versions 1+.</summary>
+        public sbyte TopologyDescriptionStatus { get; set; }
+
+        /// <summary>Versions 1+.</summary>
+        public string? AssignorName { get; set; }
+
         public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
         public void Decode(ref MessageReader reader, short version)
@@ -93,6 +102,18 @@ public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottle
             Topology = reader.ReadInt8() < 0 ? null : StreamsGroupDescribeResponse.Topology.Read(ref reader, version);
             Member.ReadList(ref reader, version, Members, reader.ReadArrayLength(true, 28, "Members"));
             AuthorizedOperations = reader.ReadInt32();
+            if (version == 1)
+            {
+                TopologyDescription = reader.ReadInt8() < 0 ? null : StreamsGroupDescribeResponse.TopologyDescription.Read(ref reader, version);
+            }
+            if (version == 1)
+            {
+                TopologyDescriptionStatus = reader.ReadInt8();
+            }
+            if (version == 1)
+            {
+                AssignorName = reader.ReadNullableString(true, "AssignorName");
+            }
             UnknownTaggedFields = reader.ReadTaggedFields();
         }
 
@@ -108,6 +129,27 @@ public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottle
             Topology?.Encode(writer, version);
             writer.WriteList(Members, version, true, false, "Members");
             writer.WriteInt32(AuthorizedOperations);
+            if (version == 1)
+            {
+                writer.WriteInt8(TopologyDescription is null ? (sbyte)-1 : (sbyte)1);
+                TopologyDescription?.Encode(writer, version);
+            }
+            else if (TopologyDescription is not null)
+            {
+                ProtocolException.ThrowFieldNotInVersion("TopologyDescription", version);
+            }
+            if (version == 1)
+            {
+                writer.WriteInt8(TopologyDescriptionStatus);
+            }
+            else if (TopologyDescriptionStatus != 0)
+            {
+                ProtocolException.ThrowFieldNotInVersion("TopologyDescriptionStatus", version);
+            }
+            if (version == 1)
+            {
+                writer.WriteNullableString(AssignorName, true, "AssignorName");
+            }
             writer.WriteTaggedFields(UnknownTaggedFields);
         }
 
@@ -573,6 +615,193 @@ public sealed class StreamsGroupDescribeResponse : IThrottledResponse, IThrottle
         }
 
         internal static List<TopicInfo>? ReadList(ref MessageReader reader, short version, List<TopicInfo>? list, int count)
+        {
+            if (count < 0)
+            {
+                return null;
+            }
+
+            list ??= [];
+            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            for (; count > 0; count--)
+            {
+                list.Add(Read(ref reader, version));
+            }
+
+            return list;
+        }
+    }
+
+    public sealed class TopologyDescription : IMessage
+    {
+        public List<TopologyDescriptionSubtopology> Subtopologies { get; set; } = [];
+
+        public List<TopologyDescriptionGlobalStore> GlobalStores { get; set; } = [];
+
+        public List<RawTaggedField>? UnknownTaggedFields { get; set; }
+
+        public void Decode(ref MessageReader reader, short version)
+        {
+            TopologyDescriptionSubtopology.ReadList(ref reader, version, Subtopologies, reader.ReadArrayLength(true, 3, "Subtopologies"));
+            TopologyDescriptionGlobalStore.ReadList(ref reader, version, GlobalStores, reader.ReadArrayLength(true, 15, "GlobalStores"));
+            UnknownTaggedFields = reader.ReadTaggedFields();
+        }
+
+        public void Encode(MessageWriter writer, short version)
+        {
+            writer.WriteList(Subtopologies, version, true, false, "Subtopologies");
+            writer.WriteList(GlobalStores, version, true, false, "GlobalStores");
+            writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal static TopologyDescription Read(ref MessageReader reader, short version)
+        {
+            TopologyDescription value = new();
+            value.Decode(ref reader, version);
+            return value;
+        }
+    }
+
+    public sealed class TopologyDescriptionSubtopology : IMessage
+    {
+        public string SubtopologyId { get; set; } = "";
+
+        public List<TopologyDescriptionNode> Nodes { get; set; } = [];
+
+        public List<RawTaggedField>? UnknownTaggedFields { get; set; }
+
+        public void Decode(ref MessageReader reader, short version)
+        {
+            SubtopologyId = reader.ReadString(true, "SubtopologyId");
+            TopologyDescriptionNode.ReadList(ref reader, version, Nodes, reader.ReadArrayLength(true, 7, "Nodes"));
+            UnknownTaggedFields = reader.ReadTaggedFields();
+        }
+
+        public void Encode(MessageWriter writer, short version)
+        {
+            writer.WriteString(SubtopologyId, true, "SubtopologyId");
+            writer.WriteList(Nodes, version, true, false, "Nodes");
+            writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal static TopologyDescriptionSubtopology Read(ref MessageReader reader, short version)
+        {
+            TopologyDescriptionSubtopology value = new();
+            value.Decode(ref reader, version);
+            return value;
+        }
+
+        internal static List<TopologyDescriptionSubtopology>? ReadList(ref MessageReader reader, short version, List<TopologyDescriptionSubtopology>? list, int count)
+        {
+            if (count < 0)
+            {
+                return null;
+            }
+
+            list ??= [];
+            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            for (; count > 0; count--)
+            {
+                list.Add(Read(ref reader, version));
+            }
+
+            return list;
+        }
+    }
+
+    public sealed class TopologyDescriptionNode : IMessage
+    {
+        public string Name { get; set; } = "";
+
+        public sbyte NodeType { get; set; }
+
+        public List<string> SourceTopics { get; set; } = [];
+
+        public string? SinkTopic { get; set; }
+
+        public List<string> Stores { get; set; } = [];
+
+        public List<string> Successors { get; set; } = [];
+
+        public List<RawTaggedField>? UnknownTaggedFields { get; set; }
+
+        public void Decode(ref MessageReader reader, short version)
+        {
+            Name = reader.ReadString(true, "Name");
+            NodeType = reader.ReadInt8();
+            reader.ReadStringList(SourceTopics, reader.ReadArrayLength(true, 1, "SourceTopics"), true, "SourceTopics");
+            SinkTopic = reader.ReadNullableString(true, "SinkTopic");
+            reader.ReadStringList(Stores, reader.ReadArrayLength(true, 1, "Stores"), true, "Stores");
+            reader.ReadStringList(Successors, reader.ReadArrayLength(true, 1, "Successors"), true, "Successors");
+            UnknownTaggedFields = reader.ReadTaggedFields();
+        }
+
+        public void Encode(MessageWriter writer, short version)
+        {
+            writer.WriteString(Name, true, "Name");
+            writer.WriteInt8(NodeType);
+            writer.WriteStringList(SourceTopics, true, false, "SourceTopics");
+            writer.WriteNullableString(SinkTopic, true, "SinkTopic");
+            writer.WriteStringList(Stores, true, false, "Stores");
+            writer.WriteStringList(Successors, true, false, "Successors");
+            writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal static TopologyDescriptionNode Read(ref MessageReader reader, short version)
+        {
+            TopologyDescriptionNode value = new();
+            value.Decode(ref reader, version);
+            return value;
+        }
+
+        internal static List<TopologyDescriptionNode>? ReadList(ref MessageReader reader, short version, List<TopologyDescriptionNode>? list, int count)
+        {
+            if (count < 0)
+            {
+                return null;
+            }
+
+            list ??= [];
+            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            for (; count > 0; count--)
+            {
+                list.Add(Read(ref reader, version));
+            }
+
+            return list;
+        }
+    }
+
+    public sealed class TopologyDescriptionGlobalStore : IMessage
+    {
+        public TopologyDescriptionNode Source { get; set; } = new();
+
+        public TopologyDescriptionNode Processor { get; set; } = new();
+
+        public List<RawTaggedField>? UnknownTaggedFields { get; set; }
+
+        public void Decode(ref MessageReader reader, short version)
+        {
+            Source.Decode(ref reader, version);
+            Processor.Decode(ref reader, version);
+            UnknownTaggedFields = reader.ReadTaggedFields();
+        }
+
+        public void Encode(MessageWriter writer, short version)
+        {
+            Source.Encode(writer, version);
+            Processor.Encode(writer, version);
+            writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal static TopologyDescriptionGlobalStore Read(ref MessageReader reader, short version)
+        {
+            TopologyDescriptionGlobalStore value = new();
+            value.Decode(ref reader, version);
+            return value;
+        }
+
+        internal static List<TopologyDescriptionGlobalStore>? ReadList(ref MessageReader reader, short version, List<TopologyDescriptionGlobalStore>? list, int count)
         {
             if (count < 0)
             {

@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Messages;
 
-/// <summary>Request of StreamsGroupHeartbeat (API key 88), version 0.</summary>
+/// <summary>Request of StreamsGroupHeartbeat (API key 88), versions 0 to 1.</summary>
 public sealed class StreamsGroupHeartbeatRequest : IRequest<StreamsGroupHeartbeatResponse>, IMessageType<StreamsGroupHeartbeatRequest>
 {
     public static ApiKey Key => ApiKey.StreamsGroupHeartbeat;
@@ -18,7 +18,7 @@ public sealed class StreamsGroupHeartbeatRequest : IRequest<StreamsGroupHeartbea
 
     public static short LowestVersion => 0;
 
-    public static short HighestVersion => 0;
+    public static short HighestVersion => 1;
 
     public static short FirstFlexibleVersion => 0;
 
@@ -68,7 +68,7 @@ public sealed class StreamsGroupHeartbeatRequest : IRequest<StreamsGroupHeartbea
 
     public void Decode(ref MessageReader reader, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("StreamsGroupHeartbeatRequest", version, 0, 0);
+        ProtocolException.ThrowIfUnknownVersion("StreamsGroupHeartbeatRequest", version, 0, 1);
         GroupId = reader.ReadString(true, "GroupId");
         MemberId = reader.ReadString(true, "MemberId");
         MemberEpoch = reader.ReadInt32();
@@ -91,7 +91,7 @@ public sealed class StreamsGroupHeartbeatRequest : IRequest<StreamsGroupHeartbea
 
     public void Encode(MessageWriter writer, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("StreamsGroupHeartbeatRequest", version, 0, 0);
+        ProtocolException.ThrowIfUnknownVersion("StreamsGroupHeartbeatRequest", version, 0, 1);
         writer.WriteString(GroupId, true, "GroupId");
         writer.WriteString(MemberId, true, "MemberId");
         writer.WriteInt32(MemberEpoch);

@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Messages;
 
-/// <summary>Response of StreamsGroupHeartbeat (API key 88), version 0.</summary>
+/// <summary>Response of StreamsGroupHeartbeat (API key 88), versions 0 to 1.</summary>
 public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<StreamsGroupHeartbeatResponse>
 {
     public static ApiKey Key => ApiKey.StreamsGroupHeartbeat;
@@ -18,7 +18,7 @@ public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottl
 
     public static short LowestVersion => 0;
 
-    public static short HighestVersion => 0;
+    public static short HighestVersion => 1;
 
     public static short FirstFlexibleVersion => 0;
 
@@ -34,9 +34,13 @@ public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottl
 
     public int HeartbeatIntervalMs { get; set; }
 
+    /// <summary>Versions 0.</summary>
     public int AcceptableRecoveryLag { get; set; }
 
     public int TaskOffsetIntervalMs { get; set; }
+
+    /// <summary>Versions 1+.</summary>
+    public long AcceptableRecoveryLag64 { get; set; } = -1;
 
     public List<StatusData>? Status { get; set; } = [];
 
@@ -45,6 +49,9 @@ public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottl
     public List<TaskIds>? StandbyTasks { get; set; }
 
     public List<TaskIds>? WarmupTasks { get; set; }
+
+    /// <summary>Versions 1+.</summary>
+    public bool TopologyDescriptionRequired { get; set; }
 
     public int EndpointInformationEpoch { get; set; }
 
@@ -62,19 +69,30 @@ public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottl
 
     public void Decode(ref MessageReader reader, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("StreamsGroupHeartbeatResponse", version, 0, 0);
+        ProtocolException.ThrowIfUnknownVersion("StreamsGroupHeartbeatResponse", version, 0, 1);
         ThrottleTimeMs = reader.ReadInt32();
         ErrorCode = (ErrorCode)reader.ReadInt16();
         ErrorMessage = reader.ReadNullableString(true, "ErrorMessage");
         MemberId = reader.ReadString(true, "MemberId");
         MemberEpoch = reader.ReadInt32();
         HeartbeatIntervalMs = reader.ReadInt32();
-        AcceptableRecoveryLag = reader.ReadInt32();
+        if (version == 0)
+        {
+            AcceptableRecoveryLag = reader.ReadInt32();
+        }
         TaskOffsetIntervalMs = reader.ReadInt32();
+        if (version == 1)
+        {
+            AcceptableRecoveryLag64 = reader.ReadInt64();
+        }
         Status = StatusData.ReadList(ref reader, version, Status, reader.ReadNullableArrayLength(true, 3, "Status"));
         ActiveTasks = TaskIds.ReadList(ref reader, version, ActiveTasks, reader.ReadNullableArrayLength(true, 3, "ActiveTasks"));
         StandbyTasks = TaskIds.ReadList(ref reader, version, StandbyTasks, reader.ReadNullableArrayLength(true, 3, "StandbyTasks"));
         WarmupTasks = TaskIds.ReadList(ref reader, version, WarmupTasks, reader.ReadNullableArrayLength(true, 3, "WarmupTasks"));
+        if (version == 1)
+        {
+            TopologyDescriptionRequired = reader.ReadBoolean();
+        }
         EndpointInformationEpoch = reader.ReadInt32();
         PartitionsByUserEndpoint = EndpointToPartitions.ReadList(ref reader, version, PartitionsByUserEndpoint, reader.ReadNullableArrayLength(true, 7, "PartitionsByUserEndpoint"));
         UnknownTaggedFields = reader.ReadTaggedFields();
@@ -82,19 +100,38 @@ public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottl
 
     public void Encode(MessageWriter writer, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("StreamsGroupHeartbeatResponse", version, 0, 0);
+        ProtocolException.ThrowIfUnknownVersion("StreamsGroupHeartbeatResponse", version, 0, 1);
         writer.WriteInt32(ThrottleTimeMs);
         writer.WriteInt16((short)ErrorCode);
         writer.WriteNullableString(ErrorMessage, true, "ErrorMessage");
         writer.WriteString(MemberId, true, "MemberId");
         writer.WriteInt32(MemberEpoch);
         writer.WriteInt32(HeartbeatIntervalMs);
-        writer.WriteInt32(AcceptableRecoveryLag);
+        if (version == 0)
+        {
+            writer.WriteInt32(AcceptableRecoveryLag);
+        }
+        else if (AcceptableRecoveryLag != 0)
+        {
+            ProtocolException.ThrowFieldNotInVersion("AcceptableRecoveryLag", version);
+        }
         writer.WriteInt32(TaskOffsetIntervalMs);
+        if (version == 1)
+        {
+            writer.WriteInt64(AcceptableRecoveryLag64);
+        }
         writer.WriteList(Status, version, true, true, "Status");
         writer.WriteList(ActiveTasks, version, true, true, "ActiveTasks");
         writer.WriteList(StandbyTasks, version, true, true, "StandbyTasks");
         writer.WriteList(WarmupTasks, version, true, true, "WarmupTasks");
+        if (version == 1)
+        {
+            writer.WriteBoolean(TopologyDescriptionRequired);
+        }
+        else if (TopologyDescriptionRequired)
+        {
+            ProtocolException.ThrowFieldNotInVersion("TopologyDescriptionRequired", version);
+        }
         writer.WriteInt32(EndpointInformationEpoch);
         writer.WriteList(PartitionsByUserEndpoint, version, true, true, "PartitionsByUserEndpoint");
         writer.WriteTaggedFields(UnknownTaggedFields);

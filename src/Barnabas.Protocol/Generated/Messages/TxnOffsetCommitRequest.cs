@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Messages;
 
-/// <summary>Request of TxnOffsetCommit (API key 28), versions 0 to 5.</summary>
+/// <summary>Request of TxnOffsetCommit (API key 28), versions 0 to 6.</summary>
 public sealed class TxnOffsetCommitRequest : IRequest<TxnOffsetCommitResponse>, IMessageType<TxnOffsetCommitRequest>
 {
     public static ApiKey Key => ApiKey.TxnOffsetCommit;
@@ -18,7 +18,7 @@ public sealed class TxnOffsetCommitRequest : IRequest<TxnOffsetCommitResponse>, 
 
     public static short LowestVersion => 0;
 
-    public static short HighestVersion => 5;
+    public static short HighestVersion => 6;
 
     public static short FirstFlexibleVersion => 3;
 
@@ -53,7 +53,7 @@ public sealed class TxnOffsetCommitRequest : IRequest<TxnOffsetCommitResponse>, 
 
     public void Decode(ref MessageReader reader, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("TxnOffsetCommitRequest", version, 0, 5);
+        ProtocolException.ThrowIfUnknownVersion("TxnOffsetCommitRequest", version, 0, 6);
         bool flexible = version >= 3;
         TransactionalId = reader.ReadString(flexible, "TransactionalId");
         GroupId = reader.ReadString(flexible, "GroupId");
@@ -80,7 +80,7 @@ public sealed class TxnOffsetCommitRequest : IRequest<TxnOffsetCommitResponse>, 
 
     public void Encode(MessageWriter writer, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("TxnOffsetCommitRequest", version, 0, 5);
+        ProtocolException.ThrowIfUnknownVersion("TxnOffsetCommitRequest", version, 0, 6);
         bool flexible = version >= 3;
         writer.WriteString(TransactionalId, flexible, "TransactionalId");
         writer.WriteString(GroupId, flexible, "GroupId");
@@ -123,7 +123,11 @@ public sealed class TxnOffsetCommitRequest : IRequest<TxnOffsetCommitResponse>, 
 
     public sealed class TxnOffsetCommitRequestTopic : IMessage
     {
+        /// <summary>Versions 0-5.</summary>
         public string Name { get; set; } = "";
+
+        /// <summary>Versions 6+.</summary>
+        public Guid TopicId { get; set; }
 
         public List<TxnOffsetCommitRequestPartition> Partitions { get; set; } = [];
 
@@ -132,7 +136,14 @@ public sealed class TxnOffsetCommitRequest : IRequest<TxnOffsetCommitResponse>, 
         public void Decode(ref MessageReader reader, short version)
         {
             bool flexible = version >= 3;
-            Name = reader.ReadString(flexible, "Name");
+            if (version <= 5)
+            {
+                Name = reader.ReadString(flexible, "Name");
+            }
+            if (version == 6)
+            {
+                TopicId = reader.ReadUuid();
+            }
             TxnOffsetCommitRequestPartition.ReadList(ref reader, version, Partitions, reader.ReadArrayLength(flexible, 14, "Partitions"));
             if (flexible)
             {
@@ -143,7 +154,14 @@ public sealed class TxnOffsetCommitRequest : IRequest<TxnOffsetCommitResponse>, 
         public void Encode(MessageWriter writer, short version)
         {
             bool flexible = version >= 3;
-            writer.WriteString(Name, flexible, "Name");
+            if (version <= 5)
+            {
+                writer.WriteString(Name, flexible, "Name");
+            }
+            if (version == 6)
+            {
+                writer.WriteUuid(TopicId);
+            }
             writer.WriteList(Partitions, version, flexible, false, "Partitions");
             if (flexible)
             {

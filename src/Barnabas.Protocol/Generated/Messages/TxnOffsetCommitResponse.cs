@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Messages;
 
-/// <summary>Response of TxnOffsetCommit (API key 28), versions 0 to 5.</summary>
+/// <summary>Response of TxnOffsetCommit (API key 28), versions 0 to 6.</summary>
 public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<TxnOffsetCommitResponse>
 {
     public static ApiKey Key => ApiKey.TxnOffsetCommit;
@@ -18,7 +18,7 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
 
     public static short LowestVersion => 0;
 
-    public static short HighestVersion => 5;
+    public static short HighestVersion => 6;
 
     public static short FirstFlexibleVersion => 3;
 
@@ -38,7 +38,7 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
 
     public void Decode(ref MessageReader reader, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("TxnOffsetCommitResponse", version, 0, 5);
+        ProtocolException.ThrowIfUnknownVersion("TxnOffsetCommitResponse", version, 0, 6);
         bool flexible = version >= 3;
         ThrottleTimeMs = reader.ReadInt32();
         TxnOffsetCommitResponseTopic.ReadList(ref reader, version, Topics, reader.ReadArrayLength(flexible, 3, "Topics"));
@@ -50,7 +50,7 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
 
     public void Encode(MessageWriter writer, short version)
     {
-        ProtocolException.ThrowIfUnknownVersion("TxnOffsetCommitResponse", version, 0, 5);
+        ProtocolException.ThrowIfUnknownVersion("TxnOffsetCommitResponse", version, 0, 6);
         bool flexible = version >= 3;
         writer.WriteInt32(ThrottleTimeMs);
         writer.WriteList(Topics, version, flexible, false, "Topics");
@@ -74,7 +74,11 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
 
     public sealed class TxnOffsetCommitResponseTopic : IMessage
     {
+        /// <summary>Versions 0-5.</summary>
         public string Name { get; set; } = "";
+
+        /// <summary>Versions 6+.</summary>
+        public Guid TopicId { get; set; }
 
         public List<TxnOffsetCommitResponsePartition> Partitions { get; set; } = [];
 
@@ -83,7 +87,14 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
         public void Decode(ref MessageReader reader, short version)
         {
             bool flexible = version >= 3;
-            Name = reader.ReadString(flexible, "Name");
+            if (version <= 5)
+            {
+                Name = reader.ReadString(flexible, "Name");
+            }
+            if (version == 6)
+            {
+                TopicId = reader.ReadUuid();
+            }
             TxnOffsetCommitResponsePartition.ReadList(ref reader, version, Partitions, reader.ReadArrayLength(flexible, 6, "Partitions"));
             if (flexible)
             {
@@ -94,7 +105,14 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
         public void Encode(MessageWriter writer, short version)
         {
             bool flexible = version >= 3;
-            writer.WriteString(Name, flexible, "Name");
+            if (version <= 5)
+            {
+                writer.WriteString(Name, flexible, "Name");
+            }
+            if (version == 6)
+            {
+                writer.WriteUuid(TopicId);
+            }
             writer.WriteList(Partitions, version, flexible, false, "Partitions");
             if (flexible)
             {

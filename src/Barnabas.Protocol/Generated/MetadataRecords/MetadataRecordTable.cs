@@ -36,6 +36,7 @@ public static class MetadataRecordTable
         MetadataRecordType.RemoveDelegationTokenRecord => new RemoveDelegationTokenRecord(),
         MetadataRecordType.RegisterControllerRecord => new RegisterControllerRecord(),
         MetadataRecordType.ClearElrRecord => new ClearElrRecord(),
+        MetadataRecordType.UnregisterControllerRecord => new UnregisterControllerRecord(),
         _ => null,
     };
 
@@ -68,6 +69,7 @@ public static class MetadataRecordTable
         MetadataRecordType.RemoveDelegationTokenRecord => 0,
         MetadataRecordType.RegisterControllerRecord => 0,
         MetadataRecordType.ClearElrRecord => 0,
+        MetadataRecordType.UnregisterControllerRecord => 0,
         _ => -1,
     };
 }

@@ -33,4 +33,5 @@ public enum MetadataRecordType : short
     RemoveDelegationTokenRecord = 26,
     RegisterControllerRecord = 27,
     ClearElrRecord = 28,
+    UnregisterControllerRecord = 29,
 }

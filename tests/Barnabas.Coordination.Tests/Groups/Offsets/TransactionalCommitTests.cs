@@ -32,6 +32,18 @@ public sealed class TransactionalCommitTests
     }
 
     [Fact]
+    public void Version_6_tells_a_missing_group_from_a_stale_epoch()
+    {
+        Assert.Equal([ErrorCode.IllegalGeneration], Commit("a", 1, 0));
+        Assert.Equal([ErrorCode.GroupIdNotFound], CommitIn(version: 6, "a", 1, 0));
+
+        int epoch = Consumers.Join("a", "foo").MemberEpoch;
+        Consumers.Join("b", "foo");
+        Consumers.Settle();
+        Assert.Equal([ErrorCode.StaleMemberEpoch], CommitIn(version: 6, "a", epoch, PartitionOf("b")));
+    }
+
+    [Fact]
     public void An_older_epoch_cannot_commit_a_partition_that_the_member_lost_and_got_back()
     {
         int epoch = Consumers.Join("a", "foo").MemberEpoch;
@@ -101,7 +113,9 @@ public sealed class TransactionalCommitTests
         return member.Assigned[ConsumerBench.Foo].Keys.First();
     }
 
-    private ErrorCode[] Commit(string memberId, int epoch, params int[] partitions)
+    private ErrorCode[] Commit(string memberId, int epoch, params int[] partitions) => CommitIn(version: 5, memberId, epoch, partitions);
+
+    private ErrorCode[] CommitIn(short version, string memberId, int epoch, params int[] partitions)
     {
         TxnOffsetCommitRequest request = new()
         {
@@ -111,7 +125,7 @@ public sealed class TransactionalCommitTests
             GenerationId = epoch,
             Topics = [new() { Name = "foo", Partitions = [.. partitions.Select(index => new TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition { PartitionIndex = index })] }],
         };
-        var response = _bench.Bench.Ask<TxnOffsetCommitResponse>((shard, decision, reply) => shard.TransactionalOffsets.Commit(decision, new(5, "client", "host"), request, reply));
+        var response = _bench.Bench.Ask<TxnOffsetCommitResponse>((shard, decision, reply) => shard.TransactionalOffsets.Commit(decision, new(version, "client", "host"), request, reply));
         return [.. response.Topics.Single().Partitions.Select(partition => partition.ErrorCode)];
     }
 }
