@@ -22,7 +22,7 @@ public sealed class AssemblyReferenceTests
         ["Client.Hosting"] = ["Protocol", "Network", "Client"],
         ["Client.Outbox"] = ["Protocol", "Network", "Client", "Client.Hosting"],
         ["Client.Schemas"] = ["Protocol", "Network", "Schemas", "Client"],
-        ["Monitoring"] = ["Network", "Broker"],
+        ["Monitoring"] = ["Protocol", "Network", "Broker"],
         ["Console"] = ["Monitoring", "Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client"],
         ["Testing"] = ["Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client"],
         ["Tools"] = ["Protocol", "Network", "Metadata", "Schemas", "Client"],
