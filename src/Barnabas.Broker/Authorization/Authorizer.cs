@@ -47,7 +47,8 @@ internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage
     /// <summary>The empty name stands for topics without ACLs of their own.</summary>
     public bool AllowsWritingSomeTopic(RequestContext context) =>
         Allows(context, Right.WriteTopic, "", isProbe: true)
-        || (image() is { } current && AclQuery.WritesSomeTopic(current.Acls.Index, context.Connection.PrincipalText, context.Connection.Host, MatchesRanges(current)));
+        || (image() is { } current
+            && AclQuery.WritesSomeTopic(current.Acls.Index, context.Connection.PrincipalText, context.Connection.Host, MatchesRanges(current)));
 
     private static bool MatchesRanges(MetadataImage current) => current.Features.MetadataVersion.SupportsAclRanges;
 

@@ -17,7 +17,9 @@ internal sealed class UnregisterControllerHandler(IClusterController active, Fun
 
     /// <summary>The level is checked before forwarding, because the controller of an older cluster may not know the API.</summary>
     protected override ValueTask<UnregisterControllerResponse?> AnswerAsync(RequestContext context, UnregisterControllerRequest request) =>
-        ClusterControl.CheckControllerUnregistration(metadata()) is { IsFailure: true } error ? new(Refuse(request, error)) : base.AnswerAsync(context, request);
+        ClusterControl.CheckControllerUnregistration(metadata()) is { IsFailure: true } error
+            ? new(Refuse(request, error))
+            : base.AnswerAsync(context, request);
 
     protected override ControllerResult<UnregisterControllerResponse> Decide(
         RequestContext context, UnregisterControllerRequest request, Controller controller, long nowMs) => controller.UnregisterController(request);

@@ -230,7 +230,11 @@ internal sealed class QuorumMetadata : INodeMetadata
     }
 
     private IApiHandler[] ClusterChangesBy(IClusterController controller) =>
-        [new UpdateFeaturesHandler(controller, _options.Time), new UnregisterBrokerHandler(controller), new UnregisterControllerHandler(controller, () => Image)];
+    [
+        new UpdateFeaturesHandler(controller, _options.Time),
+        new UnregisterBrokerHandler(controller),
+        new UnregisterControllerHandler(controller, () => Image),
+    ];
 
     /// <summary>A quorum that only shares its id with a cluster on ZooKeeper has none of that cluster's topics.</summary>
     private void RequireMigration()

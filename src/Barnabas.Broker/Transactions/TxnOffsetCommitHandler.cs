@@ -30,7 +30,8 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
     protected override async Task<TxnOffsetCommitResponse> AnswerAsync(RequestContext context, TxnOffsetCommitRequest request)
     {
         var current = image();
-        var unresolved = new TxnOffsetCommitRequest { Topics = context.ApiVersion >= FirstVersionWithTopicIds ? ResolveIds(request.Topics, current.Topics) : [] };
+        bool hasIds = context.ApiVersion >= FirstVersionWithTopicIds;
+        var unresolved = new TxnOffsetCommitRequest { Topics = hasIds ? ResolveIds(request.Topics, current.Topics) : [] };
         var forbidden = new TxnOffsetCommitRequest { Topics = context.TakeRefused(request.Topics, Right.ReadTopic, static topic => topic.Name) };
         var unknown = request.Topics
             .SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition.PartitionIndex)))
@@ -61,7 +62,8 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
     }
 
     /// <summary>Fills in the names of the topics. Removes those with an unknown id from the list, and returns them.</summary>
-    private static List<TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic> ResolveIds(List<TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic> topics, TopicsImage known)
+    private static List<TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic> ResolveIds(
+        List<TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic> topics, TopicsImage known)
     {
         topics.ForEach(topic => topic.Name = known.Find(topic.TopicId)?.Name ?? "");
         var unresolved = topics.FindAll(static topic => topic.Name.Length == 0);

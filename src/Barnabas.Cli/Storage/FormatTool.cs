@@ -45,7 +45,8 @@ internal sealed class FormatTool : Tool
 
     private Option<bool> IgnoreFormatted { get; } = Flags.Switch("--ignore-formatted", "Skips directories that are already formatted, and formats the others.");
 
-    private Option<string?> Release { get; } = Flags.Text("--release-version", "release", "The release whose features the cluster starts with, for example 4.4 (default: 4.3).");
+    private Option<string?> Release { get; } =
+        Flags.Text("--release-version", "release", "The release whose features the cluster starts with, for example 4.4 (default: 4.3).");
 
     private Option<string[]> Feature { get; } = Flags.Texts("--feature", "feature=level", "A feature that starts at another level; may be given several times.");
 

@@ -70,8 +70,8 @@ public abstract record ClientOptions
     public MetadataRecoveryStrategy MetadataRecoveryStrategy { get; init; } = MetadataRecoveryStrategy.Rebootstrap;
 
     /// <summary>
-    /// <c>metadata.cluster.check.enable</c>: whether brokers are asked to confirm their cluster and id on each new connection (KIP-1242). If an address leads to
-    /// another broker, the client falls back to <see cref="BootstrapServers"/>. Needs <see cref="MetadataRecoveryStrategy.Rebootstrap"/>.
+    /// <c>metadata.cluster.check.enable</c>: whether brokers are asked to confirm their cluster and id on each new connection (KIP-1242). If an address
+    /// leads to another broker, the client falls back to <see cref="BootstrapServers"/>. Needs <see cref="MetadataRecoveryStrategy.Rebootstrap"/>.
     /// </summary>
     public bool MetadataClusterCheckEnable { get; init; } = true;
 

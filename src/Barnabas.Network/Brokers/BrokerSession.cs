@@ -40,7 +40,8 @@ internal sealed class BrokerSession
         KafkaConnection connection = await options.Dialer.ConnectAsync(node.Host, node.Port, options.Connection with { ConnectTimeout = connectTime }, closing).ConfigureAwait(false);
         try
         {
-            BrokerSession session = new(node, connection, await VersionNegotiation.RunAsync(connection, node.Id, options, closing).ConfigureAwait(false), options, closing);
+            SupportedVersions versions = await VersionNegotiation.RunAsync(connection, node.Id, options, closing).ConfigureAwait(false);
+            BrokerSession session = new(node, connection, versions, options, closing);
             if (options.Login is not null)
             {
                 long lifetimeMs = await session.Converse().LogInAsync().ConfigureAwait(false);

@@ -40,7 +40,8 @@ internal static class VersionNegotiation
             if (error == ErrorCode.RebootstrapRequired && request.ClusterId is not null)
             {
                 options.Check!.OnMismatch();
-                throw new IOException($"The broker at this address is not broker {nodeId} of cluster {request.ClusterId}. If this lasts, check advertised.listeners.");
+                throw new IOException(
+                    $"The broker at this address is not broker {nodeId} of cluster {request.ClusterId}. If this lasts, check advertised.listeners.");
             }
 
             if (error != ErrorCode.UnsupportedVersion || version == 0)

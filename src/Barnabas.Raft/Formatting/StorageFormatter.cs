@@ -63,7 +63,8 @@ public sealed class StorageFormatter(StorageContext storage, Random random)
     /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> ReadBootstrap(string metadataDirectory)
     {
-        string[] places = [Path.Combine(metadataDirectory, BootstrapFileName), Path.Combine(MetadataLog.PathIn(metadataDirectory), SnapshotFileName.Of(default))];
+        string[] places =
+            [Path.Combine(metadataDirectory, BootstrapFileName), Path.Combine(MetadataLog.PathIn(metadataDirectory), SnapshotFileName.Of(default))];
         return Array.Find(places, storage.Disk.FileExists) is { } path ? Snapshot.Read(storage.Disk, path, default).Records : [];
     }
 

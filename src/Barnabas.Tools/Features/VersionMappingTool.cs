@@ -21,7 +21,8 @@ internal sealed class VersionMappingTool : Tool
 
     internal override IEnumerable<Option> Options => [Release];
 
-    private Option<string?> Release { get; } = Flags.Text("--release-version", "release", "The release, for example 4.0 or 4.0-IV3 (default: that of a new cluster).");
+    private Option<string?> Release { get; } =
+        Flags.Text("--release-version", "release", "The release, for example 4.0 or 4.0-IV3 (default: that of a new cluster).");
 
     internal override Task<int> RunAsync(Invocation run)
     {

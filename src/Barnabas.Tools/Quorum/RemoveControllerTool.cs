@@ -84,7 +84,8 @@ internal sealed class RemoveControllerTool : Tool
         catch (KafkaException e)
         {
             throw new ToolException(
-                $"Controller {id} is no longer a voter, but could not be unregistered: {e.Message} To try again, run kafka-cluster.sh unregister-controller --id {id}.");
+                $"Controller {id} is no longer a voter, but could not be unregistered: {e.Message} "
+                + $"To try again, run kafka-cluster.sh unregister-controller --id {id}.");
         }
     }
 }

@@ -29,7 +29,11 @@ public sealed class InitialLevelTests : IDisposable
 
         UpdateFeaturesRequest upgrade = new()
         {
-            FeatureUpdates = [new() { Feature = FeatureName.MetadataVersion, MaxVersionLevel = 33 }, new() { Feature = FeatureName.ShareVersion, MaxVersionLevel = 2 }],
+            FeatureUpdates =
+            [
+                new() { Feature = FeatureName.MetadataVersion, MaxVersionLevel = 33 },
+                new() { Feature = FeatureName.ShareVersion, MaxVersionLevel = 2 },
+            ],
         };
         Assert.Equal(ErrorCode.None, (await broker.CallAsync(upgrade, 2)).ErrorCode);
         await broker.RestartAsync();
@@ -45,7 +49,8 @@ public sealed class InitialLevelTests : IDisposable
         await File.WriteAllLinesAsync(
             Path.Combine(_root, "meta.properties"), ["version=1", "node.id=9", "cluster.id=4L6g3nShT-eMCtK--X86sw", "directory.id=07R5amHmR32VDA6jHkGbTA"]);
 
-        await using var site = await QuorumSite.StartAsync(static options => options with { Disk = FileDisk.Instance }, $"log.dirs={_root}", $"metadata.log.dir={_root}");
+        await using var site = await QuorumSite.StartAsync(
+            static options => options with { Disk = FileDisk.Instance }, $"log.dirs={_root}", $"metadata.log.dir={_root}");
         var features = (await site.StartBrokerAsync(1)).Image.Features;
 
         Assert.Equal((33, 2), (features.MetadataVersion.Level, features.LevelOf(FeatureName.ShareVersion)));

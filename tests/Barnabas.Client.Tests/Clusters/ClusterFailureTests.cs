@@ -35,7 +35,9 @@ public sealed class ClusterFailureTests : IAsyncDisposable
         var error = await Assert.ThrowsAsync<KafkaException>(() => _bench.AskAsync(client));
         Assert.True(error.IsRetriable);
         Assert.Contains("is not broker 1 of cluster", error.Message);
-        Assert.Equal([(null, -1), (_bench.Cluster.ClusterId, 1)], _bench.Cluster.Received<ApiVersionsRequest>().Select(static asked => (asked.ClusterId, asked.NodeId)));
+        Assert.Equal(
+            [(null, -1), (_bench.Cluster.ClusterId, 1)],
+            _bench.Cluster.Received<ApiVersionsRequest>().Select(static asked => (asked.ClusterId, asked.NodeId)));
 
         // No caller has asked for metadata, and the bootstrap connection is the only one.
         await _bench.Time.RunAsync(_bench.Cluster.AskedAsync(ApiKey.Metadata, 2));

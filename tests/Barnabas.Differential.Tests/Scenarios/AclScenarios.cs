@@ -24,7 +24,8 @@ internal static class AclScenarios
         }),
         Scenario.Of("CreateAcls with ranges of hosts", ApiKey.CreateAcls, peer => new CreateAclsRequest
         {
-            Creations = [.. ((string[])["10.0.0.9/24", "::/0", "10.0.0.0/33", "::ffff:10.0.0.0/120", "a/b", ""]).Select(host => Acls.Of(Acls.Topic, peer.Name(), host: host))],
+            Creations = [.. ((string[])["10.0.0.9/24", "::/0", "10.0.0.0/33", "::ffff:10.0.0.0/120", "a/b", ""])
+                .Select(host => Acls.Of(Acls.Topic, peer.Name(), host: host))],
         }),
         Scenario.Of("CreateAcls of a filter", ApiKey.CreateAcls, peer => new CreateAclsRequest { Creations = [Acls.Of(Acls.Topic, peer.Name(), pattern: Acls.Match)] }),
         new("DescribeAcls by each kind of filter", ApiKey.DescribeAcls, async (peer, version) =>

@@ -20,7 +20,8 @@ internal static class ClusterScenarios
             string own = (await peer.PrepareAsync(new DescribeClusterRequest(), 0)).ClusterId;
             foreach (var (cluster, node) in ((string?, int)[])[(own, 1), (own, 2), ("other", 1), (own, -1), (null, 1)])
             {
-                await peer.AskAsync(new ApiVersionsRequest { ClientSoftwareName = "a", ClientSoftwareVersion = "1", ClusterId = cluster, NodeId = node }, version);
+                await peer.AskAsync(
+                    new ApiVersionsRequest { ClientSoftwareName = "a", ClientSoftwareVersion = "1", ClusterId = cluster, NodeId = node }, version);
             }
         }).OnlyIn(5),
         new("Version from the future", ApiKey.Metadata, async (peer, version) =>

@@ -63,7 +63,8 @@ internal static class ControllerScenarios
         Scenario.Of("UnregisterBroker of an unknown broker", ApiKey.UnregisterBroker, static _ => new UnregisterBrokerRequest { BrokerId = Unknown }),
         new("UnregisterController", ApiKey.UnregisterController, static async (peer, version) =>
         {
-            await peer.AskAsync(new ControllerRegistrationRequest { ControllerId = 77, Listeners = [new() { Name = "CONTROLLER", Host = "127.0.0.1", Port = 1 }] }, 0);
+            await peer.AskAsync(
+                new ControllerRegistrationRequest { ControllerId = 77, Listeners = [new() { Name = "CONTROLLER", Host = "127.0.0.1", Port = 1 }] }, 0);
             await peer.AskAsync(new UnregisterControllerRequest { ControllerId = 77 }, version);
             await peer.AskAsync(new UnregisterControllerRequest { ControllerId = 77 }, version);
         }),

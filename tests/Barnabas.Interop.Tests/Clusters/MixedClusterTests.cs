@@ -99,9 +99,10 @@ public sealed class MixedClusterTests
             Assert.Equal(ErrorCode.None, (await wire.AskAsync(gone, 0)).ErrorCode);
             await using AdminClient admin = new(new AdminOptions { BootstrapServers = broker.Bootstrap });
             await admin.UnregisterControllerAsync(gone.ControllerId);
-            Assert.Equal(ErrorCode.ControllerIdNotRegistered, (await wire.AskAsync(new UnregisterControllerRequest { ControllerId = gone.ControllerId }, 0)).ErrorCode);
+            Assert.Equal(ErrorCode.ControllerIdNotRegistered, (await wire.AskAsync(new UnregisterControllerRequest { ControllerId = 7 }, 0)).ErrorCode);
 
-            (await admin.CreateAclsAsync([new(AclResourceType.Topic, "orders", "User:alice", AclOperation.Read) { Host = $"10.{rounds}.0.0/16" }])).EnsureSuccess();
+            AclBinding range = new(AclResourceType.Topic, "orders", "User:alice", AclOperation.Read) { Host = $"10.{rounds}.0.0/16" };
+            (await admin.CreateAclsAsync([range])).EnsureSuccess();
             await Wait.UntilAsync(async () => (await admin.DescribeAclsAsync(new())).Length == rounds);
             var levels = (await admin.DescribeFeaturesAsync()).Finalized;
             Assert.Equal((33, 2), (levels["metadata.version"].Highest, levels["share.version"].Highest));

@@ -37,7 +37,8 @@ public sealed class ConsoleProducerToolTests(ToolsCluster cluster)
         await cluster.CreateTopicAsync(name);
         if (Recording.IsOn)
         {
-            var apache = await Recording.RunApacheToolAsync("4.3", "console-producer", OurTool.Words($"--bootstrap-server {cluster.BootstrapServers} --topic {name} {arguments}"), input);
+            var apache = await Recording.RunApacheToolAsync(
+                "4.3", "console-producer", OurTool.Words($"--bootstrap-server {cluster.BootstrapServers} --topic {name} {arguments}"), input);
             Assert.Equal(1, apache.ExitCode);
         }
 

@@ -20,7 +20,8 @@ internal static class Recording
     /// <param name="tool">By the name of its kafka-*.sh.</param>
     /// <param name="arguments">What follows it.</param>
     /// <param name="input">Standard input.</param>
-    public static Task<ToolResult> RunApacheToolAsync(string version, string tool, string[] arguments, string input) => Loaded.Value(version, tool, arguments, input);
+    public static Task<ToolResult> RunApacheToolAsync(string version, string tool, string[] arguments, string input) =>
+        Loaded.Value(version, tool, arguments, input);
 
     internal static Runner Load()
     {

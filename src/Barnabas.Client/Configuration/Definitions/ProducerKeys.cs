@@ -16,7 +16,8 @@ internal static class ProducerKeys
             Int("batch.size", 16_384, "The most bytes in one batch of records for a partition.").From(0).ActedOn(),
             Long("linger.ms", 5, "How long a batch waits for more records before it is sent.").From(0).ActedOn(),
             Long("buffer.memory", 33_554_432, "The memory for records that are not acknowledged yet, in bytes.").From(0).ActedOn(),
-            Text("buffer.memory.allocation.strategy", "full", "Whether a batch takes all its memory at once.").Allowing(AllowedValues.OneOfIgnoringCase("full", "incremental")),
+            Text("buffer.memory.allocation.strategy", "full", "Whether a batch takes all its memory at once.")
+                .Allowing(AllowedValues.OneOfIgnoringCase("full", "incremental")),
             Long("max.block.ms", 60_000, "How long a send may wait for metadata and buffer memory.").From(0).ActedOn(),
             Int("max.request.size", 1_048_576, "The size limit of a record, and of all batches in one request, in bytes.").From(0).ActedOn(),
             Int("max.in.flight.requests.per.connection", 5, "How many requests may await their response on one connection.").From(1).ActedOn(),

@@ -119,7 +119,7 @@ internal sealed class ClusterControl(ControllerOptions options, BrokerSessions s
     /// <summary>Why the cluster's metadata.version does not allow unregistering controllers, if it does not.</summary>
     public static ApiError CheckControllerUnregistration(MetadataImage image) => image.Features.MetadataVersion.SupportsControllerUnregistration
         ? ApiError.None
-        : new(ErrorCode.UnsupportedVersion, $"Unregistering a controller needs metadata.version 4.4-IV2, and this cluster has {image.Features.MetadataVersion}.");
+        : new(ErrorCode.UnsupportedVersion, $"Unregistering controllers needs metadata.version 4.4-IV2, but the cluster has {image.Features.MetadataVersion}.");
 
     /// <summary>Forgets a controller, whose supported features then no longer hold back an upgrade (KIP-1312). The voters stay as they are.</summary>
     public ControllerResult<UnregisterControllerResponse> UnregisterController(MetadataImage image, UnregisterControllerRequest request)
