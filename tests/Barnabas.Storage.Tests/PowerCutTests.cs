@@ -107,13 +107,31 @@ public sealed class PowerCutTests
 
             Assert.Equal(2, Open(disk.AfterPowerCut(new Random(seed))).LogEndOffset);
         }
+    }
 
-        static PartitionLog Open(PowerCutDisk disk) => PartitionLog.Open(new PartitionLogOptions
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 0)]
+    public void Segments_that_were_truncated_on_a_full_disk_do_not_return(bool startsOver, long end)
+    {
+        for (int seed = 0; seed < 20; seed++)
         {
-            TopicPartition = new TopicPartition("topic", 0),
-            Directory = "/topic-0",
-            Context = new StorageContext(TimeProvider.System, new Random(1)) { Disk = disk, Background = static _ => { } },
-        });
+            var disk = new PowerCutDisk(TimeProvider.System);
+            disk.CreateDirectory("/topic-0");
+            disk.SyncDirectory("/");
+            PartitionLog log = Open(disk);
+            log.AppendAsLeader(Batch.Of(2), 0);
+            log.Roll();
+            log.AppendAsLeader(Batch.Of(4), 1);
+            log.Roll();
+            log.AppendAsLeader(Batch.Of(4), 1);
+            Assert.Equal(ErrorCode.None, log.Flush());
+
+            disk.IsFull = true;
+            Assert.Equal(ErrorCode.KafkaStorageError, startsOver ? log.TruncateFullyAndStartAt(20) : log.TruncateTo(2));
+
+            Assert.Equal(end, Open(disk.AfterPowerCut(new Random(seed))).LogEndOffset);
+        }
     }
 
     [Fact]
@@ -140,14 +158,14 @@ public sealed class PowerCutTests
         }
 
         Assert.NotEqual(0, survivals);
-
-        static PartitionLog Open(PowerCutDisk disk) => PartitionLog.Open(new PartitionLogOptions
-        {
-            TopicPartition = new TopicPartition("topic", 0),
-            Directory = "/topic-0",
-            Context = new StorageContext(TimeProvider.System, new Random(1)) { Disk = disk, Background = static _ => { } },
-        });
     }
+
+    private static PartitionLog Open(PowerCutDisk disk) => PartitionLog.Open(new PartitionLogOptions
+    {
+        TopicPartition = new TopicPartition("topic", 0),
+        Directory = "/topic-0",
+        Context = new StorageContext(TimeProvider.System, new Random(1)) { Disk = disk, Background = static _ => { } },
+    });
 
     private sealed class Life(int seed)
     {

@@ -32,10 +32,12 @@ internal static class FollowerLog
 
         if (followed.NeedsFlush)
         {
-            // The response repeats records that the log has already.
+            // The response repeats records that the log has already. Its high watermark counts, because a session sends that only once.
             var flushed = partition.Log.Flush();
             followed.NeedsFlush = flushed != ErrorCode.None;
-            return flushed;
+            return followed.NeedsFlush || data.DivergingEpoch.EndOffset >= 0
+                ? flushed
+                : partition.AppendAsFollower(default, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
         }
 
         if (data.DivergingEpoch.EndOffset >= 0)

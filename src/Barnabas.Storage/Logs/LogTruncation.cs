@@ -189,7 +189,15 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
     {
         LogSegment segment = state.Segments[state.Segments.Floor(offset)];
         using SegmentFile.Use log = segment.Log.Open();
-        return segment.TryFind(offset, log.File, segment.Size, out SegmentPosition batch) ? Math.Min(offset, batch.BaseOffset) : offset;
+        if (!segment.TryFind(offset, log.File, segment.Size, out SegmentPosition batch))
+        {
+            return offset;
+        }
+
+        // A compressed message of format 0 or 1 has its first offset only inside.
+        byte[] bytes = new byte[batch.BaseOffset == batch.LastOffset ? batch.Size : 0];
+        long first = FetchedBatches.OffsetsOfFirst(bytes.AsMemory(0, log.File.Read(bytes, batch.Position)))?.First ?? batch.BaseOffset;
+        return Math.Clamp(first, segment.BaseOffset, offset);
     }
 
     private void RemoveFrom(long offset)
@@ -205,9 +213,13 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
 
         // A power loss would bring the records back, and a high watermark that is checkpointed later would make them count as committed.
         segments[keep - 1].Sync(indexes: false);
+        if (keep < segments.Count)
+        {
+            SyncDeletions();
+        }
 
         // Done last, because it fails on a full disk, and a second attempt finds nothing left to truncate.
-        SaveEpochs(hasDeletedSegments: keep < segments.Count);
+        SaveEpochs();
         state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
     }
 
@@ -240,9 +252,10 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
             SettleAfterTruncation(offset, offset);
             state.Epochs.Clear();
             state.PublishFirstUnstableOffset();
+            SyncDeletions();
         }
 
-        SaveEpochs(hasDeletedSegments: true);
+        SaveEpochs();
         state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
     }
 
@@ -263,7 +276,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         catch (IOException exception) when (exception.IsTransient())
         {
             // Wrap the failure, so that the log goes offline instead of offering segments that are gone.
-            throw new IOException($"{state.TopicPartition} could not start over: {exception.Message}", exception);
+            throw new IOException($"{state.TopicPartition} could not be truncated: {exception.Message}", exception);
         }
     }
 
@@ -300,11 +313,10 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
 
     /// <summary>
     /// Saves the epochs immediately. After a crash, the epochs of the removed records would otherwise conflict with those of the records that replace them.
-    /// Deleted segments must not come back either.
     /// </summary>
-    private void SaveEpochs(bool hasDeletedSegments)
+    private void SaveEpochs()
     {
-        if (state.Epochs.Save(state.LogEndOffset) || hasDeletedSegments)
+        if (state.Epochs.Save(state.LogEndOffset))
         {
             state.Context.Disk.SyncDirectory(state.Directory);
         }

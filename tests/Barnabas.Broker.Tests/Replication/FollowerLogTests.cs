@@ -53,6 +53,19 @@ public sealed class FollowerLogTests : IDisposable
         Assert.Equal(3, _partition.Log.LogEndOffset);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Follower_that_is_truncated_within_a_compressed_message_of_an_old_format_ends_before_it(sbyte magic)
+    {
+        byte[] compressed = LegacyConverter.DownConvert(Batch(3, 4, CompressionCodec.Gzip), magic, fetchOffset: 0, maxBytes: 1000);
+        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower((byte[])[.. Old(0, 3), .. compressed], Epoch, highWatermark: 0, logStart: 0));
+
+        Assert.Equal(ErrorCode.None, FollowerLog.AlignEnd(_partition, FollowerLog.Begin(_partition, Epoch), leaderEnd: 5));
+
+        Assert.Equal(3, _partition.Log.LogEndOffset);
+    }
+
     [Fact]
     public void High_watermark_of_a_follower_that_starts_over_is_not_below_its_start()
     {
@@ -145,7 +158,7 @@ public sealed class FollowerLogTests : IDisposable
     {
         _partition.Log.UpdateConfig(new() { FlushMessages = 1 });
         FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
-        ErrorCode TakeFirstBatch() => FollowerLog.Take(_partition, followed, new() { Records = new(Batch(0, 3)) });
+        ErrorCode TakeFirstBatch() => FollowerLog.Take(_partition, followed, new() { HighWatermark = 3, Records = new(Batch(0, 3)) });
 
         // The records fit, but not the checkpoint of their epoch. After an error, the fetcher asks for the same offset again.
         _disk.Room = Batch(0, 3).Length;
@@ -153,7 +166,7 @@ public sealed class FollowerLogTests : IDisposable
         Assert.NotEqual(ErrorCode.None, TakeFirstBatch());
         _disk.MakeRoom();
 
-        Assert.Equal((ErrorCode.None, 3, 3), (TakeFirstBatch(), _partition.Log.LogEndOffset, _partition.Log.RecoveryPoint));
+        Assert.Equal((ErrorCode.None, 3, 3, 3), (TakeFirstBatch(), _partition.Log.LogEndOffset, _partition.Log.RecoveryPoint, _partition.HighWatermark));
     }
 
     [Fact]

@@ -10,6 +10,7 @@ namespace Barnabas.Storage.Tests.Support;
 internal sealed class PowerCutDisk : IDisk
 {
     private const int IoError = 5;
+    private const int NoSpace = 28;
     private const long NominalBytes = 1L << 40;
 
     private readonly TimeProvider _time;
@@ -31,6 +32,9 @@ internal sealed class PowerCutDisk : IDisk
 
     public bool IsOff => ChangesLeft <= 0;
 
+    /// <summary>While it is set, no file can be created.</summary>
+    public bool IsFull { get; set; }
+
     /// <summary>The files that it only claims to have synced, as some disks do.</summary>
     public Func<string, bool> Forgets { get; set; } = static _ => false;
 
@@ -41,6 +45,11 @@ internal sealed class PowerCutDisk : IDisk
     {
         if (Find(path) is not PowerCutFile file)
         {
+            if (create && IsFull)
+            {
+                throw new IOException("No space left on device", NoSpace);
+            }
+
             file = create ? new PowerCutFile(_time) : throw new FileNotFoundException($"There is no file {path}.", path);
             ChangeNames(path, (names, name) => names[name] = file);
         }
