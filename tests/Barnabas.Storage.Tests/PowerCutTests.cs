@@ -135,6 +135,30 @@ public sealed class PowerCutTests
     }
 
     [Fact]
+    public void Power_cut_during_a_truncation_leaves_no_hole()
+    {
+        for (int seed = 0; seed < 200; seed++)
+        {
+            var disk = new PowerCutDisk(TimeProvider.System);
+            disk.CreateDirectory("/topic-0");
+            disk.SyncDirectory("/");
+            PartitionLog log = Open(disk);
+            for (int batch = 0; batch < 6; batch++)
+            {
+                log.AppendAsLeader(Batch.Of(1), 0);
+                Assert.Equal(ErrorCode.None, batch % 2 == 1 ? log.Roll() : ErrorCode.None);
+            }
+
+            Assert.Equal(ErrorCode.None, log.Flush());
+            disk.ChangesLeft = 1 + (seed % 20);
+            log.TruncateTo(1);
+
+            log = Open(disk.AfterPowerCut(new Random(seed)));
+            Assert.Equal(Enumerable.Range(0, (int)log.LogEndOffset), LogFixture.ReadAll(log).Select(static record => (int)record.Offset));
+        }
+    }
+
+    [Fact]
     public void Records_that_were_never_flushed_do_not_outlive_their_topic_id()
     {
         var topicId = new Guid("c0ffee00-0000-0000-0000-000000000002");

@@ -168,8 +168,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         }
         catch (FileInUseException exception)
         {
-            // Wrap the failure, so that the log goes offline instead of growing beside files with records that it has dropped.
-            throw new IOException($"{state.TopicPartition} could not be truncated: {exception.Message}", exception);
+            throw Incomplete(exception);
         }
         finally
         {
@@ -204,38 +203,43 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
     {
         SegmentSet segments = state.Segments;
         int keep = segments.Floor(offset) + 1;
-        state.Segments = segments.Take(keep);
-        Delete(segments.All[keep..]);
-        segments[keep - 1].TruncateTo(offset, state.Context.Now);
+
+        // A full disk fails here, while nothing has changed.
+        segments[keep - 1].TransactionIndex.WriteOut();
+        DeleteLaterSegments(keep);
+        try
+        {
+            segments[keep - 1].TruncateTo(offset, state.Context.Now);
+        }
+        catch (IOException exception) when (keep < segments.Count && exception.IsTransient())
+        {
+            throw Incomplete(exception);
+        }
+
         state.LogEndOffset = offset;
         SettleAfterTruncation(offset, Math.Min(state.LogStartOffset, offset));
         RestoreProducers(offset);
 
         // A power loss would bring the records back, and a high watermark that is checkpointed later would make them count as committed.
         segments[keep - 1].Sync(indexes: false);
-        if (keep < segments.Count)
-        {
-            SyncDeletions();
-        }
 
         // Done last, because it fails on a full disk, and a second attempt finds nothing left to truncate.
-        SaveEpochs();
+        SaveEpochs(hasDeletedFiles: keep < segments.Count);
         state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
     }
 
     private void RemoveAll(long offset)
     {
         // Delete the later segments first. If only they survived a power loss, the log would start with them, as if the earlier records had been deleted.
-        SegmentSet old = state.Segments;
-        int later = old.Floor(offset) + 1;
-        if (later > 0 && later < old.Count)
+        if (state.Segments.Floor(offset) + 1 is > 0 and int keep)
         {
-            Delete(old.All[later..]);
-            SyncDeletions();
-            old = old.Take(later);
+            DeleteLaterSegments(keep);
         }
 
-        Delete(old.All);
+        foreach (LogSegment segment in state.Segments.All)
+        {
+            segment.Delete();
+        }
 
         LogSegment first = state.NewSegment(offset);
         try
@@ -252,33 +256,40 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
             SettleAfterTruncation(offset, offset);
             state.Epochs.Clear();
             state.PublishFirstUnstableOffset();
-            SyncDeletions();
+            state.Context.Disk.SyncDirectory(state.Directory);
         }
 
-        SaveEpochs();
+        SaveEpochs(hasDeletedFiles: false);
         state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
     }
 
-    private static void Delete(ReadOnlySpan<LogSegment> segments)
+    /// <summary>Deletes the newest segment first, and syncs before the caller cuts anything earlier, so that a power loss leaves no hole.</summary>
+    private void DeleteLaterSegments(int keep)
     {
-        foreach (LogSegment segment in segments)
+        SegmentSet segments = state.Segments;
+        if (keep == segments.Count)
         {
-            segment.Delete();
+            return;
         }
-    }
 
-    private void SyncDeletions()
-    {
+        state.Segments = segments.Take(keep);
         try
         {
+            for (int i = segments.Count - 1; i >= keep; i--)
+            {
+                segments[i].Delete();
+            }
+
             state.Context.Disk.SyncDirectory(state.Directory);
         }
         catch (IOException exception) when (exception.IsTransient())
         {
-            // Wrap the failure, so that the log goes offline instead of offering segments that are gone.
-            throw new IOException($"{state.TopicPartition} could not be truncated: {exception.Message}", exception);
+            throw Incomplete(exception);
         }
     }
+
+    /// <summary>Wraps a failure that would count as transient, so that a log that no longer matches its files goes offline.</summary>
+    private IOException Incomplete(Exception cause) => new($"{state.TopicPartition} could not be truncated: {cause.Message}", cause);
 
     private void CutAt(long offset)
     {
@@ -313,10 +324,11 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
 
     /// <summary>
     /// Saves the epochs immediately. After a crash, the epochs of the removed records would otherwise conflict with those of the records that replace them.
+    /// The producer snapshots of deleted segments must not come back either.
     /// </summary>
-    private void SaveEpochs()
+    private void SaveEpochs(bool hasDeletedFiles)
     {
-        if (state.Epochs.Save(state.LogEndOffset))
+        if (state.Epochs.Save(state.LogEndOffset) || hasDeletedFiles)
         {
             state.Context.Disk.SyncDirectory(state.Directory);
         }
