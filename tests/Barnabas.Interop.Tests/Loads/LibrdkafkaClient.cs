@@ -27,7 +27,8 @@ internal sealed class LibrdkafkaClient : ILoadClient
             settings.ReconnectBackoffMaxMs = 200;
         }
 
-        _producer = new ProducerBuilder<Null, long>(settings).SetErrorHandler(NoteFatal).SetLogHandler(Ignore).Build();
+        settings.Debug = "eos";
+        _producer = new ProducerBuilder<Null, long>(settings).SetErrorHandler(NoteFatal).SetLogHandler(NoteEpochBump).Build();
     }
 
     public void Send(int partition, long value) => _producer.Produce(new TopicPartition(_topic, partition), new() { Value = value }, report =>
@@ -84,6 +85,15 @@ internal sealed class LibrdkafkaClient : ILoadClient
         foreach (TopicPartitionOffsetError one in committed.Offsets)
         {
             group.Commit(one.Partition.Value, one.Offset.Value);
+        }
+    }
+
+    /// <summary>librdkafka sends its unacknowledged records again in a new epoch, where no broker can recognize them (its issue 4953).</summary>
+    private void NoteEpochBump(object client, LogMessage message)
+    {
+        if (message.Message.Contains("epoch bump", StringComparison.Ordinal))
+        {
+            _records.Failures.AddClue($"librdkafka may have doubled records itself: {message.Message}");
         }
     }
 
