@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Barnabas.Fuzzing.Tests;
 
 /// <summary>Any input gives a value or one of our own errors, in bounded time and memory.</summary>
@@ -47,9 +49,14 @@ public sealed class ParserTests
 
     [Theory]
     [InlineData("jks", "jks-damaged-public-key.bin")]
+    [InlineData("pem", "pem-two-spaces-in-a-label.bin")]
     [InlineData("rules", "rules-surrogate-pair.bin")]
     public void Input_that_the_fuzzer_found_keeps_the_contract(string name, string file) =>
         Assert.Null(Record.Exception(() => FuzzTarget.Named(name)!.Check(File.ReadAllBytes(Path.Combine(Repository.Root, "tests", "Barnabas.Fuzzing.Tests", "Found", file)))));
+
+    [Fact]
+    public void Rule_with_a_long_literal_stays_within_the_budget() =>
+        Assert.True(FuzzTarget.Named("rules")!.Check(Encoding.UTF8.GetBytes($"RULE:^CN={new string('a', 50_000)}$/x/")));
 
     private static async Task<bool> CheckAsync(FuzzTarget target, byte[] input)
     {

@@ -27,6 +27,7 @@ internal sealed class PatternTranslator
     private const int LargestCount = 100_000;
     private const int LargestCountBehind = 1000;
     private const int LongestPattern = 200_000;
+    private const int LongestRun = 500;
 
     private readonly PatternScanner _scanner;
     private readonly List<CaptureGroup> _groups = [];
@@ -87,7 +88,9 @@ internal sealed class PatternTranslator
             }
         }
 
-        return new(string.Concat(items.Select(static item => item.Text)), items.TrueForAll(static item => item.CanBeEmpty), items.TrueForAll(static item => item.IsFixed));
+        // .NET joins adjacent characters one at a time, at a cost that grows with the square of their number.
+        string text = string.Join(Barrier, items.Select(static item => item.Text).Chunk(LongestRun).Select(static run => string.Concat(run)));
+        return new(text, items.TrueForAll(static item => item.CanBeEmpty), items.TrueForAll(static item => item.IsFixed));
     }
 
     private Fragment ReadAtom()

@@ -18,7 +18,7 @@ internal static partial class PemText
         List<(string, byte[])> blocks = [];
         foreach (Match block in Block().Matches(text))
         {
-            string label = block.Groups["label"].Value;
+            string label = string.Join(' ', block.Groups["label"].Value.Split(' ', StringSplitOptions.RemoveEmptyEntries));
             if (label.EndsWith(labelEnd, StringComparison.Ordinal))
             {
                 string body = Blanks().Replace(block.Groups["body"].Value, "");
