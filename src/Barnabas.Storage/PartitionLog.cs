@@ -85,13 +85,13 @@ public sealed class PartitionLog
     public long FirstSegmentBaseOffset => _state.Segments.First.BaseOffset;
 
     /// <summary>
-    /// The start offset for the checkpoint; null if the first segment implies it. An entry below that segment is kept until the start moves, because the log
-    /// may be the local end of a tiered one.
+    /// The start offset for the checkpoint, or null for none. The first segment does not make it redundant, because a power loss may bring back the deleted
+    /// ones before it. Until the start moves, the loaded entry stays as it is, because the log may be the local end of a tiered one.
     /// </summary>
     internal long? StartToCheckpoint =>
-        LogStartOffset > FirstSegmentBaseOffset ? LogStartOffset
-        : _loadedStart.Checkpointed > 0 && _loadedStart.Checkpointed < LogStartOffset && _loadedStart.Local == LogStartOffset ? _loadedStart.Checkpointed
-        : null;
+        (LogStartOffset == _loadedStart.Local && LogStartOffset == FirstSegmentBaseOffset ? _loadedStart.Checkpointed : LogStartOffset) is > 0 and long start
+            ? start
+            : null;
 
     public long ActiveSegmentBaseOffset => _state.Segments.Active.BaseOffset;
 

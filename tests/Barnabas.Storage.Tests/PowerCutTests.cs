@@ -20,7 +20,7 @@ public sealed class PowerCutTests
     private static readonly int[] RareSeeds = [797, 1686, 2549];
 
     /// <summary>The same for lives in which the log learns its cleanup policy after the load.</summary>
-    private static readonly int[] RareSeedsWithLatePolicy = [2976, 5652, 7410, 14250, 16408];
+    private static readonly int[] RareSeedsWithLatePolicy = [2976, 5652, 7410, 8496, 14250, 16408];
 
     private static int Lives => Tier.Choose(25, 100, 20_000);
 
@@ -156,6 +156,35 @@ public sealed class PowerCutTests
             log = Open(disk.AfterPowerCut(new Random(seed)));
             Assert.Equal(Enumerable.Range(0, (int)log.LogEndOffset), LogFixture.ReadAll(log).Select(static record => (int)record.Offset));
         }
+    }
+
+    [Fact]
+    public void Deleted_records_do_not_return_with_their_segment()
+    {
+        var partition = new TopicPartition("topic", 0);
+        for (int seed = 0; seed < 20; seed++)
+        {
+            var disk = new PowerCutDisk(TimeProvider.System);
+            using LogManager manager = OpenManager(disk);
+            PartitionLog log = manager.GetOrCreate(partition, Guid.NewGuid(), Config);
+            log.AppendAsLeader(Batch.Of(2), 0);
+            log.Roll();
+            log.AppendAsLeader(Batch.Of(2), 0);
+            log.UpdateHighWatermark(4);
+            Assert.Equal((ErrorCode.None, ErrorCode.None, 1), (log.Flush(), log.DeleteRecords(2), log.DeleteOldSegments(Batch.Time)));
+            manager.CheckpointLogStartOffsets();
+
+            using LogManager next = OpenManager(disk.AfterPowerCut(new Random(seed)));
+
+            Assert.Equal(2, next.Get(partition)!.LogStartOffset);
+        }
+
+        static LogManager OpenManager(PowerCutDisk disk) => LogManager.Open(new LogManagerOptions
+        {
+            LogDirectories = ["/data/logs"],
+            Context = new StorageContext(TimeProvider.System, new Random(1)) { Disk = disk, Background = static _ => { } },
+            RecoveryThreadsPerDirectory = 1,
+        });
     }
 
     [Fact]
