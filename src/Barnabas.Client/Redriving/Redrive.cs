@@ -205,6 +205,7 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
             RequestTimeoutMs = options.RequestTimeoutMs,
             SocketConnectionSetupTimeoutMs = options.SocketConnectionSetupTimeoutMs,
             SocketConnectionSetupTimeoutMaxMs = options.SocketConnectionSetupTimeoutMaxMs,
+            EnableMetricsPush = options.EnableMetricsPush,
             Dialer = options.Dialer,
             Time = options.Time,
             Logging = options.Logging,

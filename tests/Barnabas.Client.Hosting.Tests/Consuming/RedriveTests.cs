@@ -1,5 +1,6 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Redriving;
+using Barnabas.Protocol.Messages;
 using Barnabas.Testing;
 
 namespace Barnabas.Client.Hosting.Tests.Consuming;
@@ -31,5 +32,31 @@ public sealed class RedriveTests(Cluster cluster)
         await kafka.CommittedIsAsync(group, plan.DefaultTarget!, 4);
         Assert.Equal([0, 2, 4, 1, 3, 5], ledger.Numbers);
         Assert.All(ledger.Of(service), record => Assert.Equal((topic, 0, record.Number()), (record.Topic, record.Partition, record.Offset)));
+    }
+
+    [Fact]
+    public async Task Dead_letters_are_written_and_put_back_without_pushing_metrics_if_that_is_turned_off()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(("barnabas.http.listener", "auto"));
+        int asked = 0;
+        kafka.Replies.On<GetTelemetrySubscriptionsRequest>(_ =>
+        {
+            Interlocked.Increment(ref asked);
+            return new GetTelemetrySubscriptionsResponse();
+        });
+        await kafka.CreateTopicAsync("orders");
+        await using (var producer = kafka.CreateProducer<string, string>())
+        {
+            await producer.SendAsync(new("orders", "key", "0"));
+            await Poll.UntilAsync("an ordinary producer asks for its subscription", Cluster.Bound, () => Volatile.Read(ref asked) == 1);
+        }
+
+        await using Instance service = new(kafka, "billing") { Consumer = static options => options with { EnableMetricsPush = false } };
+        await service.StartAsync(Instance.Reading("orders") with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+        await kafka.CommittedIsAsync("billing", "orders", 1);
+        Redrive redrive = new(kafka.Admin, new AdminOptions { BootstrapServers = kafka.BootstrapServers }, "orders.billing.dead-letter");
+        RedrivePlan plan = await redrive.PlanAsync(CancellationToken.None);
+        await redrive.RunAsync(plan.Ends, plan.DefaultTarget!, CancellationToken.None);
+        Assert.Equal(1, Volatile.Read(ref asked));
     }
 }
