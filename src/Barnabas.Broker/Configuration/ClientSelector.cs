@@ -15,10 +15,13 @@ internal sealed class ClientSelector
     public const string SourceAddress = "client_source_address";
     public const string SourcePort = "client_source_port";
 
+    /// <summary>A client id may have 32,767 characters, on which even a plain pattern can backtrack until the timeout.</summary>
+    private const int MaxBacktrackedLength = 255;
+
     private readonly JavaPattern _pattern;
     private readonly Lazy<Regex?> _linear;
 
-    private ClientSelector(string property, JavaPattern pattern) => (Property, _pattern, _linear) = (property, pattern, new(() => Linear(pattern)));
+    private ClientSelector(string property, string pattern) => (Property, _pattern, _linear) = (property, new(pattern), new(() => Linear(pattern)));
 
     public string Property { get; }
 
@@ -34,7 +37,7 @@ internal sealed class ClientSelector
 
         try
         {
-            return new(JavaText.Trim(property), new(JavaText.Trim(pattern)));
+            return new(JavaText.Trim(property), JavaText.Trim(pattern));
         }
         catch (FormatException)
         {
@@ -42,19 +45,26 @@ internal sealed class ClientSelector
         }
     }
 
-    /// <exception cref="JavaMatchException">The pattern needs backtracking, which took too long.</exception>
-    public bool Matches(string? value) => value is not null && (_linear.Value?.IsMatch(value) ?? _pattern.Matches(value));
+    /// <exception cref="JavaMatchException">The pattern needs backtracking, which took too long, or the value is too long for it.</exception>
+    public bool Matches(string? value) => value is not null && (_linear.Value?.IsMatch(value) ?? Backtrack(value));
 
     /// <summary>Clients choose the text, so it is matched in linear time unless the pattern looks around or refers back.</summary>
-    private static Regex? Linear(JavaPattern pattern)
+    private static Regex? Linear(string pattern)
     {
+        // Java's $ looks around, but at the end of a pattern for the whole value it changes nothing. After an escape it may be a character.
+        bool endsInAnchor = pattern is [.., not '\\', '$'] && !pattern.Contains(@"\Q", StringComparison.Ordinal)
+            && !pattern.Contains(@"\c", StringComparison.Ordinal);
         try
         {
-            return new(pattern.Whole.ToString(), RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
+            return new(new JavaPattern(endsInAnchor ? pattern[..^1] : pattern).Whole.ToString(), RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
         }
-        catch (NotSupportedException)
+        catch (Exception failure) when (failure is NotSupportedException or FormatException)
         {
             return null;
         }
     }
+
+    private bool Backtrack(string value) => value.Length <= MaxBacktrackedLength
+        ? _pattern.Matches(value)
+        : throw new JavaMatchException($"its {Property} has more than {MaxBacktrackedLength} characters, and the pattern needs backtracking");
 }

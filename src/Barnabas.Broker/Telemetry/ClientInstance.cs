@@ -22,14 +22,15 @@ internal sealed class ClientInstance
         (Key, Schedule) = (client.Key, schedule);
         _identity =
             [Label(ClientSelector.InstanceId), Label(ClientSelector.ClientId), new(SeriesKey.PrincipalLabel, Shortened(client.Connection.PrincipalText))];
-        Description = [_identity[0], Label(ClientSelector.SoftwareName), Label(ClientSelector.SoftwareVersion), Label(ClientSelector.SourceAddress)];
+        Description =
+            [_identity[0], _identity[2], Label(ClientSelector.SoftwareName), Label(ClientSelector.SoftwareVersion), Label(ClientSelector.SourceAddress)];
 
         KeyValuePair<string, string> Label(string property) => new(property, Shortened(client.ValueOf(property) ?? ""));
     }
 
     public (Guid, string) Key { get; }
 
-    /// <summary>The instance id, and the labels that are not repeated in each series.</summary>
+    /// <summary>The instance id and the principal, which together identify the client, and the labels that are not repeated in each series.</summary>
     public KeyValuePair<string, string>[] Description { get; }
 
     public PushSchedule Schedule { get; set; }

@@ -3,8 +3,8 @@ using Barnabas.Protocol.Telemetry;
 namespace Barnabas.Broker.Telemetry;
 
 /// <summary>
-/// The client instances that have talked to this broker, with their values. Any client may create them, so their number and that of their series are limited.
-/// Requests and collections remove the expired ones, which saves a timer. Thread-safe; patterns are matched and payloads are read outside its lock.
+/// The client instances that this broker has asked for metrics, with their values. Clients choose their ids, so their number and that of their series are
+/// limited. Requests and collections remove the expired ones, which saves a timer. Thread-safe; patterns are matched and payloads are read outside its lock.
 /// </summary>
 internal sealed class ClientInstances(Subscriptions initial, int maxSeries, TimeProvider time)
 {
@@ -42,7 +42,10 @@ internal sealed class ClientInstances(Subscriptions initial, int maxSeries, Time
         }
     }
 
-    /// <summary>Runs a decision on the schedule of a client under the lock. Without subscriptions nothing is remembered, so no request is too early.</summary>
+    /// <summary>
+    /// Runs a decision on the schedule of a client under the lock. A new client that is asked for no metrics is not remembered, so that it cannot displace
+    /// those that push; none of its requests is too early.
+    /// </summary>
     public T Decide<T>(TelemetryClient client, Func<PushSchedule, TimeSpan, T> decide)
     {
         Subscriptions subscriptions;
@@ -63,7 +66,8 @@ internal sealed class ClientInstances(Subscriptions initial, int maxSeries, Time
         PushSchedule schedule = new(subscriptions, subscriptions.For(client), client);
         lock (_gate)
         {
-            return decide(HasSubscriptions ? Begin(client, schedule).Schedule : schedule, Now);
+            bool isRemembered = HasSubscriptions && (schedule.Requested.Prefixes.Length > 0 || _byKey.ContainsKey(client.Key));
+            return decide(isRemembered ? Begin(client, schedule).Schedule : schedule, Now);
         }
     }
 

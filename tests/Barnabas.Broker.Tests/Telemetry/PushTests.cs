@@ -33,7 +33,9 @@ public sealed class PushTests
     public async Task Only_requested_metrics_are_kept()
     {
         _bench.Subscribe(("a.", 1000, "client_id=shop"));
+        _bench.PushingClientId = "stranger";
         await _bench.PushNextAsync(await _bench.GetAsync(clientId: "stranger"), Point("a.c", 3));
+        _bench.PushingClientId = "shop";
         await _bench.PushNextAsync(await _bench.GetAsync(), Point("a.b", 1), Point("b.a", 2));
         Assert.Equal(["client.a.b{} 1"], _bench.Series);
     }
@@ -116,6 +118,7 @@ public sealed class PushTests
         _bench.Connection = new("SASL", null) { Principal = new("User", "bob") };
         Assert.Equal(ErrorCode.None, await _bench.PushAsync(got, Payload(Point("a", 2))));
         Assert.Equal([("User:ANONYMOUS", 1), ("User:bob", 2.0)], _bench.Instances.Collect().Select(static point => (point.Labels[2].Value, point.Value)));
+        Assert.Equal(["User:ANONYMOUS", "User:bob"], _bench.Instances.Describe().Select(static labels => labels.ToDictionary()[SeriesKey.PrincipalLabel]));
     }
 
     [Fact]

@@ -51,9 +51,43 @@ public sealed class SubscriptionTests
         Assert.Equal((metrics, intervalMs), (string.Join(',', got.RequestedMetrics), got.PushIntervalMs));
     }
 
+    [Theory]
+    [InlineData("(.*a)+.*b")]
+    [InlineData("^(.*a)+.*b$")]
+    public void An_ordinary_pattern_is_matched_without_backtracking(string pattern) =>
+        Assert.False(ClientSelector.TryParse($"client_id={pattern}")!.Matches(new('a', 30_000)));
+
+    [Theory]
+    [InlineData("^shop$", "shop", "shop\n")]
+    [InlineData("till|shop$", "till", "shop$")]
+    [InlineData(@"shop\$", "shop$", "shop")]
+    [InlineData(@"\Qshop$", "shop$", "shop")]
+    public void A_final_dollar_keeps_its_meaning(string pattern, string matching, string other)
+    {
+        var selector = ClientSelector.TryParse($"client_id={pattern}")!;
+        Assert.Equal((true, false), (selector.Matches(matching), selector.Matches(other)));
+    }
+
     [Fact]
-    public void An_ordinary_pattern_is_matched_without_backtracking() =>
-        Assert.False(ClientSelector.TryParse("client_id=(.*a)+.*b")!.Matches(new('a', 30_000)));
+    public async Task A_pattern_that_needs_backtracking_is_tried_only_on_short_values()
+    {
+        _bench.Subscribe(("*", 1000, "client_id=(?!test).*"));
+        Assert.NotEmpty((await _bench.GetAsync(clientId: new('a', 255))).RequestedMetrics);
+        Assert.Empty((await _bench.GetAsync(clientId: new('a', 256))).RequestedMetrics);
+    }
+
+    [Fact]
+    public async Task Clients_that_match_no_subscription_take_no_room()
+    {
+        _bench.Subscribe(("*", 1000, "client_id=shop"));
+        await _bench.GetAsync(clientId: "stranger");
+        Assert.Equal(0, _bench.Instances.Count);
+
+        var got = await _bench.GetAsync();
+        _bench.Subscribe(("*", 1000, "client_id=till"));
+        Assert.Equal(ErrorCode.UnknownSubscriptionId, await _bench.PushAsync(got));
+        Assert.Empty((await _bench.GetAsync(got.ClientInstanceId)).RequestedMetrics);
+    }
 
     [Fact]
     public void The_subscription_id_is_that_of_Apache_Kafka() =>

@@ -30,6 +30,8 @@ internal sealed class TelemetryBench
 
     public ClientConnection Connection { get; set; } = new("PLAINTEXT", null) { SoftwareName = "java", SoftwareVersion = "4.3.0" };
 
+    public string PushingClientId { get; set; } = "shop";
+
     /// <summary>The series without the labels of the broker, as <c>name{labels} value</c>.</summary>
     public string[] Series =>
         [.. Instances.Collect()
@@ -56,7 +58,7 @@ internal sealed class TelemetryBench
         PushTelemetryRequest request =
             new() { ClientInstanceId = subscription.ClientInstanceId, SubscriptionId = subscription.SubscriptionId, Metrics = payload };
         change?.Invoke(request);
-        return ((PushTelemetryResponse)await CallAsync(_push, request, "shop")).ErrorCode;
+        return ((PushTelemetryResponse)await CallAsync(_push, request, PushingClientId)).ErrorCode;
     }
 
     /// <summary>Waits for the interval, and pushes.</summary>
