@@ -58,8 +58,8 @@ public sealed class DescribeConfigsHandlerTests
         _controller.Create("orders");
         var empty = await Handler.AskAsync(4, new() { Resources = [new() { ResourceType = Topic, ResourceName = "orders", ConfigurationKeys = [] }] });
         var missing = await Handler.AskAsync(4, One(Topic, "orders"));
-        Assert.Equal(33, empty.Results[0].Configs.Count);
-        Assert.Equal(33, missing.Results[0].Configs.Count);
+        Assert.Equal(37, empty.Results[0].Configs.Count);
+        Assert.Equal(37, missing.Results[0].Configs.Count);
         Assert.All(missing.Results[0].Configs, static config => Assert.Null(config.Documentation));
         Assert.All(missing.Results[0].Configs, static config => Assert.Empty(config.Synonyms));
     }
