@@ -9,7 +9,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Membership;
 
 /// <summary>UnregisterController (KIP-1312): makes the cluster forget a controller that will not come back. Thread-safe.</summary>
-internal sealed class UnregisterControllerHandler(IClusterController active, Func<MetadataImage> metadata)
+internal sealed class UnregisterControllerHandler(IClusterController active, Func<MetadataImage> metadata, Predicate<int> isVoter)
     : ControllerChangeHandler<UnregisterControllerRequest, UnregisterControllerResponse>(active)
 {
     private protected override UnregisterControllerResponse? Authorize(RequestContext context, UnregisterControllerRequest request) =>
@@ -21,8 +21,12 @@ internal sealed class UnregisterControllerHandler(IClusterController active, Fun
             ? new(Refuse(request, error))
             : base.AnswerAsync(context, request);
 
+    /// <summary>A voter stays registered, or the cluster could be upgraded to a level at which it cannot start again (KAFKA-20865).</summary>
     protected override ControllerResult<UnregisterControllerResponse> Decide(
-        RequestContext context, UnregisterControllerRequest request, Controller controller, long nowMs) => controller.UnregisterController(request);
+        RequestContext context, UnregisterControllerRequest request, Controller controller, long nowMs) => isVoter(request.ControllerId)
+        ? ControllerResults.Reply(Refuse(
+            request, new(ErrorCode.InvalidRequest, $"Controller {request.ControllerId} is a voter. Remove it from the quorum before you unregister it.")))
+        : controller.UnregisterController(request);
 
     protected override bool IsApplied(MetadataImage image, UnregisterControllerRequest request, UnregisterControllerResponse response) =>
         response.ErrorCode != ErrorCode.None || !image.Cluster.Controllers.ContainsKey(request.ControllerId);

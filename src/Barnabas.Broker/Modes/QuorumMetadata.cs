@@ -233,7 +233,7 @@ internal sealed class QuorumMetadata : INodeMetadata
     [
         new UpdateFeaturesHandler(controller, _options.Time),
         new UnregisterBrokerHandler(controller),
-        new UnregisterControllerHandler(controller, () => Image),
+        new UnregisterControllerHandler(controller, () => Image, id => Quorum.Voters.Any(voter => voter.NodeId == id)),
     ];
 
     /// <summary>A quorum that only shares its id with a cluster on ZooKeeper has none of that cluster's topics.</summary>

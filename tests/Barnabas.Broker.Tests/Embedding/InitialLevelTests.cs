@@ -39,6 +39,7 @@ public sealed class InitialLevelTests : IDisposable
         await broker.RestartAsync();
         Assert.Equal((33, 2), LevelsOf(broker));
         Assert.Equal(ErrorCode.ControllerIdNotRegistered, (await broker.CallAsync(new UnregisterControllerRequest { ControllerId = 7 }, 0)).ErrorCode);
+        Assert.Contains("is a voter", (await broker.CallAsync(new UnregisterControllerRequest { ControllerId = 1 }, 0)).ErrorMessage);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class ControllerRegistrationWatchTests
 
         await active.RegisterControllerAsync(registration);
         Publish();
-        await new UnregisterControllerHandler(active, () => active.Image).AskAsync(0, new() { ControllerId = 7 });
+        await new UnregisterControllerHandler(active, () => active.Image, isVoter: static _ => false).AskAsync(0, new() { ControllerId = 7 });
         Assert.False(IsRegistered());
 
         Publish();
