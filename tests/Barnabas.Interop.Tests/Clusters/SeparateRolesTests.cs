@@ -48,7 +48,8 @@ public sealed partial class SeparateRolesTests(SeparateRoles roles, SharedTools 
 
     private async Task<string> SaidByBothAsync(string tool, string arguments)
     {
-        string theirs = Still((await ApacheAsync(tool, arguments)).Succeeded().Out);
+        // The tools of Kafka 4.3 have no name for the highest level of 4.4.
+        string theirs = Still((await ApacheAsync(tool, arguments)).Succeeded().Out).Replace("UNKNOWN 33", "4.4-IV2", StringComparison.Ordinal);
         string ours = Still((await Tool.RunAsync(BrokerProcess.Executable(), [tool, .. Words(arguments)])).Succeeded().Out);
         Assert.Equal(theirs, ours);
         return ours;

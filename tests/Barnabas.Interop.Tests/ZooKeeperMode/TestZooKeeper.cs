@@ -66,6 +66,9 @@ internal sealed class TestZooKeeper : IAsyncDisposable
         node.Set("zookeeper.connect", Connect);
         node.Set("zookeeper.session.timeout.ms", $"{SessionTimeoutMs}");
         node.Set("zookeeper.connection.timeout.ms", "60000");
+
+        // Apache Kafka allocates this after it has connected. With the default of 128 MiB, the JVM of a busy machine may pause for a whole session.
+        node.Set("log.cleaner.dedupe.buffer.size", "4194304");
     }
 
     /// <summary>Returns null if there is no such znode.</summary>
