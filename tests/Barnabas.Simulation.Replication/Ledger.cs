@@ -136,6 +136,7 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
         var replica = ReplicaOf(broker);
         if (end < replica.End)
         {
+            replica.LastLoss = (EpochOf(broker.Id), replica.End);
             replica.Truncate(end);
             broker.Trace("has lost records", partition, end);
             replica.LostIn = EpochOf(broker.Id);
@@ -184,6 +185,19 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
             }
 
             Committed.Add(entry);
+            if (cluster.Registered(partition).Leader != broker.Id)
+            {
+                RenewLosses(offset);
+            }
+        }
+    }
+
+    /// <summary>A deposed leader may commit a record that a follower fetched and then lost. That follower has not caught up after all.</summary>
+    private void RenewLosses(int offset)
+    {
+        foreach (var replica in _replicas.Values.Where(replica => replica.End <= offset && offset < replica.LastLoss.End))
+        {
+            replica.LostIn = replica.LastLoss.Epoch;
         }
     }
 

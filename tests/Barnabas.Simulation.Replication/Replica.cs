@@ -38,6 +38,9 @@ internal sealed class Replica(int broker)
     /// <summary>The registration in which the broker lost records.</summary>
     public long LostIn { get; set; } = Complete;
 
+    /// <summary>The registration of the latest loss, and where the log ended before it. Unlike <see cref="LostIn"/>, it is never reset.</summary>
+    public (long Epoch, int End) LastLoss { get; set; }
+
     public LogEntry this[int offset] => _entries[offset];
 
     public Replica Copy()
