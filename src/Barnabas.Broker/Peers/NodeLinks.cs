@@ -47,7 +47,7 @@ internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
         To(options.Configuration.InterBrokerListenerName, clientId, logger) with
         {
             FailureLevel = LogLevel.Debug,
-            Connection = new() { RequestTimeout = TimeSpan.FromMilliseconds(options.Configuration.RequestTimeoutMs), Threads = options.Threads },
+            Connection = Connection with { RequestTimeout = TimeSpan.FromMilliseconds(options.Configuration.RequestTimeoutMs) },
         },
         new Random(options.Seed));
 

@@ -23,7 +23,7 @@ internal sealed class QuorumLinks : IAsyncDisposable
     private bool _isDisposed;
 
     /// <param name="options">
-    /// The settings of the links. <see cref="KafkaConnectionOptions.RequestTimeout"/> limits each request as a whole, and each attempt to connect.
+    /// The settings of the links. <see cref="KafkaConnectionOptions.RequestTimeout"/> limits each request as a whole, and caps the timeouts for connecting.
     /// </param>
     /// <param name="random">For jitter.</param>
     public QuorumLinks(BrokerLinkOptions options, Random random)
@@ -34,8 +34,8 @@ internal sealed class QuorumLinks : IAsyncDisposable
         // Longer attempts would outlast the requests, and be slower to notice that a node is back.
         _options = options with
         {
-            Connection = options.Connection with { ConnectTimeout = _limit },
-            ConnectTimeoutMaxMs = (int)_limit.TotalMilliseconds,
+            Connection = options.Connection with { ConnectTimeout = options.Connection.ConnectTimeout < _limit ? options.Connection.ConnectTimeout : _limit },
+            ConnectTimeoutMaxMs = Math.Min(options.ConnectTimeoutMaxMs, LimitMs),
         };
     }
 

@@ -4,7 +4,6 @@ using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
-using Barnabas.Network.Connecting;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
@@ -50,7 +49,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
         {
             // ControllerReachability logs which controllers are unreachable, and callers of the active controller log their own failures.
             FailureLevel = LogLevel.Debug,
-            Connection = new KafkaConnectionOptions { RequestTimeout = TimeSpan.FromMilliseconds(configuration.QuorumTimes.RequestTimeout), Threads = options.Threads },
+            Connection = nodes.Connection with { RequestTimeout = TimeSpan.FromMilliseconds(configuration.QuorumTimes.RequestTimeout) },
         };
         _quorumLinks = new QuorumLinks(links, new Random(random.Next()));
         // Requests to the active controller would wait behind the fetches of its log.

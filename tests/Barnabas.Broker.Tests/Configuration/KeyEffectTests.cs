@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client.Clusters;
+using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 
@@ -59,6 +61,40 @@ public sealed class KeyEffectTests
         await QuorumSite.CreateTopicAsync(leader, "orders", 1, 2);
 
         await QuorumSite.UntilAsync(() => !timeouts.IsEmpty);
+        Assert.InRange(timeouts.First().TotalMilliseconds, expectedMs * 0.8, expectedMs * 1.2);
+    }
+
+    [Theory]
+    [InlineData("socket.connection.setup.timeout.ms=4000", 4000)]
+    [InlineData("socket.connection.setup.timeout.max.ms=3000", 3000)]
+    public async Task Broker_connects_to_the_quorum_with_the_setup_timeout(string setting, int expectedMs)
+    {
+        await using var site = await QuorumSite.StartAsync();
+        ConcurrentQueue<TimeSpan> timeouts = new();
+
+        await site.StartBrokerAsync(
+            1,
+            adjust: options => options with { Dialer = new WatchedDialer(options.Dialer!, "controller", timeouts) },
+            settings: [setting, "controller.quorum.request.timeout.ms=20000"]);
+
+        Assert.InRange(timeouts.First().TotalMilliseconds, expectedMs * 0.8, expectedMs * 1.2);
+    }
+
+    /// <summary>Until an attempt to connect ends, the controller cannot learn which replicas that broker has lost, so they keep leading.</summary>
+    [Theory]
+    [InlineData("request.timeout.ms=30000", 10_000)]
+    [InlineData("socket.connection.setup.timeout.ms=4000", 4000)]
+    [InlineData("socket.connection.setup.timeout.max.ms=3000", 3000)]
+    public async Task Controller_in_ZooKeeper_mode_connects_with_the_setup_timeout(string setting, int expectedMs)
+    {
+        await using var site = await ZooKeeperSite.StartAsync();
+        ConcurrentQueue<TimeSpan> timeouts = new();
+        site.Dialer = new WatchedDialer(new SocketDialer(TimeProvider.System), "localhost", timeouts);
+        await site.StartBrokerAsync(1, setting);
+
+        await site.StartBrokerAsync(2, "listeners=PLAINTEXT://localhost:0");
+
+        await ZooKeeperSite.UntilAsync(() => !timeouts.IsEmpty);
         Assert.InRange(timeouts.First().TotalMilliseconds, expectedMs * 0.8, expectedMs * 1.2);
     }
 

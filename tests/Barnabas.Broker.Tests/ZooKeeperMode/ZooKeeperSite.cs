@@ -4,6 +4,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Clusters;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -31,6 +32,9 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
 
     /// <summary>The disk of the nodes that start from now on.</summary>
     public IDisk Disk { get; set; } = FileDisk.Instance;
+
+    /// <summary>The dialer of the nodes that start from now on; null for sockets.</summary>
+    public IBrokerDialer? Dialer { get; set; }
 
     public KafkaBroker this[int id] => _nodes[$"{id}"];
 
@@ -70,7 +74,8 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
         string[] all = [$"zookeeper.connect={Server.Address}/kafka", "listeners=PLAINTEXT://127.0.0.1:0", $"log.dirs={DirectoryOf(name)}", "log.retention.ms=-1", .. settings];
         var properties = all.Select(static line => line.Split('=', 2)).GroupBy(static pair => pair[0], static pair => pair[1])
             .Where(static values => values.Last().Length > 0).ToDictionary(static values => values.Key, static values => values.Last());
-        return _nodes[name] = await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Parse(properties), SystemProperties = SystemProperties, Disk = Disk });
+        return _nodes[name] = await KafkaBroker.StartAsync(
+            new() { Configuration = BrokerConfiguration.Parse(properties), SystemProperties = SystemProperties, Disk = Disk, Dialer = Dialer });
     }
 
     public async Task CreateTopicAsync(string name, params ImmutableArray<int> replicas)
