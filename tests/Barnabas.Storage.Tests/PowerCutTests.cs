@@ -93,6 +93,36 @@ public sealed class PowerCutTests
     }
 
     [Fact]
+    public void Compacted_log_gets_no_hole_that_would_pass_for_compaction()
+    {
+        for (int seed = 0; seed < 20; seed++)
+        {
+            var disk = new PowerCutDisk(TimeProvider.System);
+            disk.CreateDirectory("/topic-0");
+            disk.SyncDirectory("/");
+            PartitionLog log = Open(disk);
+            for (int segment = 0; segment < 3; segment++)
+            {
+                log.AppendAsLeader(Batch.Of(2), 0);
+                Assert.Equal(ErrorCode.None, log.Roll());
+            }
+
+            log = Open(disk.AfterPowerCut(new Random(seed)));
+
+            Assert.Equal(Enumerable.Range(0, (int)log.LogEndOffset), LogFixture.ReadAll(log).Select(static record => (int)record.Offset));
+            Assert.Equal(0, log.LogStartOffset);
+        }
+
+        static PartitionLog Open(PowerCutDisk disk) => PartitionLog.Open(new PartitionLogOptions
+        {
+            TopicPartition = new TopicPartition("topic", 0),
+            Directory = "/topic-0",
+            Config = new LogConfig { CleanupPolicy = CleanupPolicy.Compact },
+            Context = new StorageContext(TimeProvider.System, new Random(1)) { Disk = disk, Background = static _ => { } },
+        });
+    }
+
+    [Fact]
     public void Truncated_records_do_not_return()
     {
         for (int seed = 0; seed < 20; seed++)

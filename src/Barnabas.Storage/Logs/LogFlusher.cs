@@ -70,7 +70,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// <summary>
     /// Called under the append lock before a segment is created. If a checkpoint from before a truncation would make recovery begin with that segment, the
     /// active one is flushed first, because nothing would check it after a power loss. All earlier ones have been flushed, by this rule or before the
-    /// truncation.
+    /// truncation. A compacted log always flushes its records first, because recovery could not tell the lost end of a segment from compaction.
     /// </summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public void OnRolling(long baseOffset)
@@ -82,6 +82,11 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
             state.Epochs.Save(state.LogEndOffset);
             state.Context.Disk.SyncDirectory(state.Directory);
             state.RecoveryPoint = state.LogEndOffset;
+        }
+        else if (state.Config.IsCompacted && state.RecoveryPoint < state.LogEndOffset)
+        {
+            state.Segments.Active.Sync(indexes: false);
+            state.Context.Disk.SyncDirectory(state.Directory);
         }
     }
 
