@@ -36,7 +36,9 @@ internal sealed class Operator(Cluster cluster, Random random)
         bool isChanging = cluster.Settings.AutoJoins || cluster.Nodes.Any(leader => leader.IsChangingVoters);
         // Without directories in their list of voters, others would take the node for the one that it was.
         bool areVotersKnown = cluster.Nodes.All(other => other.Disk.Voters.IsDynamic || other.Disk.Voters.Voters.Ids.Count == 0);
-        if (!isChanging && areVotersKnown && CanDoWithout([node]))
+        // A power loss can undo a truncation, as in Apache Kafka, and bring back a set of voters that needs this disk.
+        bool isNeededAfterCrash = cluster.Nodes.Any(other => !IsMajorityIntact(other.Disk.SyncedVoters.Voters, [node]));
+        if (!isChanging && areVotersKnown && !isNeededAfterCrash && CanDoWithout([node]))
         {
             node.ReplaceDisk();
         }

@@ -40,6 +40,9 @@ internal sealed class SimulatedDisk
     /// <summary>The voters after everything in the log, whether it is committed or not.</summary>
     public VoterState Voters => _current.Voters;
 
+    /// <summary>The voters after a crash that loses everything that was not synced, truncations included.</summary>
+    public VoterState SyncedVoters => _synced.Voters;
+
     /// <summary>Null if the log has none after its start.</summary>
     public ReplicatedBatch? LastVoterChange => _current.Batches.LastOrDefault(batch => batch.Voters is not null);
 

@@ -13,6 +13,10 @@ public sealed class SimulationTests
     public void A_quorum_loses_nothing_and_recovers() =>
         Assert.Empty(Enumerable.Range(1, Tier.Choose(10, 150, 300)).AsParallel().Select(seed => Cluster.Run(seed)).Where(outcome => outcome.Failure is not null));
 
+    /// <summary>Node 1 truncates its own removal, and a power loss brings it back. The two voters that are then left both need their disks.</summary>
+    [Fact]
+    public void A_disk_is_not_replaced_while_a_truncated_voter_change_that_needs_it_can_return() => Assert.Null(Cluster.Run(48174076).Failure);
+
     /// <summary>The followers miss the leader after their fetch timeout, and an election may take twice the time that is configured for it.</summary>
     [Fact]
     public void A_dead_leader_is_replaced_within_Kafkas_time_limits()
