@@ -21,6 +21,9 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Describes what a group is waiting for now. Set before the node starts.</summary>
     public Func<string, Task<List<string>>>? GroupStatus { get; set; }
 
+    /// <summary>Describes the share partitions that this broker has loaded: those of one group, or all if it is null. Set before the node starts.</summary>
+    public Func<string?, List<QueueStatus>>? Queues { get; set; }
+
     public List<HistoryEvent> Find(HistoryQuery query) => Of(query.Kind).Find(query.Name, query.Partition);
 
     /// <summary>What has not happened yet leaves no event, so it is looked up for each query.</summary>
