@@ -7,6 +7,7 @@ namespace Barnabas.Raft.Consensus;
 internal sealed class LogOutline
 {
     private readonly List<(int Epoch, long Start)> _epochs;
+    private bool _hasCommitted;
 
     /// <param name="start">The start of the log, and the epoch of the record before it: the snapshot that the log continues from, or zeros.</param>
     /// <param name="endOffset">The offset after the last record.</param>
@@ -43,12 +44,16 @@ internal sealed class LogOutline
         EndOffset += count;
     }
 
-    /// <summary>Raises the high watermark, or returns false if it is already there.</summary>
+    /// <summary>
+    /// Raises the high watermark, or returns false if it is known to be there already. The first confirmation of the log's start counts as news: a node whose
+    /// snapshot has everything would otherwise wait for a record that an idle cluster never writes.
+    /// </summary>
     public bool TryCommit(long highWatermark)
     {
-        bool isHigher = highWatermark > HighWatermark;
+        bool isNews = highWatermark > HighWatermark || (highWatermark == HighWatermark && highWatermark > 0 && !_hasCommitted);
         HighWatermark = Math.Max(HighWatermark, highWatermark);
-        return isHigher;
+        _hasCommitted |= isNews;
+        return isNews;
     }
 
     public void Truncate(long endOffset)

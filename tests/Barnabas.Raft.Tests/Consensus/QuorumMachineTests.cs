@@ -110,6 +110,22 @@ public sealed class QuorumMachineTests
     }
 
     [Fact]
+    public void A_follower_whose_snapshot_has_everything_learns_once_that_it_has_caught_up()
+    {
+        var snapshot = new OffsetAndEpoch(10, 4);
+        QuorumMachine machine = Create(new LogOutline(snapshot, 10, [], snapshot));
+        machine.Start(0, new QuorumState(2, 4, -1, Guid.Empty, [1, 2, 3]));
+        var nothingNew = new FetchResponse(ErrorCode.None, machine.Leader, 10);
+
+        machine.OnResponse(2, 2, Requests(machine).Single().RequestId, nothingNew);
+        IReadOnlyList<QuorumEffect> effects = machine.TakeEffects();
+        machine.OnResponse(3, 2, effects.OfType<SendRequest>().Single().RequestId, nothingNew);
+
+        Assert.Contains(new Commit(10), effects);
+        Assert.Empty(machine.TakeEffects().OfType<Commit>());
+    }
+
+    [Fact]
     public void A_follower_drops_records_that_the_leader_does_not_have()
     {
         QuorumMachine machine = Following();
