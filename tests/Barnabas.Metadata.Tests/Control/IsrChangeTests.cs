@@ -96,6 +96,19 @@ public sealed class IsrChangeTests
     }
 
     [Fact]
+    public void Late_copy_of_a_refused_proposal_is_refused_too()
+    {
+        int epoch = Report([1]).PartitionEpoch;
+        _controller.Fence(2);
+        Assert.Equal(ErrorCode.IneligibleReplica, Report([1, 2], partitionEpoch: epoch).ErrorCode);
+        _controller.Heartbeat(2);
+
+        Assert.Equal(ErrorCode.InvalidUpdateVersion, Report([1, 2], partitionEpoch: epoch).ErrorCode);
+        Assert.Equal([1], Partition.Isr);
+        Assert.Equal((ErrorCode.None, 0), (Report([1, 2]).ErrorCode, Partition.LeaderEpoch));
+    }
+
+    [Fact]
     public void Unknown_topics_partitions_and_brokers_are_refused()
     {
         Assert.Equal(ErrorCode.UnknownTopicId, Report(_controller, Guid.NewGuid(), [1]).ErrorCode);

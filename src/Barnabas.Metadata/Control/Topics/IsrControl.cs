@@ -102,6 +102,14 @@ internal sealed class IsrControl(PartitionRules rules)
             ? ErrorCode.None
             : ErrorCode.IneligibleReplica;
 
+    /// <summary>
+    /// After a refusal the leader commits without the replica that it wanted to add. A delayed copy of the request, from an attempt that timed out, must then not
+    /// succeed once that replica is eligible again, and a new partition epoch sees to that. Apache Kafka's brokers in ZooKeeper mode would never learn of it.
+    /// </summary>
+    private static bool NeedsNewEpoch(MetadataImage image, PartitionRegistration partition, AlterPartitionRequest.PartitionData asked) =>
+        image.Features.Migration is MigrationState.None or MigrationState.Final
+        && asked.NewIsrWithEpochs.Exists(replica => !partition.Isr.Contains(replica.BrokerId));
+
     private AlterPartitionResponse.PartitionData Alter(
         MetadataImage image, TopicImage topic, int brokerId, AlterPartitionRequest.PartitionData asked, List<VersionedRecord> records)
     {
@@ -118,6 +126,13 @@ internal sealed class IsrControl(PartitionRules rules)
 
         if (Check(image, partition, brokerId, asked) is not ErrorCode.None and var error)
         {
+            if (error == ErrorCode.IneligibleReplica && NeedsNewEpoch(image, partition, asked))
+            {
+                records.Add(new(
+                    new PartitionChangeRecord { TopicId = topic.Id, PartitionId = asked.PartitionIndex, Isr = [.. partition.Isr] },
+                    image.Features.MetadataVersion.PartitionChangeRecordVersion));
+            }
+
             return Failure(asked.PartitionIndex, error);
         }
 
