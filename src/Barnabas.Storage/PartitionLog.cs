@@ -213,6 +213,21 @@ public sealed class PartitionLog
         return _state.Segments == segments ? aborted : null;
     }
 
+    /// <summary>Like <see cref="AbortedTransactions"/>, but treats an index that cannot be read as any other failure of the disk.</summary>
+    internal ErrorCode ReadAbortedTransactions(long fetchOffset, FileRecords records, out IReadOnlyList<AbortedTransaction>? aborted)
+    {
+        try
+        {
+            aborted = AbortedTransactions(fetchOffset, records);
+            return ErrorCode.None;
+        }
+        catch (IOException exception)
+        {
+            aborted = null;
+            return _state.Fail(exception);
+        }
+    }
+
     /// <summary>
     /// Serves ListOffsets: finds the first record with at least this timestamp, or a special position (<see cref="ListOffsetsTimestamp"/>). The latest position
     /// is the log end offset.

@@ -66,6 +66,24 @@ public sealed class DiskFailureTests
     }
 
     [Fact]
+    public void Index_of_aborted_transactions_that_cannot_be_opened_is_a_storage_error()
+    {
+        var disk = new FaultyDisk();
+        using var fixture = new LogFixture(disk: disk);
+        fixture.Append(Batch.Of(2, producerId: 1, epoch: 0, sequence: 0, transactional: true));
+        fixture.Append(Batch.Marker(commit: false, 1, 0), origin: AppendOrigin.Coordinator);
+        PartitionLog log = fixture.ReopenAfterCleanStop();
+        using var records = log.Read(0, 1 << 20, true, long.MaxValue).Records!;
+        disk.MayBeOpen = 0;
+
+        Assert.Equal(ErrorCode.KafkaStorageError, log.ReadAbortedTransactions(0, records, out _));
+
+        disk.MayBeOpen = int.MaxValue;
+        Assert.Equal(ErrorCode.None, log.ReadAbortedTransactions(0, records, out var aborted));
+        Assert.Equal(0, Assert.Single(aborted!).FirstOffset);
+    }
+
+    [Fact]
     public void Records_can_be_deleted_on_a_full_disk()
     {
         var disk = new FaultyDisk();

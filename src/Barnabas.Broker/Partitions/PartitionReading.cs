@@ -146,7 +146,12 @@ internal static class PartitionReading
             bool kept = false;
             try
             {
-                if (log.AbortedTransactions(from, read.Records) is { } found)
+                if (log.ReadAbortedTransactions(from, read.Records, out var found) is not ErrorCode.None and var error)
+                {
+                    return new() { ErrorCode = error };
+                }
+
+                if (found is not null)
                 {
                     aborted.AddRange(found.Select(static transaction => new FetchResponse.AbortedTransaction { ProducerId = transaction.ProducerId, FirstOffset = transaction.FirstOffset }));
                     kept = true;
