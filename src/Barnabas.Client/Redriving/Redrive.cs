@@ -205,6 +205,8 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
             RequestTimeoutMs = options.RequestTimeoutMs,
             SocketConnectionSetupTimeoutMs = options.SocketConnectionSetupTimeoutMs,
             SocketConnectionSetupTimeoutMaxMs = options.SocketConnectionSetupTimeoutMaxMs,
+            MetadataRecoveryStrategy = options.MetadataRecoveryStrategy,
+            MetadataClusterCheckEnable = options.MetadataClusterCheckEnable,
             EnableMetricsPush = options.EnableMetricsPush,
             Dialer = options.Dialer,
             Time = options.Time,

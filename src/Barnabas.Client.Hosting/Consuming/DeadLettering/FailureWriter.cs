@@ -82,6 +82,7 @@ internal sealed class FailureWriter(FailureTopics topics, ServiceContext context
             ConnectionsMaxIdleMs = like.ConnectionsMaxIdleMs,
             MetadataMaxAgeMs = like.MetadataMaxAgeMs,
             MetadataRecoveryStrategy = like.MetadataRecoveryStrategy,
+            MetadataClusterCheckEnable = like.MetadataClusterCheckEnable,
             EnableMetricsPush = options.EnableMetricsPush && like.EnableMetricsPush,
             Time = like.Time,
             Logging = like.Logging,
