@@ -100,9 +100,9 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
         await _bench.Cluster.AskedAsync(ApiKey.Metadata);
 
         // Not in one leap: the connection may still be setting its timer.
-        await Wait.UntilAsync(() => Task.FromResult(_bench.Cluster.Count(ApiKey.Metadata) > 1), () => _bench.Time.AdvanceMs(250));
+        await Wait.UntilEndAsync(waiting, () => _bench.Time.AdvanceMs(250));
+        Assert.True(_bench.Cluster.Count(ApiKey.Metadata) > 1);
         Assert.True(_bench.Time.Elapsed >= TimeSpan.FromSeconds(30));
-        await _bench.Time.RunAsync(waiting);
     }
 
     [Fact]
