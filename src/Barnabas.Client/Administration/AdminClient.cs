@@ -32,6 +32,7 @@ public sealed class AdminClient : IAdminClient
     private readonly ClassicGroupCalls _classicGroups;
     private readonly GroupCalls _groups;
     private readonly GroupOffsetCalls _groupOffsets;
+    private readonly ShareGroupCalls _shareGroups;
     private readonly ReassignmentCalls _reassignments;
     private readonly AclCalls _acls;
     private readonly QuotaCalls _quotas;
@@ -63,6 +64,7 @@ public sealed class AdminClient : IAdminClient
         _classicGroups = new(runner);
         _groups = new(runner, _groupDescriptions);
         _groupOffsets = new(runner);
+        _shareGroups = new(runner);
         _reassignments = new(runner);
         _acls = new(runner);
         _quotas = new(runner);
@@ -178,6 +180,33 @@ public sealed class AdminClient : IAdminClient
 
     public Task<Outcomes<TopicPartition, Done>> DeleteConsumerGroupOffsetsAsync(string group, IEnumerable<TopicPartition> partitions, CallOptions? options = null, CancellationToken cancellation = default) =>
         _groupOffsets.DeleteAsync(group, partitions, options, cancellation);
+
+    public Task<Outcomes<string, ConsumerGroupDescription>> DescribeShareGroupsAsync(
+        IEnumerable<string> groups, DescribeGroupsOptions? options = null, CancellationToken cancellation = default) =>
+        _shareGroups.DescribeAsync(groups, options ?? new(), cancellation);
+
+    public Task<Outcomes<string, Done>> DeleteShareGroupsAsync(
+        IEnumerable<string> groups, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _groups.DeleteAsync(groups, options, cancellation, "deleteShareGroups");
+
+    public async Task<Outcomes<TopicPartition, SharePartitionOffset?>> ListShareGroupOffsetsAsync(
+        string group, IReadOnlyCollection<TopicPartition>? partitions = null, CallOptions? options = null, CancellationToken cancellation = default)
+    {
+        var groups = new Dictionary<string, IReadOnlyCollection<TopicPartition>?> { [group] = partitions };
+        return (await ListShareGroupOffsetsAsync(groups, options, cancellation).ConfigureAwait(false))[group].EnsureSuccess();
+    }
+
+    public Task<Outcomes<string, Outcomes<TopicPartition, SharePartitionOffset?>>> ListShareGroupOffsetsAsync(
+        IReadOnlyDictionary<string, IReadOnlyCollection<TopicPartition>?> groups, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _shareGroups.ListOffsetsAsync(groups, options, cancellation);
+
+    public Task<Outcomes<TopicPartition, Done>> AlterShareGroupOffsetsAsync(
+        string group, IReadOnlyDictionary<TopicPartition, long> offsets, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _shareGroups.AlterOffsetsAsync(group, offsets, options, cancellation);
+
+    public Task<Outcomes<string, Done>> DeleteShareGroupOffsetsAsync(
+        string group, IEnumerable<string> topics, CallOptions? options = null, CancellationToken cancellation = default) =>
+        _shareGroups.DeleteOffsetsAsync(group, topics, options, cancellation);
 
     public Task<Outcomes<MemberToRemove, Done>> RemoveMembersFromConsumerGroupAsync(string group, IReadOnlyCollection<MemberToRemove>? members = null, RemoveMembersOptions? options = null, CancellationToken cancellation = default) =>
         _groups.RemoveMembersAsync(group, members, options ?? new(), cancellation);

@@ -148,6 +148,42 @@ public interface IAdminClient : IAsyncDisposable, IDisposable
     /// <summary>Deletes committed offsets of topics that no member of the group subscribes to.</summary>
     Task<Outcomes<TopicPartition, Done>> DeleteConsumerGroupOffsetsAsync(string group, IEnumerable<TopicPartition> partitions, CallOptions? options = null, CancellationToken cancellation = default);
 
+    /// <summary>Returns the state, members and assignments of share groups. For a list of them, filter <see cref="ListGroupsAsync"/> by type.</summary>
+    Task<Outcomes<string, ConsumerGroupDescription>> DescribeShareGroupsAsync(
+        IEnumerable<string> groups, DescribeGroupsOptions? options = null, CancellationToken cancellation = default) => throw Lacks();
+
+    /// <summary>
+    /// Deletes share groups without members, together with the state of their records. As in Kafka, the broker does not check the type of a group.
+    /// </summary>
+    Task<Outcomes<string, Done>> DeleteShareGroupsAsync(
+        IEnumerable<string> groups, CallOptions? options = null, CancellationToken cancellation = default) => throw Lacks();
+
+    /// <summary>
+    /// Returns a share group's start offsets and lag in these partitions, or in all of its partitions if none are named. The value is null if the group
+    /// has no start offset yet.
+    /// </summary>
+    /// <exception cref="KafkaException">The group's coordinator refuses the request.</exception>
+    Task<Outcomes<TopicPartition, SharePartitionOffset?>> ListShareGroupOffsetsAsync(
+        string group, IReadOnlyCollection<TopicPartition>? partitions = null, CallOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>Returns the start offsets and lag of several share groups. Null instead of partitions asks for all partitions of a group.</summary>
+    Task<Outcomes<string, Outcomes<TopicPartition, SharePartitionOffset?>>> ListShareGroupOffsetsAsync(
+        IReadOnlyDictionary<string, IReadOnlyCollection<TopicPartition>?> groups, CallOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>
+    /// Sets the start offsets of a share group without members, and creates the group if necessary. Every record from that offset on is delivered
+    /// again, even if it was settled.
+    /// </summary>
+    Task<Outcomes<TopicPartition, Done>> AlterShareGroupOffsetsAsync(
+        string group, IReadOnlyDictionary<TopicPartition, long> offsets, CallOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>Deletes the state that a share group without members has in these topics. It then starts at <c>share.auto.offset.reset</c>.</summary>
+    Task<Outcomes<string, Done>> DeleteShareGroupOffsetsAsync(
+        string group, IEnumerable<string> topics, CallOptions? options = null, CancellationToken cancellation = default) => throw Lacks();
+
     /// <summary>Removes members from their group, or all members if none are named.</summary>
     /// <exception cref="KafkaException">No members are named, and the group cannot be described.</exception>
     Task<Outcomes<MemberToRemove, Done>> RemoveMembersFromConsumerGroupAsync(string group, IReadOnlyCollection<MemberToRemove>? members = null, RemoveMembersOptions? options = null, CancellationToken cancellation = default);

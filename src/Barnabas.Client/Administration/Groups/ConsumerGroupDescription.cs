@@ -3,7 +3,7 @@ using Barnabas.Client.Clusters;
 
 namespace Barnabas.Client.Administration.Groups;
 
-/// <summary>A group of consumers. Immutable.</summary>
+/// <summary>A consumer group or a share group. Immutable.</summary>
 /// <param name="GroupId">The group's id.</param>
 /// <param name="Type">The group's protocol.</param>
 /// <param name="State">The group's state.</param>

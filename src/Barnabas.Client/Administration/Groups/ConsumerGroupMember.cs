@@ -10,7 +10,7 @@ namespace Barnabas.Client.Administration.Groups;
 /// <param name="Assignment">The partitions that the member has.</param>
 public sealed record ConsumerGroupMember(string MemberId, string? InstanceId, string ClientId, string Host, ImmutableArray<TopicPartition> Assignment)
 {
-    /// <summary>The partitions that the member will have. Null in the classic protocol.</summary>
+    /// <summary>The partitions that the member will have. Null in the classic protocol and in share groups.</summary>
     public ImmutableArray<TopicPartition>? TargetAssignment { get; init; }
 
     /// <summary>The member's epoch. Null in the classic protocol.</summary>

@@ -8,8 +8,9 @@ namespace Barnabas.Client.Administration.Groups;
 /// <summary>Calls that change groups. Thread-safe.</summary>
 internal sealed class GroupCalls(CallRunner runner, GroupDescriptionCalls descriptions)
 {
-    public Task<Outcomes<string, Done>> DeleteAsync(IEnumerable<string> groups, CallOptions? options, CancellationToken cancellation) => runner.RunAsync(
-        new KeyedCall<string, Done>("deleteConsumerGroups", new CoordinatorPlacement<string>(runner.Cluster, CoordinatorType.Group, static group => group), static async ask =>
+    public Task<Outcomes<string, Done>> DeleteAsync(
+        IEnumerable<string> groups, CallOptions? options, CancellationToken cancellation, string call = "deleteConsumerGroups") => runner.RunAsync(
+        new KeyedCall<string, Done>(call, new CoordinatorPlacement<string>(runner.Cluster, CoordinatorType.Group, static group => group), static async ask =>
         {
             var response = await ask.SendAsync(new DeleteGroupsRequest { GroupsNames = [.. ask.Keys] }).ConfigureAwait(false);
             foreach (var result in response.Results)
