@@ -6,6 +6,7 @@ using Barnabas.Tools.Dumping;
 using Barnabas.Tools.Explaining;
 using Barnabas.Tools.Features;
 using Barnabas.Tools.Groups;
+using Barnabas.Tools.Groups.Shares;
 using Barnabas.Tools.LogDirs;
 using Barnabas.Tools.Measuring;
 using Barnabas.Tools.MetadataShell;
@@ -36,6 +37,7 @@ public static class ToolCatalog
         "console-producer",
         "console-consumer",
         "consumer-groups",
+        "share-groups",
         "groups",
         "streams-application-reset",
         "configs",
@@ -73,6 +75,7 @@ public static class ToolCatalog
         "console-producer" => new ConsoleProducerTool(),
         "console-consumer" => new ConsoleConsumerTool(),
         "consumer-groups" => new ConsumerGroupsTool(),
+        "share-groups" => new ShareGroupsTool(),
         "groups" => new GroupsTool(),
         "streams-application-reset" => new StreamsResetTool(),
         "configs" => new ConfigsTool(),

@@ -1,7 +1,10 @@
+using System.Collections.Immutable;
 using System.CommandLine;
+using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
-using Barnabas.Client.Errors;
+using Barnabas.Client.Administration.Offsets;
+using Barnabas.Client.Consuming;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -9,10 +12,8 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Groups;
 
 /// <summary><c>kafka-consumer-groups</c>: lists, describes and deletes groups of consumers, and resets their offsets.</summary>
-internal sealed class ConsumerGroupsTool : Tool
+internal sealed class ConsumerGroupsTool : GroupAdminTool
 {
-    private const long DefaultTimeoutMs = 30_000;
-
     internal override string Name => "consumer-groups";
 
     internal override string Summary => "Lists, describes and deletes consumer groups, and resets their offsets.";
@@ -29,123 +30,56 @@ internal sealed class ConsumerGroupsTool : Tool
         DryRun, Execute, Export, .. Scenarios, Timeout, .. Connection.All,
     ];
 
-    internal Connection Connection { get; } = new();
+    private Option<string?> ValidateRegex { get; } = Flags.Text("--validate-regex", "regex", "Checks that a regular expression is valid in RE2, the syntax that brokers use.");
 
-    internal Option<bool> List { get; } = Flags.Switch("--list", "Lists the groups.");
+    private Option<string?> Type { get; } = Flags.TextOrNothing("--type", "types", "Lists types, or only groups of these types (with commas): classic, consumer.");
 
-    internal Option<bool> Describe { get; } = Flags.Switch("--describe", "Describes groups: offsets and lag, or --members, or --state.");
+    internal override string Kind => "consumer";
 
-    internal Option<bool> ResetOffsets { get; } = Flags.Switch("--reset-offsets", "Resets the offsets of groups without members; a dry run unless --execute is given.");
+    internal override IReadOnlyList<Option> Scenarios => [ToEarliest, ToLatest, ToCurrent, ToOffset, ShiftBy, ToDatetime, ByDuration, FromFile];
 
-    internal Option<bool> Delete { get; } = Flags.Switch("--delete", "Deletes groups without members, and their offsets.");
-
-    internal Option<bool> DeleteOffsets { get; } = Flags.Switch("--delete-offsets", "Deletes the offsets of topics that no member of the group reads.");
-
-    internal Option<string?> ValidateRegex { get; } = Flags.Text("--validate-regex", "regex", "Checks that a regular expression is valid in RE2, the syntax that brokers use.");
-
-    internal Option<string[]> Group { get; } = Flags.Texts("--group", "group", "The group; may be given several times.");
-
-    internal Option<bool> AllGroups { get; } = Flags.Switch("--all-groups", "All groups.");
-
-    internal Option<string[]> Topic { get; } = Flags.Texts("--topic", "topic[:0,1]", "A topic, or some of its partitions; may be given several times.");
-
-    internal Option<bool> AllTopics { get; } = Flags.Switch("--all-topics", "All topics for which the group has offsets.");
-
-    internal Option<bool> Offsets { get; } = Flags.Switch("--offsets", "Describes offsets and lag (default).");
-
-    internal Option<bool> Members { get; } = Flags.Switch("--members", "Describes the members.");
-
-    internal Option<string?> State { get; } = Flags.TextOrNothing("--state", "states", "Describes the state; or lists states, or only groups in these states (with commas).");
-
-    internal Option<string?> Type { get; } = Flags.TextOrNothing("--type", "types", "Lists types, or only groups of these types (with commas): classic, consumer.");
-
-    internal Option<bool> Verbose { get; } = Flags.Switch("--verbose", "Describes more: assignments and epochs.");
-
-    internal Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Shows the new offsets without committing them (default).");
-
-    internal Option<bool> Execute { get; } = Flags.Switch("--execute", "Moves the offsets.");
-
-    internal Option<bool> Export { get; } = Flags.Switch("--export", "Prints the new offsets as CSV, for --from-file.");
-
-    internal Option<bool> ToEarliest { get; } = Flags.Switch("--to-earliest", "To the earliest offset.");
-
-    internal Option<bool> ToLatest { get; } = Flags.Switch("--to-latest", "Behind the last record.");
-
-    internal Option<bool> ToCurrent { get; } = Flags.Switch("--to-current", "To the committed offset, or to the end if there is none.");
-
-    internal Option<long?> ToOffset { get; } = Flags.LongNumber("--to-offset", "n", "To this offset.");
-
-    internal Option<long?> ShiftBy { get; } = Flags.LongNumber("--shift-by", "n", "By this many records, forward or back.");
-
-    internal Option<string?> ToDatetime { get; } = Flags.Text("--to-datetime", "time", "To the first record at or after this time: YYYY-MM-DDTHH:mm:SS.sss, with Z or +hh:mm for a time zone.");
-
-    internal Option<string?> ByDuration { get; } = Flags.Text("--by-duration", "duration", "To the first record within this duration before now, as PnDTnHnMnS: PT1H is an hour.");
-
-    internal Option<string?> FromFile { get; } = Flags.Text("--from-file", "file", "To the offsets in a CSV file: topic,partition,offset for one group, group,topic,partition,offset for several.");
-
-    internal Option<long?> Timeout { get; } = Flags.LongNumber("--timeout", "ms", "How long each step may take (default: 30000).");
-
-    internal IReadOnlyList<Option> Scenarios => [ToEarliest, ToLatest, ToCurrent, ToOffset, ShiftBy, ToDatetime, ByDuration, FromFile];
-
-    internal override async Task<int> RunAsync(Invocation run)
+    internal override Task<int> RunAsync(Invocation run)
     {
-        Check(run);
-        if (run.Get(ValidateRegex) is { } regex)
+        string action = Check(run, ValidateRegex);
+        if (!run.Has(List))
         {
-            return RegexCheck.Run(run, regex);
+            run.Refuse(action, Type);
         }
 
-        await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
-        try
-        {
-            if (run.Has(List))
-            {
-                await ListAsync(run, admin).ConfigureAwait(false);
-                return 0;
-            }
-
-            if (run.Has(Describe))
-            {
-                await new GroupDescriptions(this, run, admin).ShowAsync().ConfigureAwait(false);
-                return 0;
-            }
-
-            if (run.Has(ResetOffsets))
-            {
-                return await new OffsetReset(this, run, admin).RunAsync().ConfigureAwait(false);
-            }
-
-            var deletion = new GroupDeletion(this, run, admin);
-            return await (run.Has(Delete) ? deletion.DeleteGroupsAsync() : deletion.DeleteOffsetsAsync()).ConfigureAwait(false);
-        }
-        catch (KafkaException e) when (run.Results.Form != OutputForm.Json)
-        {
-            Fail(run, $"Executing consumer group command failed due to {e.Message}");
-            return ToolRunner.Failure;
-        }
+        return run.Get(ValidateRegex) is { } regex ? Task.FromResult(RegexCheck.Run(run, regex)) : ActAsync(run);
     }
 
-    /// <summary>The names of the selected groups.</summary>
-    internal async Task<string[]> GroupsAsync(Invocation run, IAdminClient admin) => run.Has(AllGroups)
-        ? [.. (await admin.ListConsumerGroupsAsync(new ListGroupsOptions { Timeout = TimeoutOf(run) }, run.Cancellation).ConfigureAwait(false)).Select(static group => group.GroupId).Order(StringComparer.Ordinal)]
-        : [.. run.All(Group).Distinct()];
+    internal override Task<ImmutableArray<GroupListing>> ListAsync(Invocation run, IAdminClient admin, ListGroupsOptions options) =>
+        admin.ListConsumerGroupsAsync(options, run.Cancellation);
 
-    internal TimeSpan TimeoutOf(Invocation run) => TimeSpan.FromMilliseconds(run.Get(Timeout) ?? DefaultTimeoutMs);
+    internal override Task<Outcomes<string, ConsumerGroupDescription>> DescribeAsync(Invocation run, IAdminClient admin, string[] groups) =>
+        admin.DescribeConsumerGroupsAsync(groups, new DescribeGroupsOptions { Timeout = TimeoutOf(run) }, run.Cancellation);
 
-    /// <summary>Reports an error like Kafka's tool: on standard output, after an empty line.</summary>
-    internal static void Fail(Invocation run, string sentence)
+    internal override Task<Outcomes<string, Done>> DeleteAsync(Invocation run, IAdminClient admin, string[] groups) =>
+        admin.DeleteConsumerGroupsAsync(groups, CallOf(run), run.Cancellation);
+
+    internal override async Task<Dictionary<TopicPartition, long?>> OffsetsAsync(Invocation run, IAdminClient admin, string group)
     {
-        if (run.Results.Form == OutputForm.Json)
-        {
-            run.Context.Error.WriteLine($"Error: {sentence}");
-        }
-        else
-        {
-            run.Out.WriteLine($"\nError: {sentence}");
-        }
+        var lookup = new OffsetLookup(admin, new ListOffsetsOptions { Timeout = TimeoutOf(run) }, run.Cancellation);
+        return (await lookup.CommittedAsync(group).ConfigureAwait(false)).ToDictionary(static pair => pair.Key, static pair => (long?)pair.Value);
     }
 
-    private async Task ListAsync(Invocation run, AdminClient admin)
+    internal override Task<Outcomes<TopicPartition, Done>> AlterAsync(
+        Invocation run, IAdminClient admin, string group, IReadOnlyDictionary<TopicPartition, long> offsets) => admin.AlterConsumerGroupOffsetsAsync(
+        group, offsets.ToDictionary(static pair => pair.Key, static pair => new OffsetAndMetadata(pair.Value)), CallOf(run), run.Cancellation);
+
+    internal override void RefuseReset(Invocation run, string group, GroupState state) =>
+        Fail(run, $"Assignments can only be reset if the group '{group}' is inactive, but the current state is {state}.");
+
+    private protected override async Task<int> ShowDescriptionsAsync(Invocation run, IAdminClient admin)
+    {
+        await new GroupDescriptions(this, run, admin).ShowAsync().ConfigureAwait(false);
+        return 0;
+    }
+
+    private protected override Task<int> DeleteOffsetsAsync(Invocation run, IAdminClient admin) => new OffsetDeletion(this, run, admin).RunAsync();
+
+    private protected override async Task<int> ShowListAsync(Invocation run, IAdminClient admin)
     {
         bool withType = run.Has(Type);
         bool withState = run.Has(State);
@@ -155,7 +89,7 @@ internal sealed class ConsumerGroupsTool : Tool
             Types = [.. Names<GroupType>(run, Type)],
             Timeout = TimeoutOf(run),
         };
-        var groups = await admin.ListConsumerGroupsAsync(options, run.Cancellation).ConfigureAwait(false);
+        var groups = await ListAsync(run, admin, options).ConfigureAwait(false);
         var listing = new Listing("Consumer groups", "Group", "Type", "State");
         foreach (var group in groups)
         {
@@ -189,88 +123,6 @@ internal sealed class ConsumerGroupsTool : Tool
             void Write(string name, string type, string state) =>
                 writer.WriteLine($"{name.PadRight(width)}{(withType ? $" {type,-20}" : "")}{(withState ? $" {state,-20}" : "")}");
         });
-    }
-
-    private static IEnumerable<T> Names<T>(Invocation run, Option<string?> option)
-        where T : struct, Enum
-    {
-        foreach (string name in (run.Get(option) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
-        {
-            yield return Enum.TryParse(name, ignoreCase: true, out T value) && !name.Equals("Unknown", StringComparison.OrdinalIgnoreCase) && !char.IsAsciiDigit(name[0])
-                ? value
-                : throw new UsageException($"{option.Name} has '{name}'; use one of {string.Join(", ", Enum.GetNames<T>().Where(static known => known != "Unknown"))}.");
-        }
-    }
-
-    private void Check(Invocation run)
-    {
-        run.RequireOneOf(List, Describe, Delete, ResetOffsets, DeleteOffsets, ValidateRegex);
-        string action = new Option[] { List, Describe, Delete, ResetOffsets, DeleteOffsets, ValidateRegex }.First(run.Has).Name;
-        if (!run.Has(Describe))
-        {
-            run.Refuse(action, Members, Offsets, Verbose);
-            if (!run.Has(List))
-            {
-                run.Refuse(action, State);
-            }
-        }
-
-        if (!run.Has(List))
-        {
-            run.Refuse(action, Type);
-        }
-
-        if (!run.Has(ResetOffsets))
-        {
-            run.Refuse(action, [DryRun, Execute, Export, AllTopics, .. Scenarios]);
-            if (!run.Has(DeleteOffsets))
-            {
-                run.Refuse(action, Topic);
-            }
-        }
-
-        if (run.Has(Group) && run.Has(AllGroups))
-        {
-            throw new UsageException("--group and --all-groups cannot be used together.");
-        }
-
-        if ((run.Has(Describe) || run.Has(Delete) || run.Has(ResetOffsets)) && !run.Has(Group) && !run.Has(AllGroups))
-        {
-            throw new UsageException($"--group is missing: {action} needs it, or --all-groups.");
-        }
-
-        if (run.Has(Describe) && new Option[] { Members, Offsets, State }.Count(run.Has) > 1)
-        {
-            throw new UsageException("Only one of --members, --offsets and --state can be used.");
-        }
-
-        if (run.Has(DeleteOffsets) && (!run.Has(Group) || !run.Has(Topic)))
-        {
-            throw new UsageException("--delete-offsets needs --group and --topic.");
-        }
-
-        if (run.Has(ResetOffsets))
-        {
-            CheckReset(run);
-        }
-    }
-
-    private void CheckReset(Invocation run)
-    {
-        if (run.Has(DryRun) && run.Has(Execute))
-        {
-            throw new UsageException("--dry-run and --execute cannot be used together.");
-        }
-
-        Option[] given = [.. Scenarios.Where(run.Has)];
-        if (given.Length != 1)
-        {
-            throw new UsageException($"--reset-offsets needs exactly one of {string.Join(", ", Scenarios.Select(static scenario => scenario.Name))}.");
-        }
-
-        if (!run.Has(FromFile) && run.Has(Topic) == run.Has(AllTopics))
-        {
-            throw new UsageException("--reset-offsets needs --topic, or --all-topics.");
-        }
+        return 0;
     }
 }

@@ -3,32 +3,18 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
-using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Groups;
 
 /// <summary>Describes groups: their offsets and lag, their members or their state. Owned by one run.</summary>
-internal sealed class GroupDescriptions(ConsumerGroupsTool flags, Invocation run, IAdminClient admin)
+internal sealed class GroupDescriptions(GroupAdminTool flags, Invocation run, IAdminClient admin)
 {
     private readonly TimeSpan _timeout = flags.TimeoutOf(run);
 
     public async Task ShowAsync()
     {
-        string[] names = await flags.GroupsAsync(run, admin).ConfigureAwait(false);
-        var outcomes = await admin.DescribeConsumerGroupsAsync(names, new DescribeGroupsOptions { Timeout = _timeout }, run.Cancellation).ConfigureAwait(false);
-        List<ConsumerGroupDescription> groups = [];
-        foreach (var (name, outcome) in outcomes.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
-        {
-            if (outcome.Error is { Code: ErrorCode.GroupIdNotFound } || outcome is { IsSuccess: true, Value.State: GroupState.Dead })
-            {
-                ConsumerGroupsTool.Fail(run, $"Consumer group '{name}' does not exist.");
-                continue;
-            }
-
-            groups.Add(outcome.Value);
-        }
-
+        var groups = await flags.DescribeSelectedAsync(run, admin).ConfigureAwait(false);
         if (run.Has(flags.Members))
         {
             new MembersReport(run, run.Has(flags.Verbose)).Show(groups, Remark);

@@ -66,7 +66,7 @@ internal sealed class MembersReport(Invocation run, bool isVerbose)
     private static string Text(int? number) => number?.ToString(CultureInfo.InvariantCulture) ?? Missing;
 
     /// <summary><c>orders:0,1;payments:2</c></summary>
-    private static string Assignment(IReadOnlyList<TopicPartition>? partitions) => partitions is not { Count: > 0 }
+    public static string Assignment(IReadOnlyList<TopicPartition>? partitions) => partitions is not { Count: > 0 }
         ? Missing
         : string.Join(';', partitions.GroupBy(static partition => partition.Topic)
             .OrderBy(static topic => topic.Key, StringComparer.Ordinal)

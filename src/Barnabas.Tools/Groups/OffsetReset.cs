@@ -3,7 +3,6 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
-using Barnabas.Client.Consuming;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -12,11 +11,11 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Groups;
 
 /// <summary>Resets the offsets of groups without members. It plans and shows the new offsets, and applies them only with --execute. Owned by one run.</summary>
-internal sealed class OffsetReset(ConsumerGroupsTool flags, Invocation run, IAdminClient admin)
+internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminClient admin)
 {
     private const int NarrowestColumn = 15;
 
-    private readonly CallOptions _call = new() { Timeout = flags.TimeoutOf(run) };
+    private readonly CallOptions _call = flags.CallOf(run);
     private readonly OffsetLookup _offsets = new(admin, new ListOffsetsOptions { Timeout = flags.TimeoutOf(run) }, run.Cancellation);
 
     private long _timestamp;
@@ -34,14 +33,14 @@ internal sealed class OffsetReset(ConsumerGroupsTool flags, Invocation run, IAdm
 
         string[] groups = await flags.GroupsAsync(run, admin).ConfigureAwait(false);
         var file = run.Get(flags.FromFile) is { } path ? ResetPlanCsv.Load(path, groups) : null;
-        var described = await admin.DescribeConsumerGroupsAsync(groups, new DescribeGroupsOptions { Timeout = _call.Timeout }, run.Cancellation).ConfigureAwait(false);
+        var described = await flags.DescribeAsync(run, admin, groups).ConfigureAwait(false);
         SortedDictionary<string, IReadOnlyDictionary<TopicPartition, long>> plans = new(StringComparer.Ordinal);
         foreach (string group in groups)
         {
             var state = StateOf(described[group]);
             if (state is not (GroupState.Empty or GroupState.Dead))
             {
-                ConsumerGroupsTool.Fail(run, $"Assignments can only be reset if the group '{group}' is inactive, but the current state is {state}.");
+                flags.RefuseReset(run, group, state);
                 plans[group] = new Dictionary<TopicPartition, long>();
                 code = ToolRunner.Failure;
                 continue;
@@ -50,11 +49,13 @@ internal sealed class OffsetReset(ConsumerGroupsTool flags, Invocation run, IAdm
             var plan = await PlanAsync(group, file).ConfigureAwait(false);
             if (run.Has(flags.Execute) && plan.Count > 0)
             {
-                var offsets = plan.ToDictionary(static pair => pair.Key, static pair => new OffsetAndMetadata(pair.Value));
-                _ = (await admin.AlterConsumerGroupOffsetsAsync(group, offsets, _call, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+                _ = (await flags.AlterAsync(run, admin, group, plan).ConfigureAwait(false)).EnsureSuccess();
             }
 
-            plans[group] = plan;
+            if (plan.Count > 0 || flags.ShowsEmptyPlans)
+            {
+                plans[group] = plan;
+            }
         }
 
         Show(plans);
@@ -105,7 +106,7 @@ internal sealed class OffsetReset(ConsumerGroupsTool flags, Invocation run, IAdm
         {
             if (!file.TryGetValue(group, out var planned))
             {
-                ConsumerGroupsTool.Fail(run, $"No reset plan for group {group} found");
+                GroupAdminTool.Fail(run, $"No reset plan for group {group} found");
                 return new Dictionary<TopicPartition, long>();
             }
 
@@ -113,9 +114,10 @@ internal sealed class OffsetReset(ConsumerGroupsTool flags, Invocation run, IAdm
             return await WithinRangeAsync(planned).ConfigureAwait(false);
         }
 
-        var committed = await _offsets.CommittedAsync(group).ConfigureAwait(false);
+        var known = await flags.OffsetsAsync(run, admin, group).ConfigureAwait(false);
+        var committed = known.Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Key, static pair => pair.Value!.Value);
         TopicPartition[] partitions = run.Has(flags.AllTopics)
-            ? [.. committed.Keys]
+            ? [.. known.Keys]
             : await PartitionArguments.FindAsync(admin, run.All(flags.Topic), _call, run.Cancellation).ConfigureAwait(false);
         await PartitionArguments.RequireAsync(admin, partitions, _call, run.Cancellation).ConfigureAwait(false);
         if (run.Get(flags.ToOffset) is { } offset)

@@ -1,0 +1,2 @@
+@rem Lists, describes and deletes share groups, and resets their start offsets.
+@"%~dp0barnabas.bat" share-groups %*
