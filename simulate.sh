@@ -10,6 +10,7 @@
 #   zookeeper       the same in ZooKeeper mode
 #   migration       the same on their way to KRaft
 #   transactions    transactions on whole nodes    docs/design/simulated-transactions.md
+#   queues          share groups on whole nodes    docs/design/simulated-queues.md
 #
 #        ./simulate.sh all [--minutes N] [--first SEED] [--jobs N]
 #                   all of them on all cores, with new seeds, for 10 minutes by default
@@ -18,7 +19,7 @@
 
 cd "$(dirname "${BASH_SOURCE[0]}")" || exit
 configuration=${CONFIGURATION:-Release}
-kinds=(quorum replication moves nodes zookeeper migration transactions)
+kinds=(quorum replication moves nodes zookeeper migration transactions queues)
 
 usage() { sed -n '2,/^$/s/^# \{0,1\}//p' simulate.sh; }
 
@@ -30,7 +31,7 @@ refuse() {
 project_of() {
     case $1 in
         replication | moves) echo Barnabas.Simulation.Replication ;;
-        nodes | zookeeper | migration | transactions) echo Barnabas.Simulation.Nodes ;;
+        nodes | zookeeper | migration | transactions | queues) echo Barnabas.Simulation.Nodes ;;
         *) echo Barnabas.Simulation ;;
     esac
 }

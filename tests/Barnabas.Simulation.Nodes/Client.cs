@@ -16,6 +16,7 @@ internal sealed class Client
 
     private readonly Process _process;
     private readonly SimulatedTime _time;
+    private readonly BrokerLinkOptions _options;
     private readonly BrokerLink[] _links;
 
     public Client(World world, SimulatedNetwork network, int number, int nodes, Random random)
@@ -24,7 +25,7 @@ internal sealed class Client
         Random = random;
         _process = new Process(world, 100 + number, Name, new Random(random.Next()));
         _time = new SimulatedTime(_process);
-        var options = new BrokerLinkOptions
+        _options = new BrokerLinkOptions
         {
             ClientId = Name,
             Time = _time,
@@ -32,7 +33,7 @@ internal sealed class Client
             Logger = NullLogger.Instance,
             Connection = new KafkaConnectionOptions { RequestTimeout = Timeout, ConnectTimeout = Timeout, Threads = _process },
         };
-        _links = [.. Enumerable.Range(1, nodes).Select(id => new BrokerLink(new BrokerNode(id, Node.NameOf(id), Node.ClientPort), options, new Random(random.Next())))];
+        _links = [.. Enumerable.Range(1, nodes).Select(NewLink)];
     }
 
     public string Name { get; }
@@ -71,6 +72,16 @@ internal sealed class Client
             return null;
         }
     }
+
+    /// <summary>Closes the connection to a node. The next request opens another.</summary>
+    public void Disconnect(int node)
+    {
+        BrokerLink link = _links[node];
+        _links[node] = NewLink(node + 1);
+        Start(() => link.DisposeAsync().AsTask());
+    }
+
+    private BrokerLink NewLink(int id) => new(new BrokerNode(id, Node.NameOf(id), Node.ClientPort), _options, new Random(Random.Next()));
 
     private async Task RunAsync(Func<Task> work)
     {

@@ -347,7 +347,7 @@ internal sealed class Node
         {
             broker = await KafkaBroker.StartAsync(options);
             Log("serves clients");
-            (_broker, _hasServed, _failedStarts) = (broker, true, 0);
+            (_broker, process.Broker, _hasServed, _failedStarts) = (broker, broker, true, 0);
             process.AfterEvent = () => witness.CheckReplicas(broker);
             await broker.Failed;
         }

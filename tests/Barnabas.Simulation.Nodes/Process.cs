@@ -1,3 +1,4 @@
+using Barnabas.Broker;
 using Barnabas.Threading;
 
 namespace Barnabas.Simulation.Nodes;
@@ -23,6 +24,9 @@ internal sealed class Process(World world, int number, string name, Random rando
     public long PausedUntil { get; set; }
 
     public bool IsPaused => !IsOver && PausedUntil > World.Now;
+
+    /// <summary>The broker that it runs, once that serves clients.</summary>
+    public KafkaBroker? Broker { get; set; }
 
     /// <summary>Checks the state of the process after each of its events.</summary>
     public Action? AfterEvent { get; set; }

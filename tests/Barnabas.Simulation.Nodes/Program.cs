@@ -1,11 +1,12 @@
 using System.Diagnostics;
 using System.Globalization;
 using Barnabas.Simulation.Nodes;
+using Barnabas.Simulation.Nodes.Queues;
 using Barnabas.Simulation.Nodes.Transactions;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 // Runs seeds and prints the hash of each run with its outcome. --trace also prints what the nodes log; --sabotage builds a mistake into them.
-// With "transactions" the clients run transactions. Otherwise --windows gives the disks the rules of Windows.
+// With "transactions" the clients run transactions, and with "queues" they are share consumers. Otherwise --windows gives the disks the rules of Windows.
 // --with and --without take features, separated by commas, and override what the seeds draw.
 string Value(string option, string otherwise) => Array.IndexOf(args, option) is >= 0 and var at && at + 1 < args.Length ? args[at + 1] : otherwise;
 
@@ -19,8 +20,8 @@ var watch = Stopwatch.StartNew();
 int failed = 0;
 for (int seed = first; seed < first + seeds; seed++)
 {
-    Outcome outcome = args.Contains("transactions")
-        ? TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake, ignoreCase: true), log, draw)
+    Outcome outcome = args.Contains("queues") ? QueueRun.Run(seed, Enum.Parse<QueueMistake>(mistake, ignoreCase: true), log, draw)
+        : args.Contains("transactions") ? TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake, ignoreCase: true), log, draw)
         : SimulatedCluster.Run(seed, Enum.Parse<NodeMistake>(mistake, ignoreCase: true), log, home, args.Contains("--windows"), draw);
     failed += outcome.Failure is null ? 0 : 1;
     Console.WriteLine(outcome);

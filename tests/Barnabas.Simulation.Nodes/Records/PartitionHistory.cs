@@ -11,9 +11,9 @@ internal sealed class PartitionHistory(TopicPlan topic)
     private (long Offset, int LeaderEpoch) _highWatermark;
 
     /// <summary>The records below this offset may be gone.</summary>
-    private long _mayStartAt;
+    public long MayStartAt { get; private set; }
 
-    public void OnDeletionRequested(long offset) => _mayStartAt = Math.Max(_mayStartAt, offset);
+    public void OnDeletionRequested(long offset) => MayStartAt = Math.Max(MayStartAt, offset);
 
     public void OnAppended(Batch batch) => _sizes[batch.BaseOffset] = Math.Max(batch.Size, _sizes.GetValueOrDefault(batch.BaseOffset));
 
@@ -41,17 +41,17 @@ internal sealed class PartitionHistory(TopicPlan topic)
     /// <param name="nowMs">The latest time that the replica's clock has shown.</param>
     public string? OnStart(long start, long nowMs)
     {
-        if (start <= _mayStartAt)
+        if (start <= MayStartAt)
         {
             return null;
         }
 
         if (topic is { RetentionMs: < 0, RetentionBytes: < 0 })
         {
-            return $"starts at {start}, but only the records below {_mayStartAt} were deleted";
+            return $"starts at {start}, but only the records below {MayStartAt} were deleted";
         }
 
-        foreach (Batch batch in _committed.Values.Where(batch => batch.LastOffset >= _mayStartAt && batch.BaseOffset < start))
+        foreach (Batch batch in _committed.Values.Where(batch => batch.LastOffset >= MayStartAt && batch.BaseOffset < start))
         {
             bool isOld = topic.RetentionMs >= 0 && nowMs - batch.MaxTimestamp > topic.RetentionMs;
             if (!isOld && (topic.RetentionBytes < 0 || _sizes.Where(size => size.Key > batch.BaseOffset).Sum(static size => size.Value) < topic.RetentionBytes))
@@ -60,7 +60,7 @@ internal sealed class PartitionHistory(TopicPlan topic)
             }
         }
 
-        _mayStartAt = start;
+        MayStartAt = start;
         return null;
     }
 }

@@ -11,8 +11,6 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
     /// <summary>Every other record has one of so many keys, and the rest have keys of their own.</summary>
     private const int SharedKeys = 5;
 
-    private const int MostRecords = 3;
-
     private readonly TopicRoute _route = new(client, topic);
     private readonly SortedDictionary<long, int>[] _acknowledged = [.. Enumerable.Range(0, topic.Partitions).Select(static _ => new SortedDictionary<long, int>())];
 
@@ -37,7 +35,12 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
     /// <summary>Whether all records were read.</summary>
     public bool HasRead { get; private set; }
 
-    public static int KeyOf(int value) => value % 2 == 0 ? value % (2 * SharedKeys) : value;
+    public static int KeyOf(int value) => HasOwnKey(value) ? value : value % (2 * SharedKeys);
+
+    public static bool HasOwnKey(int value) => value % 2 != 0;
+
+    /// <summary>Returns the values of the acknowledged records by their offsets, in order.</summary>
+    public IEnumerable<KeyValuePair<long, int>> AcknowledgedRecords(int partition) => _acknowledged[partition];
 
     public int AcknowledgedIn(int partition) => _acknowledged[partition].Count;
 
@@ -81,7 +84,7 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
 
     private async Task WriteAsync(int partition)
     {
-        int[] values = _pending[partition] ?? [.. Enumerable.Range(_records, client.Random.Next(1, MostRecords + 1))];
+        int[] values = _pending[partition] ?? [.. Enumerable.Range(_records, client.Random.Next(1, topic.MostRecordsPerBatch + 1))];
         _records += values.Length;
         _pending[partition] = topic.IsIdempotent ? values : null;
         using var batch = new RecordBatchBuilder(topic.IsIdempotent ? new() { ProducerId = _producerId, ProducerEpoch = 0, BaseSequence = AcknowledgedIn(partition) } : new());

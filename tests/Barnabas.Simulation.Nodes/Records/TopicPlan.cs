@@ -9,6 +9,8 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
     /// <summary>The topic that every run of <see cref="SimulatedCluster"/> has.</summary>
     public const string Lasting = "records";
 
+    public int MostRecordsPerBatch { get; init; } = 3;
+
     public bool IsCompacted { get; init; }
 
     public long RetentionMs { get; init; } = -1;
@@ -26,7 +28,9 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
     /// <summary>Whether it allows unclean elections. It then promises only that its replicas agree in the end.</summary>
     public bool IsUnclean { get; init; }
 
-    public Dictionary<string, string> Configs => new()
+    public KeyValuePair<string, string>[] MoreConfigs { get; init; } = [];
+
+    public Dictionary<string, string> Configs => new(MoreConfigs)
     {
         ["min.insync.replicas"] = IsUnclean ? "1" : "2",
         ["unclean.leader.election.enable"] = IsUnclean ? "true" : "false",

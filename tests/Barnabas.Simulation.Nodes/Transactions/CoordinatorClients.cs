@@ -52,6 +52,8 @@ internal sealed class CoordinatorClients
 
     public string Work => string.Join(", ", _groups.Select(static group => group.Offsets.Work).Prepend(_ledger.Work));
 
+    public TransactionLedger Ledger => _ledger;
+
     public string? Failure => _ledger.Failure;
 
     private IEnumerable<Member> AllMembers => _groups.SelectMany(static group => group.Members);

@@ -24,15 +24,17 @@ internal sealed class SabotagedHandler(IApiHandler real, Mistake mistake, Proces
     {
         (Mistake.ForgetsAborted, ApiKey.Fetch) => ForgetAbortedAsync(context, body),
         (Mistake.FlipsMarkers, ApiKey.WriteTxnMarkers) =>
-            ChangeAsync<WriteTxnMarkersRequest>(context, body, static request => request.Markers.ForEach(static marker => marker.TransactionResult = false)),
-        (Mistake.AbortsCommits, ApiKey.EndTxn) => ChangeAsync<EndTxnRequest>(context, body, static request => request.Committed = false),
+            real.HandleChangedAsync<WriteTxnMarkersRequest>(
+                context, body, static request => request.Markers.ForEach(static marker => marker.TransactionResult = false)),
+        (Mistake.AbortsCommits, ApiKey.EndTxn) => real.HandleChangedAsync<EndTxnRequest>(context, body, static request => request.Committed = false),
         (Mistake.RepeatsMarkers, ApiKey.WriteTxnMarkers) => RepeatAsync(context, body.ToArray()),
         (Mistake.DropsMarkers, ApiKey.WriteTxnMarkers) => new(Acknowledge(WriteTxnMarkersRequest.Decode(body, context.ApiVersion))),
         (Mistake.IgnoresEpochOfEnd, ApiKey.EndTxn) => EndCurrentAsync(context, body),
-        (Mistake.IgnoresRequireStable, ApiKey.OffsetFetch) => ChangeAsync<OffsetFetchRequest>(context, body, static request => request.RequireStable = false),
+        (Mistake.IgnoresRequireStable, ApiKey.OffsetFetch) =>
+            real.HandleChangedAsync<OffsetFetchRequest>(context, body, static request => request.RequireStable = false),
         (Mistake.IgnoresRequireStable, ApiKey.WriteTxnMarkers) => DelayAsync(context, body),
         (Mistake.IgnoresEpochOfMember, ApiKey.TxnOffsetCommit) =>
-            ChangeAsync<TxnOffsetCommitRequest>(context, body, static request => (request.MemberId, request.GenerationId) = ("", -1)),
+            real.HandleChangedAsync<TxnOffsetCommitRequest>(context, body, static request => (request.MemberId, request.GenerationId) = ("", -1)),
         _ => real.HandleAsync(context, body),
     };
 
@@ -72,7 +74,7 @@ internal sealed class SabotagedHandler(IApiHandler real, Mistake mistake, Proces
 
     private async ValueTask<IResponse?> EndCurrentAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
-        var response = await ChangeAsync<EndTxnRequest>(
+        var response = await real.HandleChangedAsync<EndTxnRequest>(
             context, body, request => request.ProducerEpoch = Math.Max(request.ProducerEpoch, _epochs.GetValueOrDefault(request.ProducerId)));
         if (response is EndTxnResponse { ErrorCode: ErrorCode.None } ended)
         {
@@ -80,15 +82,5 @@ internal sealed class SabotagedHandler(IApiHandler real, Mistake mistake, Proces
         }
 
         return response;
-    }
-
-    private ValueTask<IResponse?> ChangeAsync<TRequest>(RequestContext context, ReadOnlyMemory<byte> body, Action<TRequest> change)
-        where TRequest : class, IRequest, IMessageType<TRequest>, new()
-    {
-        var request = TRequest.Decode(body, context.ApiVersion);
-        change(request);
-        using var writer = new MessageWriter();
-        request.Encode(writer, context.ApiVersion);
-        return real.HandleAsync(context, writer.WrittenMemory.ToArray());
     }
 }

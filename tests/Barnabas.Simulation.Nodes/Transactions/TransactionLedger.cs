@@ -12,6 +12,8 @@ internal sealed class TransactionLedger(World world)
     private readonly Dictionary<(int Partition, long ProducerId), (Attempt Attempt, bool IsDelivered)> _open = [];
     private readonly HashSet<(int Partition, Attempt Attempt)> _ended = [];
     private readonly long[] _acknowledgedEnds = new long[Routes.Partitions];
+    private readonly List<KeyValuePair<long, int>>[] _committed =
+        [.. Enumerable.Range(0, Routes.Partitions).Select(static _ => new List<KeyValuePair<long, int>>())];
 
     /// <summary>Whether transactional ids expire during the run, so that a producer may find its id unknown.</summary>
     public bool IdsExpire { get; init; }
@@ -39,6 +41,11 @@ internal sealed class TransactionLedger(World world)
         _records.Add(attempt);
         return _records.Count - 1;
     }
+
+    public Attempt AttemptOf(int value) => _records[value];
+
+    /// <summary>Returns the offsets and values of the committed records that the readers have found so far, in order.</summary>
+    public IEnumerable<KeyValuePair<long, int>> CommittedRecords(int partition) => _committed[partition];
 
     public void OnAcknowledged(int partition, long offset) => _acknowledgedEnds[partition] = Math.Max(_acknowledgedEnds[partition], offset + 1);
 
@@ -69,7 +76,12 @@ internal sealed class TransactionLedger(World world)
             Report(Anomaly.StuckStableOffset, $"{open.Attempt} is still open when {attempt} writes at {place}");
         }
 
-        attempt.Delivered += isDelivered ? 1 : 0;
+        if (isDelivered)
+        {
+            attempt.Delivered++;
+            _committed[partition].Add(new(offset, value));
+        }
+
         _open[(partition, producerId)] = (attempt, isDelivered);
     }
 

@@ -1,0 +1,34 @@
+namespace Barnabas.Simulation.Nodes.Queues;
+
+/// <summary>Bugs that can be built into the brokers' share groups, to see that the simulation notices them.</summary>
+internal enum QueueMistake
+{
+    None,
+
+    /// <summary>Renewing a lock releases the record.</summary>
+    ReleasesOnRenew,
+
+    /// <summary>The share coordinator confirms writes from other brokers, but stores only their start offsets.</summary>
+    ForgetsBatches,
+
+    /// <summary>A leader that loads its state takes the holes between the stored ranges for finished records.</summary>
+    SkipsHoles,
+
+    /// <summary>A fetch reports one delivery too many.</summary>
+    CountsTwice,
+
+    /// <summary>Every fetch is <c>batch_optimized</c>.</summary>
+    IgnoresAcquireMode,
+
+    /// <summary>Groups read uncommitted records, whatever their isolation level.</summary>
+    IgnoresIsolation,
+
+    /// <summary>Rejected records are archived without a dead letter.</summary>
+    DropsDeadLetters,
+
+    /// <summary>The first release rejects a record.</summary>
+    RejectsOnRelease,
+
+    /// <summary>The share coordinator confirms writes from other brokers, but stores neither start offsets nor the number of finished records.</summary>
+    ForgetsProgress,
+}
