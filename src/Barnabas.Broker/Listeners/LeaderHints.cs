@@ -53,6 +53,44 @@ internal sealed class LeaderHints(Func<MetadataImage> image)
         }
     }
 
+    public void AddTo(ShareFetchResponse response, RequestContext context)
+    {
+        foreach (var topic in response.Responses)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                if (partition.ErrorCode == ErrorCode.NotLeaderOrFollower || partition.AcknowledgeErrorCode == ErrorCode.NotLeaderOrFollower)
+                {
+                    var found = Find("", topic.TopicId, partition.PartitionIndex, context);
+                    partition.CurrentLeader = new() { LeaderId = found?.Leader.Id ?? -1, LeaderEpoch = found?.Epoch ?? -1 };
+                    if (found is var (_, leader, endpoint) && response.NodeEndpoints.All(node => node.NodeId != leader.Id))
+                    {
+                        response.NodeEndpoints.Add(new() { NodeId = leader.Id, Host = endpoint.Host, Port = endpoint.Port, Rack = leader.Rack });
+                    }
+                }
+            }
+        }
+    }
+
+    public void AddTo(ShareAcknowledgeResponse response, RequestContext context)
+    {
+        foreach (var topic in response.Responses)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                if (partition.ErrorCode == ErrorCode.NotLeaderOrFollower)
+                {
+                    var found = Find("", topic.TopicId, partition.PartitionIndex, context);
+                    partition.CurrentLeader = new() { LeaderId = found?.Leader.Id ?? -1, LeaderEpoch = found?.Epoch ?? -1 };
+                    if (found is var (_, leader, endpoint) && response.NodeEndpoints.All(node => node.NodeId != leader.Id))
+                    {
+                        response.NodeEndpoints.Add(new() { NodeId = leader.Id, Host = endpoint.Host, Port = endpoint.Port, Rack = leader.Rack });
+                    }
+                }
+            }
+        }
+    }
+
     /// <summary>Null if the partition has no leader on the client's listener.</summary>
     private (int Epoch, BrokerRegistration Leader, Endpoint Endpoint)? Find(string topic, Guid topicId, int index, RequestContext context)
     {

@@ -43,6 +43,10 @@ internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics tra
         {
             traffic.OnProduced(produced);
         }
+        else if (response is ShareFetchResponse shared)
+        {
+            traffic.OnFetched(shared);
+        }
 
         if (_errors.Enabled && response is IErrorSource source)
         {

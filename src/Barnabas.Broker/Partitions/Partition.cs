@@ -42,6 +42,9 @@ public sealed partial class Partition
     /// <summary>Raised after each move of the high watermark, on the thread that moved it, with no lock held.</summary>
     public event Action? HighWatermarkMoved;
 
+    /// <summary>Raised when the role changes, the partition is removed, or the log's start moves. The thread may hold locks.</summary>
+    internal event Action? RoleOrStartChanged;
+
     public TopicPartition Id { get; }
 
     public Guid TopicId { get; }
@@ -109,6 +112,7 @@ public sealed partial class Partition
         _leadership.Leave(PartitionRole.None with { LeaderEpoch = LeaderEpoch }, isDeleted ? ErrorCode.UnknownTopicOrPartition : ErrorCode.NotLeaderOrFollower);
         _consumers.Close();
         _followers.Close();
+        RoleOrStartChanged?.Invoke();
     }
 
     /// <summary>Compares the leader epoch that a client knows (-1 if it does not send one) with the current one (KIP-320).</summary>
@@ -414,11 +418,13 @@ public sealed partial class Partition
     {
         _consumers.MakeDue();
         _followers.MakeDue();
+        RoleOrStartChanged?.Invoke();
     }
 
     private void EndPolls()
     {
         _consumers.OnChanged();
         _followers.OnChanged();
+        RoleOrStartChanged?.Invoke();
     }
 }

@@ -98,6 +98,17 @@ internal sealed class TrafficMetrics
         }
     }
 
+    public void OnFetched(ShareFetchResponse response)
+    {
+        foreach (var topic in response.Responses)
+        {
+            if (_partitions.FindTopic("", topic.TopicId) is { } hosted)
+            {
+                Interlocked.Add(ref Of(hosted.Id).BytesOut, topic.Partitions.Sum(static partition => (long)partition.Records.Length));
+            }
+        }
+    }
+
     public void Forget(Guid topicId) => _topics.TryRemove(topicId, out _);
 
     private Totals Of(Guid topicId) => _topics.GetOrAdd(topicId, static _ => new());

@@ -33,7 +33,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, int samples, long 
         return new(this, connection, time)
         {
             ProduceQuota = key == ApiKey.Produce ? _produced.Find(limits, user, clientId) : null,
-            FetchQuota = key == ApiKey.Fetch ? _fetched.Find(limits, user, clientId) : null,
+            FetchQuota = key is ApiKey.Fetch or ApiKey.ShareFetch ? _fetched.Find(limits, user, clientId) : null,
             TimeQuota = _busy.Find(limits, user, clientId),
         };
     }

@@ -64,9 +64,9 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
 
         var throttled = response as IThrottleable;
         int delayMs = throttled?.ThrottleTimeMs ?? 0;
-        if (FetchQuota is { } ofBytes && response is FetchResponse fetched)
+        if (FetchQuota is { } ofBytes)
         {
-            delayMs = Math.Max(delayMs, quotas.RecordFetched(ofBytes, BytesOf(fetched)));
+            delayMs = Math.Max(delayMs, quotas.RecordFetched(ofBytes, BytesOf(response)));
         }
 
         if (TimeQuota is { } ofTime)
@@ -82,8 +82,12 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
         throttled?.ThrottleTimeMs = Math.Max(delayMs, _delayAtArrivalMs);
     }
 
-    private static long BytesOf(FetchResponse response) =>
-        response.Responses.Sum(static topic => topic.Partitions.Sum(static partition => (long)Math.Max(partition.Records.Length, 0)));
+    private static long BytesOf(IResponse response) => response switch
+    {
+        FetchResponse fetched => fetched.Responses.Sum(static topic => topic.Partitions.Sum(static partition => (long)Math.Max(partition.Records.Length, 0))),
+        ShareFetchResponse shared => shared.Responses.Sum(static topic => topic.Partitions.Sum(static partition => (long)partition.Records.Length)),
+        _ => 0,
+    };
 
     private void CountSince(long began) => Interlocked.Add(ref _busyTicks, time.GetElapsedTime(began).Ticks);
 }

@@ -42,6 +42,9 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
     /// <summary>Cancelled when the request's connection is closed; never for a request from this process.</summary>
     internal CancellationToken ConnectionClosed => origin?.Connection.Closed ?? default;
 
+    /// <summary>The request's network connection; null for a request from this process.</summary>
+    internal ConnectionContext? Network => origin?.Connection;
+
     /// <summary>Counts the request towards its client's quotas; null if there are none.</summary>
     internal MeteredRequest? Quotas { get; init; }
 

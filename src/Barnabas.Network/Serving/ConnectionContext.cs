@@ -19,6 +19,9 @@ public sealed class ConnectionContext
         AwaitsLogin = listener.SecurityProtocol.HasSasl;
     }
 
+    /// <summary>Raised on the receive loop when the peer has closed its sending side. The connection closes once its requests have been answered.</summary>
+    internal event Action? PeerFinished;
+
     /// <summary>Both endpoints and a running number; unique as long as the server lives.</summary>
     public string Id { get; }
 
@@ -47,4 +50,6 @@ public sealed class ConnectionContext
     public object? State { get; set; }
 
     public override string ToString() => Id;
+
+    internal void OnPeerFinished() => PeerFinished?.Invoke();
 }

@@ -216,6 +216,7 @@ internal sealed class ServerConnection
             int length = await _reader.ReadLengthAsync().ConfigureAwait(false);
             if (length < 0)
             {
+                Context.OnPeerFinished();
                 return;
             }
 

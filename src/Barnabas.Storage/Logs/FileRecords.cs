@@ -48,6 +48,13 @@ public sealed class FileRecords : FileRegionSource
 
     internal bool IsOf(SegmentFile segment) => _segment == segment;
 
+    /// <summary>Returns a part of the range, which takes over the open file. Disposing this instance has no effect afterwards.</summary>
+    internal FileRecords Narrow(int offset, int length)
+    {
+        ObjectDisposedException.ThrowIf(Interlocked.Exchange(ref _disposed, 1) != 0, this);
+        return new(_segment, _file, SegmentBaseOffset, Position + offset, length, _threads);
+    }
+
     public override int Read(int offset, Span<byte> destination) =>
         _file.Read(destination[..Math.Min(destination.Length, Length - offset)], Position + offset);
 

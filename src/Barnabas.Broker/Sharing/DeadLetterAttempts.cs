@@ -1,0 +1,27 @@
+using Barnabas.Coordination.Sharing;
+
+namespace Barnabas.Broker.Sharing;
+
+/// <summary>When a share partition tries to write dead letters, and how that went. One attempt runs at a time. Guarded by the share partition's lock.</summary>
+internal sealed class DeadLetterAttempts
+{
+    private static readonly ReleaseBackoff Backoff = new(FirstMs: 250, MaxMs: 10_000);
+
+    private int _failures;
+
+    public bool IsRunning { get; set; }
+
+    public long NotBeforeMs { get; private set; } = long.MinValue;
+
+    public long Written { get; private set; }
+
+    /// <summary>Why the last attempt failed; null if it did not.</summary>
+    public string? Problem { get; private set; }
+
+    public void OnEnded(long written, string? problem, long nowMs)
+    {
+        _failures = problem is null ? 0 : _failures + 1;
+        (IsRunning, Written, Problem) = (false, Written + written, problem);
+        NotBeforeMs = problem is null ? long.MinValue : nowMs + Backoff.DelayMs(_failures);
+    }
+}

@@ -1,0 +1,29 @@
+using Barnabas.Coordination.Sharing;
+using Barnabas.Metadata.Control;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.Sharing;
+
+/// <summary>One partition of a <see cref="SharePoll"/>, and what the poll has found there. Owned by the poll.</summary>
+internal sealed class PolledPartition(SessionPartition asked)
+{
+    public SessionPartition Asked => asked;
+
+    public ApiError Error { get; set; }
+
+    /// <summary>Null until the session is attached.</summary>
+    public SharePartitionLeader? Leader { get; set; }
+
+    /// <summary>The version of the share partition when the poll last found nothing.</summary>
+    public long SeenVersion { get; set; } = -1;
+
+    /// <summary>The poll's place among the fetches that wait for the share partition.</summary>
+    public LinkedListNode<(WaitingFetch Wait, long Version)>? Place { get; set; }
+
+    /// <summary>Whether the poll has tried to acquire records, so that it has to end its turn.</summary>
+    public bool HasTurn { get; set; }
+
+    public List<Delivery>? Deliveries { get; set; }
+
+    public FileRecords? Records { get; set; }
+}

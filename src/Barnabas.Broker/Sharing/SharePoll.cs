@@ -1,0 +1,235 @@
+using System.Runtime.InteropServices;
+using Barnabas.Broker.Requests;
+using Barnabas.Coordination.Sharing;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Broker.Sharing;
+
+/// <summary>
+/// The reading part of one ShareFetch: it acquires records from the session's partitions in turn, and waits if there are none. Owned by the request, except
+/// for <see cref="Cancel"/>.
+/// </summary>
+internal sealed class SharePoll(RequestContext request, ShareSession session, SharePollLimits limits, TimeProvider time)
+{
+    [ThreadStatic]
+    private static List<LogBatch>? _batches;
+
+    private PolledPartition[] _partitions = [];
+    private long _records;
+    private long _bytes;
+    private WaitingFetch? _wait;
+    private volatile bool _isExpired;
+    private volatile bool _isCancelled;
+
+    /// <summary>Joins the session. Call it before the request first waits, so that polls replace each other in the order of their requests.</summary>
+    public void Begin()
+    {
+        _partitions = session.Begin(this);
+        var (topicId, refusal) = ((Guid?)null, ErrorCode.None);
+        foreach (var partition in _partitions)
+        {
+            if (partition.Asked.TopicId != topicId)
+            {
+                (topicId, refusal) = (partition.Asked.TopicId, request.RefusalOfTopic(Right.ReadTopic, null, partition.Asked.TopicId));
+            }
+
+            partition.Error = ShareErrors.Of(refusal);
+        }
+    }
+
+    /// <summary>Returns the partitions with their records, which the caller sends or disposes.</summary>
+    public async ValueTask<PolledPartition[]> RunAsync(TimeSpan maxWait)
+    {
+        ITimer? timer = null;
+        _isExpired = maxWait <= TimeSpan.Zero;
+        try
+        {
+            while (!_isCancelled)
+            {
+                bool isLast = _isExpired;
+                if (!TryRead(isLast))
+                {
+                    await request.RunUnordered(() => Read(isLast)).ConfigureAwait(false);
+                }
+
+                EndTurns();
+                if (isLast || _records > 0 || HasUrgentError())
+                {
+                    break;
+                }
+
+                timer ??= time.CreateTimer(static poll => ((SharePoll)poll!).Expire(), this, maxWait, Timeout.InfiniteTimeSpan);
+                var wait = new WaitingFetch();
+                Interlocked.Exchange(ref _wait, wait);
+                if (!_isExpired && !_isCancelled && TryEnqueue(wait))
+                {
+                    await wait.Ended.ConfigureAwait(false);
+                }
+            }
+
+            return _partitions;
+        }
+        catch
+        {
+            Array.ForEach(_partitions, static partition => partition.Records?.Dispose());
+            throw;
+        }
+        finally
+        {
+            timer?.Dispose();
+            EndTurns();
+            session.End(this);
+        }
+    }
+
+    /// <summary>Ends the poll without acquiring anything more.</summary>
+    public void Cancel()
+    {
+        _isCancelled = true;
+        Expire();
+    }
+
+    private void Expire()
+    {
+        _isExpired = true;
+        Interlocked.Exchange(ref _wait, null)?.Wake();
+    }
+
+    /// <summary>An error that the member knows already waits for the other partitions, or the member would fetch in a tight loop.</summary>
+    private bool HasUrgentError() =>
+        Array.TrueForAll(_partitions, static partition => partition.Error.IsFailure)
+        || Array.Exists(_partitions, static partition => partition.Error.IsFailure && partition.Error.Code != partition.Asked.LastError);
+
+    private bool TryEnqueue(WaitingFetch wait)
+    {
+        foreach (var partition in _partitions)
+        {
+            if (!partition.Error.IsFailure && (partition.Place = partition.Leader!.Enqueue(wait, partition.SeenVersion)) is null)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private void EndTurns()
+    {
+        foreach (var partition in _partitions)
+        {
+            if (partition.Place is not null || partition.HasTurn)
+            {
+                var place = partition.Place;
+                (partition.Place, partition.HasTurn) = (null, false);
+                partition.Leader!.EndTurn(place);
+            }
+        }
+    }
+
+    /// <summary>Returns false if it would have to wait for the disk. What has been acquired until then is kept.</summary>
+    private bool TryRead(bool isLast)
+    {
+        using (DiskWaits.Refuse())
+        {
+            try
+            {
+                return Read(isLast);
+            }
+            catch (DiskWaitException)
+            {
+                return false;
+            }
+        }
+    }
+
+    private bool Read(bool isLast)
+    {
+        if (!isLast && _records == 0 && limits.MinBytes > 1 && !HasMinBytes())
+        {
+            return true;
+        }
+
+        foreach (var partition in _partitions)
+        {
+            bool again = partition.Deliveries is null;
+            while (again && !_isCancelled)
+            {
+                again = Plan(partition) is { Delivery: not null } plan && TryAcquire(partition, plan);
+            }
+        }
+
+        return true;
+    }
+
+    private bool HasMinBytes()
+    {
+        long bytes = 0;
+        foreach (var partition in _partitions)
+        {
+            bytes += Plan(partition) is { Delivery: not null } plan ? ShareLogReader.Measure(partition.Leader!.Partition.Log, plan, limits.MinBytes) : 0;
+        }
+
+        return bytes >= limits.MinBytes;
+    }
+
+    /// <summary>Returns null if the partition has an error.</summary>
+    private ReadPlan? Plan(PolledPartition partition)
+    {
+        // Attaching and planning may start a load or a write, which must not be interrupted half way.
+        using var waits = DiskWaits.Allow();
+        if (!partition.Error.IsFailure && partition.Leader is not { IsDeposed: false })
+        {
+            partition.Error = session.Attach(partition.Asked, out var leader);
+            (partition.Leader, partition.Place, partition.HasTurn) = (leader, null, false);
+        }
+
+        if (partition.Error.IsFailure)
+        {
+            return null;
+        }
+
+        var plan = partition.Leader!.Plan((int)Math.Max(limits.MaxRecords - _records, 0));
+        (partition.Error, partition.SeenVersion) = (plan.Error, plan.Version);
+        if (plan.Error.IsFailure)
+        {
+            session.OnClosed(partition.Asked, partition.Leader);
+        }
+
+        return plan;
+    }
+
+    /// <summary>Returns whether to plan again, because the records have gone to another member or have been archived.</summary>
+    private bool TryAcquire(PolledPartition partition, in ReadPlan plan)
+    {
+        var batches = _batches ??= [];
+        var (error, records) = ShareLogReader.Read(partition.Leader!.Partition.Log, plan, (int)Math.Max(limits.MaxBytes - _bytes, 0), _bytes == 0, batches);
+        partition.Error = ShareErrors.Of(error);
+        using (records)
+        {
+            if (records is null)
+            {
+                return false;
+            }
+
+            partition.HasTurn = true;
+            var deliveries = partition.Leader.Acquire(session, plan, CollectionsMarshal.AsSpan(batches), (int)(limits.MaxRecords - _records), limits.RoundsUp);
+            if (deliveries is not [_, ..])
+            {
+                return deliveries is not null;
+            }
+
+            int start = 0, end = 0;
+            foreach (var batch in batches)
+            {
+                start = batch.Last < deliveries[0].First ? batch.EndPosition : start;
+                end = batch.First <= deliveries[^1].Last ? batch.EndPosition : end;
+            }
+
+            (partition.Deliveries, partition.Records) = (deliveries, records.Narrow(start, end - start));
+            _bytes += end - start;
+            _records += deliveries.Sum(static delivery => delivery.Last - delivery.First + 1);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using Barnabas.Broker.Fetching;
+using Barnabas.Broker.Partitions;
+using Barnabas.Coordination.ShareState;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Broker.Sharing;
+
+/// <summary>Reads the stored state of a share partition, and chooses the start offset of one that has none. Stateless.</summary>
+internal static class ShareStateLoading
+{
+    /// <summary>Returns the state, and whether its start offset has just been chosen. That is stored at once, or the next leader would choose a later one.</summary>
+    public static async Task<(ShareStateResult State, bool IsNew)> LoadAsync(SharePartitionKey key, Partition partition, int leaderEpoch, SharingContext context)
+    {
+        // Records that arrive while the state is read come after the group's first fetch.
+        long latest = partition.HighWatermark;
+        var stored = await context.Store.ReadAsync(key, leaderEpoch).ConfigureAwait(false);
+        if (stored.Error != ErrorCode.None || stored.StartOffset >= 0)
+        {
+            return (stored, false);
+        }
+
+        long start = latest;
+        if (context.SettingsOf(key.GroupId, null).ResetAge is { } age)
+        {
+            long since = context.Time.GetUtcNow().ToUnixTimeMilliseconds() - (long)age.TotalMilliseconds;
+            start = partition.Log.LogStartOffset;
+            if (since > 0)
+            {
+                var found = await context.Disk.Run(() => partition.OffsetFor(since, IsolationLevel.ReadUncommitted)).ConfigureAwait(false);
+                if (found.ErrorCode is not (ErrorCode.None or ErrorCode.OffsetNotAvailable))
+                {
+                    return (new(found.ErrorCode, "The log could not be searched for the offset that share.auto.offset.reset asks for."), false);
+                }
+
+                start = found.Offset >= 0 ? found.Offset : latest;
+            }
+        }
+
+        var written = await context.Store.WriteAsync(key, new(stored.StateEpoch, leaderEpoch, start, 0, [])).ConfigureAwait(false);
+        return (written.Error == ErrorCode.None ? stored with { StartOffset = start, Batches = [] } : written, true);
+    }
+}

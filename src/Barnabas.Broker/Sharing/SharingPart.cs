@@ -1,0 +1,56 @@
+using Barnabas.Broker.Listeners;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Metrics;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Requests;
+using Barnabas.Broker.ShareState;
+using Barnabas.Broker.Sharing.DeadLetters;
+using Barnabas.Storage.Disk;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Sharing;
+
+/// <summary>
+/// Serves share consumers from the partitions that this broker leads. It does nothing until one fetches. It comes after the listeners in the list, so that
+/// long polls end before the listeners wait for them.
+/// </summary>
+internal sealed class SharingPart : NodePart
+{
+    private readonly SharingContext _context;
+    private readonly SharePartitions _partitions;
+    private readonly ShareSessions _sessions;
+    private readonly CancellationTokenSource _stopping = new();
+
+    public SharingPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, DiskThreads disk, IShareStateStore store, IDeadLetterWriter deadLetters)
+    {
+        var logger = node.Logging.CreateLogger<SharingPart>();
+        _context = new(partitions, store, deadLetters, metadata.Image, node.Configuration, node.Threads, disk, node.Time, logger);
+        _partitions = new(_context);
+        _sessions = new(_partitions, _context);
+        node.History.Queues = _partitions.Describe;
+    }
+
+    private bool IsOn => _context.Configuration is { IsBroker: true, ZooKeeper.IsMode: false };
+
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site)
+    {
+        var hints = new LeaderHints(_context.Image);
+        return site.IsOfController || !IsOn ? [] : [new ShareFetchHandler(_sessions, _context, hints, _stopping.Token), new ShareAcknowledgeHandler(_sessions, _context, hints)];
+    }
+
+    public override void DeclareMetrics(Instruments instruments)
+    {
+        if (IsOn)
+        {
+            _context.Metrics.Declare(instruments, _sessions, _partitions);
+        }
+    }
+
+    public override ValueTask DisposeAsync()
+    {
+        _partitions.Stop();
+        _stopping.Cancel();
+        return ValueTask.CompletedTask;
+    }
+}
