@@ -67,8 +67,9 @@ public sealed class ConfigTableTests
         differences.AddRange(table.Definitions.Where(key => !IsOurs(key) && !newest.ContainsKey(key.Name) && !older.ContainsKey(key.Name) && !OnlyDynamic.Concat(OfAuthorizer).Contains(key.Name)).Select(key => $"{key.Name} is not Kafka's"));
         Assert.Empty(differences);
 
-        // Schema validation has Confluent's keys, which users' scripts already set.
-        static bool IsOurs(ConfigDefinition key) => key.Name.Split('.')[0] is "barnabas" or "confluent";
+        // Schema validation has Confluent's keys, which users' scripts already set. The back-off has those of KIP-1395, which is not in 4.4.
+        static bool IsOurs(ConfigDefinition key) =>
+            key.Name.Split('.')[0] is "barnabas" or "confluent" || key.Name.StartsWith("share.release.backoff.", StringComparison.Ordinal);
     }
 
     [Theory]

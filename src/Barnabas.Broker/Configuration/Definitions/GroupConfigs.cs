@@ -26,19 +26,25 @@ internal static class GroupConfigs
             .Doc("Shortest time between two assignments of the group."),
         Boolean("share.assignor.offload.enable", Medium, ClusterWide).Default(true).From("group.share.assignor.offload.enable").Internal()
             .Doc("Compute assignments on a background thread."),
-        String("share.auto.offset.reset", Medium, ClusterWide).Default("latest").Must(new ShareOffsetResetConstraint())
+        String("share.auto.offset.reset", Medium, ClusterWide).Default("latest").Must(new ShareOffsetResetConstraint()).ActedOn()
             .Doc("Where a share group starts in a partition that it has never read."),
-        Int("share.delivery.count.limit", Medium, ClusterWide).Default(5).AtLeast(2).From("group.share.delivery.count.limit")
+        Int("share.delivery.count.limit", Medium, ClusterWide).Default(5).AtLeast(2).From("group.share.delivery.count.limit").ActedOn()
             .Doc("How often a record is delivered before the group gives up on it."),
         Int("share.heartbeat.interval.ms", Medium, ClusterWide).Default(5000).AtLeast(1).From("group.share.heartbeat.interval.ms")
             .Doc("Heartbeat interval given to the members."),
-        String("share.isolation.level", Medium, ClusterWide).Default("read_uncommitted").OneOf("read_committed", "read_uncommitted")
+        String("share.isolation.level", Medium, ClusterWide).Default("read_uncommitted").OneOf("read_committed", "read_uncommitted").ActedOn()
             .Doc("Whether members see records of open and aborted transactions."),
-        Int("share.partition.max.record.locks", Medium, ClusterWide).Default(2000).AtLeast(100).From("group.share.partition.max.record.locks")
+        Int("share.partition.max.record.locks", Medium, ClusterWide).Default(2000).AtLeast(100).From("group.share.partition.max.record.locks").ActedOn()
             .Doc("Most records of a partition that are locked at a time."),
-        Int("share.record.lock.duration.ms", Medium, ClusterWide).Default(30_000).AtLeast(1_000).From("group.share.record.lock.duration.ms")
+        Int("share.record.lock.duration.ms", Medium, ClusterWide).Default(30_000).AtLeast(1_000).From("group.share.record.lock.duration.ms").ActedOn()
             .Doc("How long an acquired record stays locked."),
-        Boolean("share.renew.acknowledge.enable", Medium, ClusterWide).Default(true)
+        String("share.release.backoff.mode", Medium, ClusterWide).Default("off").OneOf("off", "fixed", "exponential").Internal().ActedOn()
+            .Doc("Whether a record waits before it is delivered again, and whether the wait doubles each time (KIP-1395)."),
+        Int("share.release.backoff.ms", Medium, ClusterWide).Default(2000).AtLeast(0).Internal().ActedOn()
+            .Doc("Wait before the second delivery of a record."),
+        Int("share.release.backoff.max.ms", Medium, ClusterWide).Default(60_000).AtLeast(0).Internal().ActedOn()
+            .Doc("Longest wait of the exponential back-off."),
+        Boolean("share.renew.acknowledge.enable", Medium, ClusterWide).Default(true).ActedOn()
             .Doc("Let members extend the lock of a record."),
         Int("share.session.timeout.ms", Medium, ClusterWide).Default(45_000).AtLeast(1).From("group.share.session.timeout.ms")
             .Doc("Time without a heartbeat after which a member is removed."),

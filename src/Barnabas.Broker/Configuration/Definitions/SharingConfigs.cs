@@ -31,29 +31,29 @@ internal static class SharingConfigs
             .Doc("Smallest share.session.timeout.ms that a group may set."),
         Int("group.share.max.session.timeout.ms", Medium).Default(60_000).AtLeast(1)
             .Doc("Largest share.session.timeout.ms that a group may set."),
-        Int("group.share.record.lock.duration.ms", Medium).Default(30_000).Between(1_000, 3_600_000)
+        Int("group.share.record.lock.duration.ms", Medium).Default(30_000).Between(1_000, 3_600_000).ActedOn()
             .Doc("How long an acquired record stays locked."),
-        Int("group.share.min.record.lock.duration.ms", Medium).Default(15_000).Between(1_000, 30_000)
+        Int("group.share.min.record.lock.duration.ms", Medium).Default(15_000).Between(1_000, 30_000).ActedOn()
             .Doc("Smallest share.record.lock.duration.ms that a group may set."),
-        Int("group.share.max.record.lock.duration.ms", Medium).Default(60_000).Between(30_000, 3_600_000)
+        Int("group.share.max.record.lock.duration.ms", Medium).Default(60_000).Between(30_000, 3_600_000).ActedOn()
             .Doc("Largest share.record.lock.duration.ms that a group may set."),
-        Int("group.share.partition.max.record.locks", Medium).Default(2000).Between(100, 10_000)
+        Int("group.share.partition.max.record.locks", Medium).Default(2000).Between(100, 10_000).ActedOn()
             .Doc("Most records of a partition that are locked at a time."),
-        Int("group.share.min.partition.max.record.locks", Medium).Default(100).Between(100, 2_000)
+        Int("group.share.min.partition.max.record.locks", Medium).Default(100).Between(100, 2_000).ActedOn()
             .Doc("Smallest share.partition.max.record.locks that a group may set."),
-        Int("group.share.max.partition.max.record.locks", Medium).Default(4000).Between(2_000, 10_000)
+        Int("group.share.max.partition.max.record.locks", Medium).Default(4000).Between(2_000, 10_000).ActedOn()
             .Doc("Largest share.partition.max.record.locks that a group may set."),
-        Int("group.share.delivery.count.limit", Medium).Default(5).Between(2, 10)
+        Int("group.share.delivery.count.limit", Medium).Default(5).Between(2, 10).ActedOn()
             .Doc("How often a record is delivered before the group gives up on it."),
-        Int("group.share.min.delivery.count.limit", Medium).Default(2).Between(2, 5)
+        Int("group.share.min.delivery.count.limit", Medium).Default(2).Between(2, 5).ActedOn()
             .Doc("Smallest share.delivery.count.limit that a group may set."),
-        Int("group.share.max.delivery.count.limit", Medium).Default(10).Between(5, 25)
+        Int("group.share.max.delivery.count.limit", Medium).Default(10).Between(5, 25).ActedOn()
             .Doc("Largest share.delivery.count.limit that a group may set."),
         Short("group.share.max.groups", Medium).Default(10).Between(1, 100).Only39()
             .Doc("Largest number of share groups, in Kafka 3.9."),
         Int("group.share.max.size", Medium).Default(200).Between(1, 1_000)
             .Doc("Largest number of members in a share group."),
-        Int("group.share.max.share.sessions", Medium).Default(2000).AtLeast(1)
+        Int("group.share.max.share.sessions", Medium).Default(2000).AtLeast(1).ActedOn()
             .Doc("Most share sessions kept at a time."),
         Int("group.share.initialize.retry.interval.ms", Low).Default(30_000).AtLeast(1).Internal()
             .Doc("Back-off before the initialisation of a share-partition is retried."),
