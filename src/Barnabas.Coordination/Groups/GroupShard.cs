@@ -5,6 +5,7 @@ using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Consumers;
 using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Groups.Offsets;
+using Barnabas.Coordination.Groups.Shares;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.GroupRecords;
 using Barnabas.Protocol.Messages;
@@ -20,13 +21,14 @@ public sealed partial class GroupShard : ICoordinatorShard
 {
     private readonly ForeignGroups _foreign;
 
-    internal GroupShard(IGroupConfiguration configuration, Random random, GroupEvents events)
+    internal GroupShard(IGroupConfiguration configuration, Random random, GroupEvents events, IShareGroupHost? shareHost = null)
     {
         Classic = new(Groups, configuration, random, events);
         Consumers = new(Groups, configuration, random, events, Classic);
         Offsets = new(Groups, configuration, static id => new ClassicGroup(id), events.Logger);
         TransactionalOffsets = new(Groups, Offsets.Deleted, configuration);
-        Administration = new(Groups, Offsets, Classic, events.Logger);
+        Shares = new(Groups, shareHost ?? new AbsentShareGroupHost(), events);
+        Administration = new(Groups, Offsets, Classic, events.Logger) { Shares = Shares.Offsets };
         _foreign = new(Groups, configuration);
     }
 
@@ -41,6 +43,8 @@ public sealed partial class GroupShard : ICoordinatorShard
     public GroupAdministration Administration { get; }
 
     internal TransactionalOffsets TransactionalOffsets { get; }
+
+    internal ShareMembership Shares { get; }
 
     public void Join(Decision decision, ClientOrigin origin, JoinGroupRequest request, PendingReply<JoinGroupResponse> reply)
     {
@@ -113,6 +117,9 @@ public sealed partial class GroupShard : ICoordinatorShard
                 }
 
                 break;
+            case var _ when ShareRecords.Includes(record):
+                ShareReplay.Replay(Groups, record);
+                break;
             case var other when ForeignRecords.KeyOf(other) is { } key:
                 _foreign.Replay(key, record.IsTombstone);
                 break;
@@ -127,6 +134,7 @@ public sealed partial class GroupShard : ICoordinatorShard
     {
         Classic.OnLoaded(decision);
         Consumers.OnLoaded(decision);
+        Shares.OnLoaded(decision);
         Offsets.OnLoaded(decision);
         _foreign.OnLoaded(decision);
     }
@@ -143,6 +151,9 @@ public sealed partial class GroupShard : ICoordinatorShard
             case GroupTimer.ConsumerSession or GroupTimer.ConsumerRevocation or GroupTimer.ConsumerJoin or GroupTimer.ConsumerSync:
                 Consumers.OnTimer(timer, decision);
                 break;
+            case GroupTimer.ShareSession or GroupTimer.ShareTopicDeleted:
+                Shares.OnTimer(timer, decision);
+                break;
             case GroupTimer.Expiry:
                 Offsets.OnTimer(timer, decision);
                 break;
@@ -157,6 +168,7 @@ public sealed partial class GroupShard : ICoordinatorShard
     public void OnCatalog(CatalogChange change, Decision decision)
     {
         Consumers.OnCatalog(change, decision);
+        Shares.OnCatalog(change, decision);
         Offsets.OnCatalog(change, decision);
     }
 }

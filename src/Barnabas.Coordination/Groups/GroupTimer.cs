@@ -33,6 +33,12 @@ public static class GroupTimer
     /// <summary>The next search for expired offsets and groups.</summary>
     public const int Expiry = 9;
 
-    /// <summary>The end of the sessions that the members of a share or Streams group had with Apache Kafka, by group.</summary>
+    /// <summary>The end of the sessions that the members of a Streams group had with Apache Kafka, by group.</summary>
     internal const int ForeignSessions = 10;
+
+    /// <summary>The end of a share group member's session, by group and member.</summary>
+    internal const int ShareSession = 20;
+
+    /// <summary>The removal of a deleted topic from a share group's record, by group and topic id.</summary>
+    internal const int ShareTopicDeleted = 21;
 }

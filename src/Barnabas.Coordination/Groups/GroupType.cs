@@ -9,7 +9,7 @@ public enum GroupType
     Classic,
     Consumer,
 
-    /// <summary>A share group (KIP-932) that Apache Kafka has recorded. Its members are not served.</summary>
+    /// <summary>A share group (KIP-932).</summary>
     Share,
 
     /// <summary>A Streams group (KIP-1071) that Apache Kafka has recorded. Its members are not served.</summary>

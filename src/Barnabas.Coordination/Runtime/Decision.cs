@@ -19,6 +19,7 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
     private readonly List<Action<Decision>> _committed = [];
     private readonly List<Action<Decision, ErrorCode>> _failed = [];
     private readonly List<BackgroundWork> _background = [];
+    private List<AwaitedWork>? _awaited;
 
     /// <summary>Milliseconds since the epoch.</summary>
     public long NowMs { get; } = nowMs;
@@ -42,6 +43,9 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
     public IReadOnlyList<Action<Decision, ErrorCode>> Failed => _failed;
 
     public IReadOnlyList<BackgroundWork> Background => _background;
+
+    /// <summary>Null if there is none, as in nearly all decisions.</summary>
+    internal IReadOnlyList<AwaitedWork>? Awaited => _awaited;
 
     /// <summary>How many records there are to append, markers included.</summary>
     internal int RecordCount => Outcome is null ? _records.Count : 1;
@@ -84,6 +88,15 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
         () =>
         {
             T result = work();
+            return decision => next(decision, result);
+        },
+        failed));
+
+    /// <summary>Like <see cref="Compute"/>, for a call that completes later and needs no thread. It starts once the records are appended, not committed.</summary>
+    internal void Await<T>(Func<Task<T>> call, Action<Decision, T> next, Action<Decision> failed) => (_awaited ??= []).Add(new(
+        async () =>
+        {
+            T result = await call().ConfigureAwait(false);
             return decision => next(decision, result);
         },
         failed));

@@ -341,6 +341,27 @@ internal sealed class ShardLoop<TShard>
                 _mailbox.Post(() => RunIfActive(next));
             });
         }
+
+        for (int i = 0; i < decision.Awaited?.Count; i++)
+        {
+            _ = AwaitAsync(decision.Awaited[i]);
+        }
+    }
+
+    private async Task AwaitAsync(AwaitedWork work)
+    {
+        Action<Decision> next;
+        try
+        {
+            next = await work.Start().ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            CoordinatorLog.BackgroundFailed(_logger, failure, _log.Name);
+            next = work.Failed;
+        }
+
+        _mailbox.PostElsewhere(() => RunIfActive(next));
     }
 
     private void RunIfActive(Action<Decision> next)

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Offsets;
+using Barnabas.Coordination.Groups.Shares;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -11,6 +12,8 @@ namespace Barnabas.Coordination.Groups.Administration;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GroupAdministration(GroupTable groups, GroupOffsets offsets, ClassicMembership classic, ILogger logger)
 {
+    internal ShareOffsets? Shares { get; init; }
+
     /// <summary>
     /// <c>ListGroups</c>: returns the groups that match one of the states and one of the types, ignoring case. An empty filter matches everything.
     /// </summary>
@@ -43,9 +46,9 @@ public sealed class GroupAdministration(GroupTable groups, GroupOffsets offsets,
         decision.Reply(reply, new DescribeGroupsResponse { Groups = [.. groupIds.Select(id => classic.Describe(id, origin.ApiVersion))] });
 
     /// <summary>
-    /// <c>DeleteGroups</c>: deletes each group together with its offsets, in a single batch if they fit in one. A group that is named twice is
+    /// <c>DeleteGroups</c>: deletes each group together with its offsets or share state, in a single batch if they fit in one. A group that is named twice is
     /// deleted once.
     /// </summary>
     public void Delete(Decision decision, IReadOnlyList<string> groupIds, PendingReply<DeleteGroupsResponse> reply) =>
-        new GroupDeletion(groups, offsets, groupIds, reply, logger).Continue(decision);
+        new GroupDeletion(groups, offsets, Shares, groupIds, reply, logger).Continue(decision);
 }

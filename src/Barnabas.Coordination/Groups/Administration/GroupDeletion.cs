@@ -1,4 +1,5 @@
 using Barnabas.Coordination.Groups.Offsets;
+using Barnabas.Coordination.Groups.Shares;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -13,6 +14,7 @@ namespace Barnabas.Coordination.Groups.Administration;
 internal sealed partial class GroupDeletion(
     GroupTable groups,
     GroupOffsets offsets,
+    ShareOffsets? shares,
     IReadOnlyList<string> groupIds,
     PendingReply<DeleteGroupsResponse> reply,
     ILogger logger)
@@ -24,13 +26,19 @@ internal sealed partial class GroupDeletion(
     {
         TombstoneBatch batch = new(decision);
         List<string> deleted = [];
-        while (!batch.IsFull && _left.TryPeek(out string? id) && TryDelete(id, batch, out var outcome))
+        while (!batch.IsFull && _left.TryPeek(out string? id) && shares?.HoldsState(id) != true && TryDelete(id, batch, out var outcome))
         {
             _outcomes[_left.Dequeue()] = outcome;
             if (outcome == ErrorCode.None)
             {
                 deleted.Add(id);
             }
+        }
+
+        if (decision.Records.Count == 0 && _left.TryPeek(out string? sharing) && shares?.HoldsState(sharing) == true)
+        {
+            shares.DeleteAll(decision, sharing, OnStateDeleted);
+            return;
         }
 
         if (decision.Records.Count == 0)
@@ -55,6 +63,17 @@ internal sealed partial class GroupDeletion(
         }
 
         return offsets.TryDeleteAll(id, batch) && batch.TryAppendEnd(group!);
+    }
+
+    /// <summary>A share group whose state is gone is deleted like any other group.</summary>
+    private void OnStateDeleted(Decision decision, ErrorCode error)
+    {
+        if (error != ErrorCode.None)
+        {
+            _outcomes[_left.Dequeue()] = error;
+        }
+
+        Continue(decision);
     }
 
     private void OnCommitted(List<string> deleted, Decision decision)

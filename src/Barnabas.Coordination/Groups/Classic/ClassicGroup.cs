@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.GroupRecords;
@@ -84,7 +83,7 @@ public sealed class ClassicGroup : Group
     /// <summary>
     /// A share or Streams group whose records are still in the log, because an earlier release created this group under the same id without ending it.
     /// </summary>
-    internal ForeignGroup? Shadowed { get; set; }
+    internal Group? Shadowed { get; set; }
 
     /// <summary>The previous state. A rebalance that starts from <see cref="ClassicGroupState.Empty"/> is an initial one.</summary>
     internal ClassicGroupState PreviousState { get; private set; } = ClassicGroupState.Dead;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.GroupRecords;
@@ -122,7 +121,7 @@ public sealed partial class ClassicMembership
         else
         {
             ClassicGroup restored = ClassicGroupRecords.Restore(key.Group, value);
-            restored.Shadowed = group as ForeignGroup ?? (group as ClassicGroup)?.Shadowed;
+            restored.Shadowed = group is { Type: GroupType.Share or GroupType.Streams } ? group : (group as ClassicGroup)?.Shadowed;
             _groups.Put(restored);
         }
     }

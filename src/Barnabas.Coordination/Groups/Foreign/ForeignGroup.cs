@@ -1,11 +1,10 @@
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.GroupRecords;
 
 namespace Barnabas.Coordination.Groups.Foreign;
 
 /// <summary>
-/// A share or Streams group that Apache Kafka has recorded. Its members are not served, but it holds its id: Apache Kafka cannot load a partition that has
+/// A Streams group that Apache Kafka has recorded. Its members are not served, but it holds its id: Apache Kafka cannot load a partition that has
 /// records of two types of group under one id. Owned by the shard's loop.
 /// </summary>
 internal sealed class ForeignGroup(string id, GroupType type) : Group(id)
@@ -20,34 +19,28 @@ internal sealed class ForeignGroup(string id, GroupType type) : Group(id)
 
     public override bool IsEmpty => HaveSessionsEnded || _keys.All(static key => key.MemberId is null);
 
-    /// <summary>As in Kafka, a share group never expires.</summary>
-    public override bool IsDisposable => !IsShare && IsEmpty;
+    public override bool IsDisposable => IsEmpty;
 
     /// <summary>Whether the recorded members count as gone. Their records stay until the group ends. Not recorded.</summary>
     public bool HaveSessionsEnded { get; set; }
 
     public bool HasRecords => _keys.Count > 0;
 
-    private bool IsShare => type == GroupType.Share;
-
     public void Add(ForeignKey key) => _keys.Add(key);
 
     public void Remove(ForeignKey key) => _keys.Remove(key);
 
-    /// <summary>A share group has no offsets. Compaction could put one before the group's records, and Apache Kafka would then fail on those.</summary>
     public override ErrorCode CheckOffsetCommit(string memberId, string? instanceId, int memberEpoch, bool isTransactional, short apiVersion)
     {
         bool isOutsider = (memberEpoch < 0 && IsEmpty) || (isTransactional && memberEpoch == -1 && memberId.Length == 0 && instanceId is null);
-        return IsShare ? ErrorCode.GroupIdNotFound : isOutsider ? ErrorCode.None : ErrorCode.UnknownMemberId;
+        return isOutsider ? ErrorCode.None : ErrorCode.UnknownMemberId;
     }
 
     public override ErrorCode CheckOffsetFetch(string? memberId, int memberEpoch) => ErrorCode.None;
 
-    public override ErrorCode CheckOffsetDelete() => IsShare ? ErrorCode.GroupIdNotFound : ErrorCode.None;
+    public override ErrorCode CheckOffsetDelete() => ErrorCode.None;
 
-    /// <summary>A share group with state in <c>__share_group_state</c> stays, because only Apache Kafka can delete that state with it.</summary>
-    public override ErrorCode CheckDelete() =>
-        IsEmpty && !_keys.Contains(new(type, Id, ShareGroupStatePartitionMetadataKey.RecordType)) ? ErrorCode.None : ErrorCode.NonEmptyGroup;
+    public override ErrorCode CheckDelete() => IsEmpty ? ErrorCode.None : ErrorCode.NonEmptyGroup;
 
     /// <summary>The subscriptions are not read, so members may be subscribed to any topic.</summary>
     public override bool IsSubscribedTo(string topic) => !IsEmpty;
@@ -57,7 +50,7 @@ internal sealed class ForeignGroup(string id, GroupType type) : Group(id)
     public override void AppendTombstones(Decision decision)
     {
         string[] members = [.. _keys.Select(static key => key.MemberId).OfType<string>().Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
-        foreach (CoordinatorRecord tombstone in ForeignRecords.Tombstones(type, Id, members))
+        foreach (CoordinatorRecord tombstone in ForeignRecords.Tombstones(Id, members))
         {
             decision.Append(tombstone);
         }

@@ -4,17 +4,11 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Coordination.Groups.Foreign;
 
-/// <summary>The records of share and Streams groups. Their values are not read, so a newer version of them cannot stop a load.</summary>
+/// <summary>The records of Streams groups. Their values are not read, so a newer version of them cannot stop a load.</summary>
 internal static class ForeignRecords
 {
     public static IEnumerable<CoordinatorRecordType> Types =>
     [
-        TypeOf<ShareGroupMemberMetadataKey>(ShareGroupMemberMetadataKey.RecordType),
-        TypeOf<ShareGroupMetadataKey>(ShareGroupMetadataKey.RecordType),
-        TypeOf<ShareGroupTargetAssignmentMetadataKey>(ShareGroupTargetAssignmentMetadataKey.RecordType),
-        TypeOf<ShareGroupTargetAssignmentMemberKey>(ShareGroupTargetAssignmentMemberKey.RecordType),
-        TypeOf<ShareGroupCurrentMemberAssignmentKey>(ShareGroupCurrentMemberAssignmentKey.RecordType),
-        TypeOf<ShareGroupStatePartitionMetadataKey>(ShareGroupStatePartitionMetadataKey.RecordType),
         TypeOf<StreamsGroupMetadataKey>(StreamsGroupMetadataKey.RecordType),
         TypeOf<StreamsGroupMemberMetadataKey>(StreamsGroupMemberMetadataKey.RecordType),
         TypeOf<StreamsGroupTargetAssignmentMetadataKey>(StreamsGroupTargetAssignmentMetadataKey.RecordType),
@@ -26,12 +20,6 @@ internal static class ForeignRecords
     /// <summary>Returns null for the key of any other record.</summary>
     public static ForeignKey? KeyOf(IMessage message) => message switch
     {
-        ShareGroupMemberMetadataKey key => new(GroupType.Share, key.GroupId, ShareGroupMemberMetadataKey.RecordType, key.MemberId),
-        ShareGroupMetadataKey key => new(GroupType.Share, key.GroupId, ShareGroupMetadataKey.RecordType),
-        ShareGroupTargetAssignmentMetadataKey key => new(GroupType.Share, key.GroupId, ShareGroupTargetAssignmentMetadataKey.RecordType),
-        ShareGroupTargetAssignmentMemberKey key => new(GroupType.Share, key.GroupId, ShareGroupTargetAssignmentMemberKey.RecordType, key.MemberId),
-        ShareGroupCurrentMemberAssignmentKey key => new(GroupType.Share, key.GroupId, ShareGroupCurrentMemberAssignmentKey.RecordType, key.MemberId),
-        ShareGroupStatePartitionMetadataKey key => new(GroupType.Share, key.GroupId, ShareGroupStatePartitionMetadataKey.RecordType),
         StreamsGroupMetadataKey key => new(GroupType.Streams, key.GroupId, StreamsGroupMetadataKey.RecordType),
         StreamsGroupMemberMetadataKey key => new(GroupType.Streams, key.GroupId, StreamsGroupMemberMetadataKey.RecordType, key.MemberId),
         StreamsGroupTargetAssignmentMetadataKey key => new(GroupType.Streams, key.GroupId, StreamsGroupTargetAssignmentMetadataKey.RecordType),
@@ -45,20 +33,7 @@ internal static class ForeignRecords
     /// The tombstones that end a group. Apache Kafka fails to load the partition unless they come in this order, and it needs those of the assignments even
     /// if there never was such a record.
     /// </summary>
-    public static CoordinatorRecord[] Tombstones(GroupType type, string id, IReadOnlyList<string> members) =>
-        type == GroupType.Share ? ShareTombstones(id, members) : StreamsTombstones(id, members);
-
-    private static CoordinatorRecord[] ShareTombstones(string id, IReadOnlyList<string> members) =>
-    [
-        .. members.Select(member => Tombstone(ShareGroupCurrentMemberAssignmentKey.RecordType, new ShareGroupCurrentMemberAssignmentKey { GroupId = id, MemberId = member })),
-        .. members.Select(member => Tombstone(ShareGroupTargetAssignmentMemberKey.RecordType, new ShareGroupTargetAssignmentMemberKey { GroupId = id, MemberId = member })),
-        Tombstone(ShareGroupTargetAssignmentMetadataKey.RecordType, new ShareGroupTargetAssignmentMetadataKey { GroupId = id }),
-        .. members.Select(member => Tombstone(ShareGroupMemberMetadataKey.RecordType, new ShareGroupMemberMetadataKey { GroupId = id, MemberId = member })),
-        Tombstone(ShareGroupStatePartitionMetadataKey.RecordType, new ShareGroupStatePartitionMetadataKey { GroupId = id }),
-        Tombstone(ShareGroupMetadataKey.RecordType, new ShareGroupMetadataKey { GroupId = id }),
-    ];
-
-    private static CoordinatorRecord[] StreamsTombstones(string id, IReadOnlyList<string> members) =>
+    public static CoordinatorRecord[] Tombstones(string id, IReadOnlyList<string> members) =>
     [
         .. members.Select(member => Tombstone(StreamsGroupCurrentMemberAssignmentKey.RecordType, new StreamsGroupCurrentMemberAssignmentKey { GroupId = id, MemberId = member })),
         .. members.Select(member => Tombstone(StreamsGroupTargetAssignmentMemberKey.RecordType, new StreamsGroupTargetAssignmentMemberKey { GroupId = id, MemberId = member })),
@@ -80,6 +55,6 @@ internal static class ForeignRecords
             // It only matters that the record is not a tombstone.
         }
 
-        public void Encode(MessageWriter writer, short version) => throw new NotSupportedException("Only tombstones are written for share and Streams groups.");
+        public void Encode(MessageWriter writer, short version) => throw new NotSupportedException("Only tombstones are written for Streams groups.");
     }
 }

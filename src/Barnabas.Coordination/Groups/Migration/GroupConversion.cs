@@ -2,7 +2,6 @@ using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Consumers;
 using Barnabas.Coordination.Groups.Consumers.Hashing;
-using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 
@@ -27,7 +26,7 @@ internal sealed class GroupConversion(IGroupConfiguration configuration, Classic
             return null;
         }
 
-        if (found is ForeignGroup)
+        if (found is { Type: GroupType.Share or GroupType.Streams })
         {
             return new(ErrorCode.GroupIdNotFound, $"Group {id} is a {found.TypeName} group, not a consumer group. Use another group.id, or delete the group first.");
         }

@@ -11,7 +11,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Coordination.Tests.Groups.Foreign;
 
-/// <summary>Nothing that is written under the id of a share or Streams group may keep Apache Kafka from loading the partition.</summary>
+/// <summary>Nothing that is written under the id of a Streams group may keep Apache Kafka from loading the partition.</summary>
 public sealed class ForeignGroupTests
 {
     private const string Id = ConsumerBench.GroupId;
@@ -22,42 +22,6 @@ public sealed class ForeignGroupTests
     private readonly MigrationBench _bench = new();
 
     private GroupBench Bench => _bench.Bench;
-
-    [Fact]
-    public void Nothing_is_written_under_the_id_of_a_share_group()
-    {
-        Load(ShareEpoch(), Value(ShareGroupStatePartitionMetadataKey.RecordType, new ShareGroupStatePartitionMetadataKey { GroupId = Id }));
-
-        Assert.Equal(ErrorCode.GroupIdNotFound, _bench.Consumers.Join("a", "foo").ErrorCode);
-        Assert.Equal(ErrorCode.InconsistentGroupProtocol, _bench.Join("", "foo").ErrorCode);
-        Assert.Equal(ErrorCode.GroupIdNotFound, Commit());
-        Assert.Equal(ErrorCode.GroupIdNotFound, CommitInTransaction());
-        Assert.Equal(
-            ErrorCode.GroupIdNotFound, Bench.Ask<OffsetDeleteResponse>((shard, decision, reply) => shard.Offsets.Delete(decision, new() { GroupId = Id }, reply)).ErrorCode);
-        Assert.Equal(ErrorCode.NonEmptyGroup, Delete());
-        Bench.Advance(2 * Bench.Configuration.Broker.OffsetsRetentionMs);
-        Assert.Empty(Bench.TakeRecords());
-    }
-
-    [Fact]
-    public void A_share_group_without_state_can_be_deleted_which_frees_its_id()
-    {
-        Load(ShareEpoch(), Value(ShareGroupMemberMetadataKey.RecordType, new ShareGroupMemberMetadataKey { GroupId = Id, MemberId = "m" }));
-        Assert.Equal(ErrorCode.NonEmptyGroup, Delete());
-        Bench.Advance(SessionMs);
-
-        Assert.Equal(ErrorCode.None, Delete());
-        Assert.Equal("-14 -13 -12 -10 -15 -11", Written());
-        Assert.Equal(ErrorCode.None, _bench.Consumers.Join("a", "foo").ErrorCode);
-    }
-
-    [Fact]
-    public void A_group_that_Apache_Kafka_has_deleted_holds_no_id()
-    {
-        Load(ShareEpoch(), ShareEpoch() with { Value = null });
-
-        Assert.Equal(ErrorCode.None, _bench.Consumers.Join("a", "foo").ErrorCode);
-    }
 
     [Fact]
     public void A_classic_member_takes_over_a_Streams_group_with_its_offsets_when_the_sessions_have_ended()
@@ -118,8 +82,6 @@ public sealed class ForeignGroupTests
         Assert.Equal(("streams", "streams", "Empty"), (listed.GroupType, listed.ProtocolType, listed.GroupState));
     }
 
-    private static CoordinatorRecord ShareEpoch() => Value(ShareGroupMetadataKey.RecordType, new ShareGroupMetadataKey { GroupId = Id });
-
     private static CoordinatorRecord StreamsEpoch() => Value(StreamsGroupMetadataKey.RecordType, new StreamsGroupMetadataKey { GroupId = Id });
 
     private static CoordinatorRecord StreamsMember() => Value(StreamsGroupMemberMetadataKey.RecordType, new StreamsGroupMemberMetadataKey { GroupId = Id, MemberId = "m" });
@@ -145,11 +107,6 @@ public sealed class ForeignGroupTests
 
     private ErrorCode Commit() => Bench
         .Ask<OffsetCommitResponse>((shard, decision, reply) => shard.Offsets.Commit(decision, Origin, OffsetBench.CommitOf(Id, "foo", (0, 9)), reply))
-        .Topics.Single().Partitions.Single().ErrorCode;
-
-    private ErrorCode CommitInTransaction() => Bench
-        .Ask<TxnOffsetCommitResponse>((shard, decision, reply) =>
-            shard.TransactionalOffsets.Commit(decision, Origin, new() { GroupId = Id, ProducerId = 7, Topics = [new() { Name = "foo", Partitions = [new()] }] }, reply))
         .Topics.Single().Partitions.Single().ErrorCode;
 
     private ErrorCode Delete() => Bench.Ask<DeleteGroupsResponse>((shard, decision, reply) => shard.Administration.Delete(decision, [Id], reply)).Results.Single().ErrorCode;

@@ -1,0 +1,14 @@
+using Barnabas.Coordination.ShareState;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Coordination.Groups.Shares;
+
+/// <summary>The host of a shard that was created without a broker, and so cannot reach a share coordinator.</summary>
+internal sealed class AbsentShareGroupHost : IShareGroupHost
+{
+    public ShareGroupSettings SettingsOf(string groupId) => new();
+
+    public Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) => DeleteAsync(key);
+
+    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key) => Task.FromResult(new ShareStateResult(ErrorCode.CoordinatorNotAvailable));
+}
