@@ -13,6 +13,7 @@ namespace Barnabas.Broker.Discovery;
 internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory history, PeerQuestions peers) : IApiHandler
 {
     private const int MostEvents = 500;
+    private const int MostQueues = 10_000;
 
     public ApiKey Key => describeCluster.Key;
 
@@ -37,6 +38,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
         _ when query.IsLocal => context.May(Right.ClusterAction) ? ErrorCode.None : ErrorCode.ClusterAuthorizationFailed,
         HistoryKind.Topic when !context.May(Right.DescribeTopic, query.Name) => ErrorCode.TopicAuthorizationFailed,
         HistoryKind.Group when !context.May(Right.DescribeGroup, query.Name) => ErrorCode.GroupAuthorizationFailed,
+        HistoryKind.Queues when query.Name.Length > 0 && !context.May(Right.DescribeGroup, query.Name) => ErrorCode.GroupAuthorizationFailed,
         HistoryKind.Transaction when !context.May(Right.DescribeTransactionalId, query.Name) => ErrorCode.TransactionalIdAuthorizationFailed,
         _ => ErrorCode.None,
     };
@@ -48,10 +50,25 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
         return [.. events.Where(happened => happened.MetadataOffset < 0 || decisions.Add(happened with { TimeMs = 0 })).OrderBy(static happened => happened.TimeMs).TakeLast(MostEvents)];
     }
 
+    /// <summary>
+    /// A share partition belongs to a group and a topic, and needs the right to describe both. The cause of a failing dead letter names the group's
+    /// dead-letter topic, which is part of its configuration.
+    /// </summary>
+    private static IEnumerable<QueueStatus> Visible(RequestContext context, IEnumerable<QueueStatus> queues) =>
+        from queue in queues
+        where context.Has(Right.DescribeGroup, queue.Group) && context.Has(Right.DescribeTopic, queue.Topic)
+        select queue.DeadLetterProblem is null || context.Has(Right.DescribeGroupConfigs, queue.Group)
+            ? queue
+            : queue with { DeadLetterProblem = "seeing the cause needs the DescribeConfigs permission on the group" };
+
+    /// <summary>If there are too many share partitions, those in trouble are kept.</summary>
+    private static List<QueueStatus> MostUrgent(IEnumerable<QueueStatus> queues) =>
+        [.. queues.OrderByDescending(static queue => (queue.DeadLetterProblem is not null, queue.IsFull, !queue.IsIdle)).Take(MostQueues)];
+
     private async ValueTask<IResponse?> AnswerAsync(RequestContext context, HistoryQuery query)
     {
         // A topic may have tens of thousands of events, so they are sorted off the network thread.
-        var events = await context.RunAside(() => Newest(history.Find(query))).ConfigureAwait(false);
+        var (events, queues) = await context.RunAside(() => (Newest(history.Find(query)), MostUrgent(history.FindQueues(query)))).ConfigureAwait(false);
         var pending = history.FindPendingAsync(query);
         List<int> unknown = [];
         var request = (query with { IsLocal = true }).ToRequest();
@@ -60,6 +77,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
             if (await answer.ConfigureAwait(false) is { Error: ErrorCode.None } report)
             {
                 events.AddRange(report.Events);
+                queues.AddRange(report.Queues);
             }
             else
             {
@@ -79,6 +97,11 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
             events = events.ConvertAll(TopicEvents.WithoutKeys);
         }
 
-        return new HistoryReport(ErrorCode.None, events, unknown).ToResponse();
+        if (queues.Count > 0 && !query.IsLocal)
+        {
+            queues = await context.RunAside(() => MostUrgent(Visible(context, queues))).ConfigureAwait(false);
+        }
+
+        return new HistoryReport(ErrorCode.None, events, unknown) { Queues = queues }.ToResponse();
     }
 }

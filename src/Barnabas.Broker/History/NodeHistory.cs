@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using Barnabas.Coordination.Groups;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
@@ -12,7 +10,6 @@ namespace Barnabas.Broker.History;
 /// <summary>What this node remembers of its partitions, groups and producers. It is kept in memory, and no decision depends on it. Thread-safe.</summary>
 internal sealed class NodeHistory(int nodeId, TimeProvider time)
 {
-    private const int LongestText = 500;
     private const int MiB = 1024 * 1024;
 
     /// <summary>By <see cref="HistoryKind"/>. Each has its own budget, so that short-lived groups do not push out the partitions.</summary>
@@ -24,7 +21,25 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Describes the share partitions that this broker has loaded: those of one group, or all if it is null. Set before the node starts.</summary>
     public Func<string?, List<QueueStatus>>? Queues { get; set; }
 
-    public List<HistoryEvent> Find(HistoryQuery query) => Of(query.Kind).Find(query.Name, query.Partition);
+    public List<HistoryEvent> Find(HistoryQuery query) => query.Kind == HistoryKind.Queues ? [] : Of(query.Kind).Find(query.Name, query.Partition);
+
+    /// <summary>The share partitions on this broker that a query concerns.</summary>
+    public IEnumerable<QueueStatus> FindQueues(HistoryQuery query)
+    {
+        var found = Queues is not { } queues ? [] : query.Kind switch
+        {
+            HistoryKind.Group => queues(query.Name),
+            HistoryKind.Topic => queues(null).FindAll(queue => queue.Topic == query.Name && (query.Partition < 0 || queue.Partition == query.Partition)),
+            HistoryKind.Queues => queues(query.Name.Length == 0 ? null : query.Name).FindAll(static queue => !queue.IsIdle),
+            _ => [],
+        };
+        return found.Select(queue => queue with
+        {
+            Leader = nodeId,
+            Holder = queue.Holder is { } holder ? HistoryText.Printable(holder) : null,
+            DeadLetterProblem = queue.DeadLetterProblem is { } problem ? HistoryText.Printable(problem) : null,
+        });
+    }
 
     /// <summary>What has not happened yet leaves no event, so it is looked up for each query.</summary>
     public async Task<IEnumerable<HistoryEvent>> FindPendingAsync(HistoryQuery query) =>
@@ -46,7 +61,8 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
         Of(HistoryKind.Topic).Add(id.Topic, id.Partition, Now(text) with { Topic = id.Topic, Partition = id.Partition }, sort);
 
     /// <summary>Records a decision of the controller.</summary>
-    public void Add(HistoryEvent decision) => Of(HistoryKind.Topic).Add(decision.Topic!, decision.Partition, decision with { Text = Printable(decision.Text) }, sort: null);
+    public void Add(HistoryEvent decision) =>
+        Of(HistoryKind.Topic).Add(decision.Topic!, decision.Partition, decision with { Text = HistoryText.Printable(decision.Text) }, sort: null);
 
     /// <summary>Records a batch that a partition refused or already had, both for the partition and for its producer.</summary>
     public void OnNotAppended(TopicPartition id, ReadOnlySpan<byte> batch, in AppendResult result)
@@ -62,30 +78,7 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
         }
     }
 
-    /// <summary>Clients choose member ids and reasons, which must not reach a terminal as control codes.</summary>
-    private static string Printable(string text)
-    {
-        if (text.Length <= LongestText && !text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
-        {
-            return text;
-        }
-
-        var printable = new StringBuilder();
-        foreach (var rune in text.EnumerateRunes())
-        {
-            if (printable.Length >= LongestText)
-            {
-                return printable.Append('…').ToString();
-            }
-
-            bool isCode = Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
-            printable.Append(isCode ? $"\\u{rune.Value:x4}" : rune.ToString());
-        }
-
-        return printable.ToString();
-    }
-
     private EventRings Of(HistoryKind kind) => _rings[(int)kind];
 
-    private HistoryEvent Now(string text) => new(time.GetUtcNow().ToUnixTimeMilliseconds(), nodeId, Printable(text));
+    private HistoryEvent Now(string text) => new(time.GetUtcNow().ToUnixTimeMilliseconds(), nodeId, HistoryText.Printable(text));
 }

@@ -26,6 +26,8 @@ internal readonly record struct Right(AclOperation Operation, ResourceType Type)
 
     public static Right DescribeGroup => new(AclOperation.Describe, ResourceType.Group);
 
+    public static Right DescribeGroupConfigs => new(AclOperation.DescribeConfigs, ResourceType.Group);
+
     public static Right WriteTransactionalId => new(AclOperation.Write, ResourceType.TransactionalId);
 
     public static Right DescribeTransactionalId => new(AclOperation.Describe, ResourceType.TransactionalId);

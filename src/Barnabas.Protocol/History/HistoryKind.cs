@@ -13,4 +13,7 @@ internal enum HistoryKind : sbyte
 
     /// <summary>A transactional id.</summary>
     Transaction = 3,
+
+    /// <summary>No events, but the busy share partitions of one group or, if the name is empty, of all groups.</summary>
+    Queues = 4,
 }

@@ -12,6 +12,9 @@ internal sealed record HistoryReport(ErrorCode Error, IReadOnlyList<HistoryEvent
 {
     private const int SmallestEvent = 34;
 
+    /// <summary>The share partitions of the group or topic, as they are now.</summary>
+    public IReadOnlyList<QueueStatus> Queues { get; init; } = [];
+
     /// <summary>Returns the report in a response, or null if the broker does not support such queries.</summary>
     /// <exception cref="ProtocolException">The field is malformed.</exception>
     public static HistoryReport? Of(DescribeClusterResponse response)
@@ -35,7 +38,14 @@ internal sealed record HistoryReport(ErrorCode Error, IReadOnlyList<HistoryEvent
             };
         }
 
-        return new(error, events, reader.ReadInt32List([], reader.ReadArrayLength(flexible: true, sizeof(int), nameof(UnknownNodes)))!);
+        var unknown = reader.ReadInt32List([], reader.ReadArrayLength(flexible: true, sizeof(int), nameof(UnknownNodes)))!;
+        var queues = new QueueStatus[reader.Remaining == 0 ? 0 : reader.ReadArrayLength(flexible: true, QueueStatus.SmallestSize, nameof(Queues))];
+        for (int i = 0; i < queues.Length; i++)
+        {
+            queues[i] = QueueStatus.Read(ref reader);
+        }
+
+        return new(error, events, unknown) { Queues = queues };
     }
 
     public DescribeClusterResponse ToResponse()
@@ -55,6 +65,15 @@ internal sealed record HistoryReport(ErrorCode Error, IReadOnlyList<HistoryEvent
         }
 
         writer.WriteInt32List([.. UnknownNodes], flexible: true, nullable: false, nameof(UnknownNodes));
+        if (Queues.Count > 0)
+        {
+            writer.WriteArrayLength(Queues.Count, flexible: true);
+            foreach (var queue in Queues)
+            {
+                queue.Write(writer);
+            }
+        }
+
         return new() { UnknownTaggedFields = [new(HistoryQuery.Tag, writer.WrittenSpan.ToArray())] };
     }
 }

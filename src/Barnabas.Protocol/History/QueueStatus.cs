@@ -1,8 +1,16 @@
+using Barnabas.Protocol.Wire;
+
 namespace Barnabas.Protocol.History;
 
 /// <summary>What a share partition is doing now, as its leader sees it. Immutable.</summary>
 internal sealed record QueueStatus(string Group, string Topic, int Partition)
 {
+    /// <summary>The fewest bytes that <see cref="Write"/> produces.</summary>
+    public const int SmallestSize = 70;
+
+    /// <summary>The broker that reports the status.</summary>
+    public int Leader { get; init; }
+
     /// <summary>The first offset that is not settled.</summary>
     public long StartOffset { get; init; }
 
@@ -38,4 +46,46 @@ internal sealed record QueueStatus(string Group, string Topic, int Partition)
 
     /// <summary>The time until the lock of the record at <see cref="StartOffset"/> expires, or until its back-off ends; otherwise 0.</summary>
     public long RemainingMs { get; init; }
+
+    /// <summary>Whether no record is in flight and there have been no dead letters.</summary>
+    public bool IsIdle => Head == QueueHead.None && Acquired + Released + Archiving + DeadLetters == 0 && DeadLetterProblem is null;
+
+    /// <exception cref="ProtocolException">The bytes are malformed.</exception>
+    public static QueueStatus Read(ref MessageReader reader) =>
+        new(reader.ReadString(flexible: true, nameof(Group)), reader.ReadString(flexible: true, nameof(Topic)), reader.ReadInt32())
+        {
+            Leader = reader.ReadInt32(),
+            StartOffset = reader.ReadInt64(),
+            Acquired = reader.ReadInt64(),
+            Released = reader.ReadInt64(),
+            Archiving = reader.ReadInt64(),
+            DeadLetters = reader.ReadInt64(),
+            DeadLetterProblem = reader.ReadNullableString(flexible: true, nameof(DeadLetterProblem)),
+            IsFull = reader.ReadBoolean(),
+            Head = (QueueHead)reader.ReadInt8(),
+            Holder = reader.ReadNullableString(flexible: true, nameof(Holder)),
+            DeliveryCount = reader.ReadInt32(),
+            DeliveryLimit = reader.ReadInt32(),
+            RemainingMs = reader.ReadInt64(),
+        };
+
+    public void Write(MessageWriter writer)
+    {
+        writer.WriteString(Group, flexible: true, nameof(Group));
+        writer.WriteString(Topic, flexible: true, nameof(Topic));
+        writer.WriteInt32(Partition);
+        writer.WriteInt32(Leader);
+        writer.WriteInt64(StartOffset);
+        writer.WriteInt64(Acquired);
+        writer.WriteInt64(Released);
+        writer.WriteInt64(Archiving);
+        writer.WriteInt64(DeadLetters);
+        writer.WriteNullableString(DeadLetterProblem, flexible: true, nameof(DeadLetterProblem));
+        writer.WriteBoolean(IsFull);
+        writer.WriteInt8((sbyte)Head);
+        writer.WriteNullableString(Holder, flexible: true, nameof(Holder));
+        writer.WriteInt32(DeliveryCount);
+        writer.WriteInt32(DeliveryLimit);
+        writer.WriteInt64(RemainingMs);
+    }
 }

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Apis;
@@ -11,7 +13,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Explaining;
 
-/// <summary><c>barnabas why</c>: shows the latest events of a topic, partition, group or producer, as recorded by the brokers.</summary>
+/// <summary><c>barnabas why</c>: shows the latest events of a topic, partition, group or producer, as recorded by the brokers, and what its queues wait for.</summary>
 internal sealed class WhyTool : Tool
 {
     private const string Kinds = "topic, partition, group, producer or transaction";
@@ -40,14 +42,17 @@ internal sealed class WhyTool : Tool
     {
         var (kind, name) = (run.Parsed.GetValue(Kind), run.Parsed.GetValue(Subject));
         var query = QueryOf(kind, name ?? throw new UsageException($"Name a {Kinds}, for example: barnabas why group billing."));
-        var report = await AskAsync(run, query).ConfigureAwait(false);
+        var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
+        var report = await AskAsync(run, options, query).ConfigureAwait(false);
         if (report.Error != ErrorCode.None)
         {
             throw new ToolException($"The events of {kind} {name} were refused with {ErrorTable.Get(report.Error).Name}; reading them needs the Describe permission.");
         }
 
-        Show(run, $"Events of {kind} {name}", report.Events);
-        if (report.Events.Count == 0)
+        await using var admin = new AdminClient(options);
+        var queues = await QueueEvents.FindAsync(admin, query, report, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
+        Show(run, $"Events of {kind} {name}", [.. report.Events, .. queues]);
+        if (report.Events.Count + queues.Count == 0)
         {
             run.Context.Error.WriteLine($"No events of {kind} {name} are known. Check the name; brokers also forget their events when they restart.");
         }
@@ -61,9 +66,8 @@ internal sealed class WhyTool : Tool
     }
 
     /// <summary>Tries one broker after another, because some may be down or run Apache Kafka.</summary>
-    private async Task<HistoryReport> AskAsync(Invocation run, HistoryQuery query)
+    private static async Task<HistoryReport> AskAsync(Invocation run, AdminOptions options, HistoryQuery query)
     {
-        var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         await using var cluster = new ClusterClient(options, run.Context.Random);
         using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(options.DefaultApiTimeoutMs), options.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, run.Cancellation);
