@@ -1,4 +1,5 @@
 using Barnabas.Client.Administration.Calls;
+using Barnabas.Client.Administration.Groups;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
 
@@ -7,7 +8,7 @@ namespace Barnabas.WebConsole.Cluster;
 /// <summary>The latest events of a topic, a group or a producer, which one broker collects from all nodes. Stateless.</summary>
 internal static class WhyApi
 {
-    public static async Task<object> AskAsync(ApiCall call)
+    public static async Task<object> AskAsync(ApiCall call, TimeProvider time)
     {
         var kind = call["kind"] switch
         {
@@ -17,14 +18,15 @@ internal static class WhyApi
             "transaction" => HistoryKind.Transaction,
             _ => throw new Refusal("The parameter kind must be topic, group, producer or transaction."),
         };
-        var brokers = call.Session.Brokers;
-        using var answer = await brokers.AskAsync(await brokers.NearestAsync(), new HistoryQuery(kind, call["name"], call.Number("partition") ?? -1).ToRequest(), short.MaxValue);
-        var report = HistoryReport.Of(answer.Response) ?? throw new Refusal("This broker keeps no events. Open the console of a Barnabas broker.");
+        var query = new HistoryQuery(kind, call["name"], call.Number("partition") ?? -1);
+        var report = await call.Session.Brokers.HistoryAsync(query) ?? throw new Refusal("This broker keeps no events. Open the console of a Barnabas broker.");
         Failure.ThrowIf(report.Error);
+        var queues = await QueueEvents.FindAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         return new
         {
             gaps = report.UnknownNodes.Select(static node => $"The events of node {node} are unknown."),
-            events = report.Events.Select(static entry => new { time = entry.TimeMs, node = entry.NodeId, entry.Topic, entry.Partition, entry.Text, entry.Count }).Reverse(),
+            events = queues.Concat(report.Events.Reverse())
+                .Select(static entry => new { time = entry.TimeMs, node = entry.NodeId, entry.Topic, entry.Partition, entry.Text, entry.Count }),
         };
     }
 }

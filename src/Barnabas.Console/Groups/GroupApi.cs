@@ -1,6 +1,7 @@
 using System.Net;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Surveys;
@@ -25,15 +26,18 @@ internal static class GroupApi
             throw new Refusal($"There is no group {name}.", HttpStatusCode.NotFound);
         }
 
+        if (group.Type == GroupType.Share)
+        {
+            return await QueueApi.DescribeAsync(call, group, time);
+        }
+
         var committed = await CommittedAsync(call);
         var owners = group.Members.SelectMany(static member => member.Assignment, static (member, partition) => (member, partition))
             .ToLookup(static pair => pair.partition, static pair => pair.member.ClientId);
         var read = committed.Keys.Union(owners.Select(static owner => owner.Key)).ToHashSet();
+        var partitions = await PartitionsAsync(call, read);
 
         // Not from the survey: end offsets that are older than the commits would hide lag.
-        var metadata = await call.Session.Brokers.MetadataAsync([.. read.Select(static partition => partition.Topic).Distinct()]);
-        var partitions = metadata.Topics.SelectMany(static topic => new TopicFacts(topic).Partitions).OrderBy(static partition => partition.Topic, StringComparer.Ordinal)
-            .Where(partition => read.Contains(new(partition.Topic, partition.Index))).ToArray();
         await call.Session.Brokers.FindBoundsAsync(partitions);
         return new
         {
@@ -42,7 +46,7 @@ internal static class GroupApi
             group.Type,
             group.Assignor,
             coordinator = group.Coordinator.Id,
-            members = group.Members.Select(static member => new { member.MemberId, member.InstanceId, member.ClientId, member.Host, member.Assignment }),
+            members = MembersOf(group),
             offsets =
                 from partition in partitions
                 let key = new TopicPartition(partition.Topic, partition.Index)
@@ -75,10 +79,31 @@ internal static class GroupApi
     public static async Task<Dictionary<TopicPartition, long?>> CommittedAsync(ApiCall call) =>
         (await call.Admin.ListConsumerGroupOffsetsAsync(call["group"], null, null, call.Aborted)).EnsureSuccess().ToDictionary(static pair => pair.Key, static pair => pair.Value?.Offset);
 
-    /// <summary>Also finds groups whose members are not consumers, such as the workers of Kafka Connect.</summary>
+    public static IEnumerable<object> MembersOf(ConsumerGroupDescription group) =>
+        group.Members.Select(static member => new { member.MemberId, member.InstanceId, member.ClientId, member.Host, member.Assignment });
+
+    /// <summary>Those of the partitions that exist, sorted by topic, with their leaders.</summary>
+    public static async Task<PartitionFacts[]> PartitionsAsync(ApiCall call, HashSet<TopicPartition> wanted)
+    {
+        var metadata = await call.Session.Brokers.MetadataAsync([.. wanted.Select(static partition => partition.Topic).Distinct()]);
+        return
+        [
+            .. metadata.Topics.SelectMany(static topic => new TopicFacts(topic).Partitions)
+                .Where(partition => wanted.Contains(new(partition.Topic, partition.Index)))
+                .OrderBy(static partition => partition.Topic, StringComparer.Ordinal),
+        ];
+    }
+
+    /// <summary>Finds a group of any type, also one whose members are not consumers, such as the workers of Kafka Connect.</summary>
     private static async Task<ConsumerGroupDescription> FindAsync(ApiCall call, string name)
     {
         var consumers = (await call.Admin.DescribeConsumerGroupsAsync([name], null, call.Aborted))[name];
+        if (consumers is { Error.Code: ErrorCode.GroupIdNotFound } or { IsSuccess: true, Value.State: GroupState.Dead })
+        {
+            var share = (await call.Admin.DescribeShareGroupsAsync([name], null, call.Aborted))[name];
+            return (IsOfOtherType(share.Error) ? consumers : share).Value;
+        }
+
         if (consumers.Error?.Code != ErrorCode.InconsistentGroupProtocol)
         {
             return consumers.Value;
@@ -87,4 +112,6 @@ internal static class GroupApi
         var others = (await call.Admin.DescribeClassicGroupsAsync([name], null, call.Aborted))[name].Value;
         return new(name, GroupType.Classic, others.State, others.Coordinator, others.ProtocolData, others.Members, null);
     }
+
+    private static bool IsOfOtherType(KafkaException? error) => error?.Code is ErrorCode.GroupIdNotFound or ErrorCode.UnsupportedVersion;
 }

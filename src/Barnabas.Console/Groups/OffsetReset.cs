@@ -1,5 +1,6 @@
 using System.Net;
 using Barnabas.Client;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Consuming;
 using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
@@ -19,10 +20,10 @@ internal static class OffsetReset
         Shift,
     }
 
-    public static async Task<object> PreviewAsync(ApiCall call)
+    public static async Task<object> PreviewAsync(ApiCall call, Func<ApiCall, Task<Dictionary<TopicPartition, long?>>> currentOffsets)
     {
         var request = await call.ReadAsync<ResetRequest>();
-        var committed = await GroupApi.CommittedAsync(call);
+        var committed = await currentOffsets(call);
         var all = await call.Session.Brokers.PartitionsAsync(request.Topic);
         var partitions = request.Partition is { } only
             ? [all.ElementAtOrDefault(only) ?? throw new Refusal($"Topic {request.Topic} has no partition {only}.")]
@@ -39,15 +40,27 @@ internal static class OffsetReset
 
     public static async Task ApplyAsync(ApiCall call)
     {
+        var offsets = (await OffsetsAsync(call)).ToDictionary(static pair => pair.Key, static pair => new OffsetAndMetadata(pair.Value));
+        Check(await call.Admin.AlterConsumerGroupOffsetsAsync(call["group"], offsets, null, call.Aborted));
+    }
+
+    public static async Task ApplyToQueueAsync(ApiCall call) =>
+        Check(await call.Admin.AlterShareGroupOffsetsAsync(call["group"], await OffsetsAsync(call), null, call.Aborted));
+
+    private static async Task<Dictionary<TopicPartition, long>> OffsetsAsync(ApiCall call)
+    {
         var steps = await call.ReadAsync<Step[]>();
         if (steps.Any(static step => step is not { To: >= 0 }))
         {
             throw new Refusal("Each partition needs an offset of 0 or more.");
         }
 
-        var offsets = steps.ToDictionary(static step => new TopicPartition(step.Topic, step.Partition), static step => new OffsetAndMetadata(step.To));
-        var outcomes = await call.Admin.AlterConsumerGroupOffsetsAsync(call["group"], offsets, null, call.Aborted);
-        if (outcomes.Failures.Any(static failure => failure.Value.Code == ErrorCode.UnknownMemberId))
+        return steps.ToDictionary(static step => new TopicPartition(step.Topic, step.Partition), static step => step.To);
+    }
+
+    private static void Check(Outcomes<TopicPartition, Done> outcomes)
+    {
+        if (outcomes.Failures.Any(static failure => failure.Value.Code is ErrorCode.UnknownMemberId or ErrorCode.NonEmptyGroup))
         {
             throw new Refusal("The group has members. Stop its consumers, then reset the offsets.", HttpStatusCode.Conflict);
         }

@@ -36,9 +36,13 @@ internal sealed class ApiRoutes(TimeProvider time)
         "GET /groups" => GroupApi.ListAsync(call),
         "GET /group" => GroupApi.DescribeAsync(call, time),
         "DELETE /group" => ChangeAsync(call, GroupApi.DeleteAsync),
-        "POST /group/preview" => OffsetReset.PreviewAsync(call),
+        "POST /group/preview" => OffsetReset.PreviewAsync(call, GroupApi.CommittedAsync),
         "PUT /group/offsets" => ChangeAsync(call, OffsetReset.ApplyAsync),
         "DELETE /group/offsets" => ChangeAsync(call, GroupApi.DeleteOffsetsAsync),
+        "GET /queues" => QueueApi.ListAsync(call),
+        "POST /queue/preview" => OffsetReset.PreviewAsync(call, QueueApi.StartOffsetsAsync),
+        "PUT /queue/offsets" => ChangeAsync(call, OffsetReset.ApplyToQueueAsync),
+        "DELETE /queue/offsets" => ChangeAsync(call, QueueApi.DeleteOffsetsAsync),
         "GET /subjects" => SubjectApi.ListAsync(call),
         "GET /subjects/latest" => SubjectApi.ListLatestAsync(call),
         "PUT /subjects/level" => ChangeAsync(call, SubjectApi.SetLevelAsync),
@@ -61,7 +65,7 @@ internal sealed class ApiRoutes(TimeProvider time)
         "POST /cluster/moves" => ChangeAsync(call, ClusterApi.MoveAsync),
         "GET /broker/config" => ConfigApi.DescribeBrokerAsync(call),
         "PUT /broker/config" => ChangeAsync(call, ConfigApi.AlterBrokerAsync),
-        "GET /why" => WhyApi.AskAsync(call),
+        "GET /why" => WhyApi.AskAsync(call, time),
         _ => throw new Refusal($"The API has no {route}.", HttpStatusCode.NotFound),
     };
 

@@ -4,6 +4,7 @@ using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 using Barnabas.WebConsole.Surveys;
@@ -68,6 +69,13 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     }
 
     public Task<bool> OffersAsync(ApiKey api) => WithTimeoutAsync(async cancellation => (await _cluster.VersionsAsync(await NearestAsync(), cancellation)).Find(api) is not null);
+
+    /// <summary>Asks one broker, which asks the others. Returns null if it runs Apache Kafka.</summary>
+    public async Task<HistoryReport?> HistoryAsync(HistoryQuery query)
+    {
+        using var answer = await AskAsync(await NearestAsync(), query.ToRequest(), short.MaxValue);
+        return HistoryReport.Of(answer.Response);
+    }
 
     /// <summary>Describes these topics, or, if null, all topics that the user may see.</summary>
     public async Task<MetadataResponse> MetadataAsync(string[]? topics) =>

@@ -13,7 +13,9 @@ internal sealed record GroupFacts(string Name)
 
     public long? Lag { get; set; }
 
-    /// <summary>For each topic in which the group has committed offsets.</summary>
+    internal bool IsQueue => Type.Equals("share", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>For each topic in which the group has committed offsets, or start offsets if it is a share group.</summary>
     internal (string Topic, long? Lag)[]? Lags { get; set; }
 
     /// <summary>The last round of the survey in which the group was listed.</summary>

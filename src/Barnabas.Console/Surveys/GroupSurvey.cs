@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Sessions;
@@ -28,8 +29,7 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         {
             while (unanswered.TryPeek(out var chunk))
             {
-                var request = new OffsetFetchRequest { Groups = [.. chunk.Select(static group => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = group.Name, Topics = null })] };
-                (await calls.SendAsync(coordinator, request, OffsetFetchVersion)).Groups.ForEach(AddOffsets);
+                await (chunk[0].IsQueue ? AskQueuesAsync(coordinator, chunk) : AskCommitsAsync(coordinator, chunk));
                 unanswered.Dequeue();
             }
         }
@@ -58,13 +58,36 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         (_round, _wasRefused) = (_round + 1, false);
     }
 
-    /// <summary>Returns the groups that are new to this round, in batches. While a group moves, two coordinators may list it.</summary>
+    private async Task AskCommitsAsync(int coordinator, GroupFacts[] groups)
+    {
+        OffsetFetchRequest request = new();
+        Array.ForEach(groups, group => request.Groups.Add(new() { GroupId = group.Name, Topics = null }));
+        (await calls.SendAsync(coordinator, request, OffsetFetchVersion)).Groups.ForEach(AddOffsets);
+    }
+
+    private async Task AskQueuesAsync(int coordinator, GroupFacts[] groups)
+    {
+        DescribeShareGroupOffsetsRequest request = new();
+        Array.ForEach(groups, group => request.Groups.Add(new() { GroupId = group.Name, Topics = null }));
+        try
+        {
+            (await calls.SendAsync(coordinator, request)).Groups.ForEach(AddOffsets);
+        }
+        catch (KafkaException e) when (e.Code == ErrorCode.UnsupportedVersion)
+        {
+            // Kafka 4.0 lists share groups, but cannot describe their offsets. The broker is not at fault.
+            Array.ForEach(groups, static group => (group.Lags, group.Lag) = (null, null));
+        }
+    }
+
+    /// <summary>Returns the groups that are new to this round, in batches of one kind. While a group moves, two coordinators may list it.</summary>
     private Queue<GroupFacts[]> Claim(ListGroupsResponse answer)
     {
         lock (_merging)
         {
             _wasRefused |= answer.ErrorCode != ErrorCode.None;
-            return new(answer.Groups.Select(Claim).OfType<GroupFacts>().Chunk(BrokerCalls.ItemsPerRequest));
+            var kinds = answer.Groups.Select(Claim).OfType<GroupFacts>().GroupBy(static group => group.IsQueue);
+            return new(kinds.SelectMany(static groups => groups.Chunk(BrokerCalls.ItemsPerRequest)));
         }
     }
 
@@ -97,6 +120,31 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
             }
 
             (group.Lags, group.Lag) = offsets.ErrorCode == ErrorCode.None ? (lags, total) : (null, null);
+            _wasRefused |= ErrorTable.Get(offsets.ErrorCode).IsRetriable;
+        }
+    }
+
+    private void AddOffsets(DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup offsets)
+    {
+        lock (_merging)
+        {
+            List<(string Topic, long? Lag)> lags = [];
+            long? total = 0;
+            foreach (var topic in offsets.Topics)
+            {
+                // A partition without a start offset has no lag yet, like one without a committed offset.
+                var started = topic.Partitions.FindAll(static partition => partition.StartOffset >= 0 || partition.ErrorCode != ErrorCode.None);
+                if (started.Count > 0)
+                {
+                    long? lag = started.TrueForAll(static one => one is { ErrorCode: ErrorCode.None, Lag: >= 0 }) ? started.Sum(static one => one.Lag) : null;
+                    lags.Add((topic.TopicName, lag));
+                    findTopic(topic.TopicName)?.AddGroup(lag);
+                    total += lag;
+                }
+            }
+
+            var group = _groups[offsets.GroupId];
+            (group.Lags, group.Lag) = offsets.ErrorCode == ErrorCode.None ? (lags.ToArray(), total) : (null, null);
             _wasRefused |= ErrorTable.Get(offsets.ErrorCode).IsRetriable;
         }
     }

@@ -34,7 +34,7 @@ export function Events({ kind, name, partition }: { kind: string; name: string; 
                             ),
                         },
                         text("Where", (entry) => (entry.node < 0 ? "Controller" : `Broker ${entry.node}`), "minor"),
-                        ...(kind !== "group"
+                        ...(kind !== "group" || events.some((entry) => entry.partition >= 0)
                             ? [text<Entry>("Partition", (entry) => (entry.partition < 0 ? "–" : `${entry.topic ?? name}-${entry.partition}`), "short")]
                             : []),
                         {

@@ -8,15 +8,9 @@ import { session } from "../page/session";
 import { amount, minor, Table, text } from "../page/table";
 import { count, number, spaced, total, visible } from "../page/words";
 import { LagChart } from "./chart";
+import { Members, topicsOf, type Member } from "./members";
+import { Queue, type QueueDescription } from "./queue";
 import { Reset } from "./reset";
-
-interface Member {
-    memberId: string;
-    instanceId: string | null;
-    clientId: string;
-    host: string;
-    assignment: { topic: string; partition: number }[];
-}
 
 interface Offset {
     topic: string;
@@ -37,13 +31,14 @@ interface Description {
     offsets: Offset[];
 }
 
-const topicsOf = (partitions: { topic: string }[]) => [...new Set(partitions.map(({ topic }) => topic))];
-
 export function Group() {
     const group = parameter("group"),
         path = url("group", { group });
-    const resource = useResource<Description>(path),
-        { data } = resource;
+    const { data: found, error } = useResource<Description | QueueDescription>(path);
+    if (found && "partitions" in found) return <Queue group={group} data={found} error={error} />;
+
+    const data = found,
+        resource = { data, error };
     const committed = data?.offsets.filter((offset) => offset.committed !== null);
     const lags = committed?.map((offset) => offset.lag);
     const lag = lags?.length ? total(lags) : null;
@@ -146,42 +141,6 @@ const Offsets = ({ offsets }: { offsets: Offset[] }) => (
             },
             minor(amount("End offset", (row) => row.end)),
             amount("Lag", (row) => row.lag),
-        ]}
-    />
-);
-
-const Members = ({ members }: { members: Member[] }) => (
-    <Table<Member>
-        label="Members"
-        rows={members}
-        empty="No consumer is running in this group."
-        columns={[
-            {
-                title: "Client",
-                style: "prose",
-                cell: (member) => (
-                    <>
-                        {visible(member.clientId)}
-                        <small>{visible(member.instanceId ?? member.memberId)}</small>
-                    </>
-                ),
-            },
-            text("Host", (member) => member.host.replace(/^\//, "")),
-            {
-                title: "Assignment",
-                style: "prose",
-                cell: ({ assignment }) =>
-                    topicsOf(assignment).map((topic) => (
-                        <div>
-                            {visible(topic)}:{" "}
-                            {assignment
-                                .filter((held) => held.topic === topic)
-                                .map((held) => held.partition)
-                                .sort((a, b) => a - b)
-                                .join(", ")}
-                        </div>
-                    )),
-            },
         ]}
     />
 );

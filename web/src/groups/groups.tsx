@@ -1,7 +1,7 @@
 import { type Figure } from "../page/api";
-import { Await, Badge, Facts, figure, Heading, link, Search, searched, NoCommits } from "../page/layout";
+import { Await, Badge, Facts, figure, Gaps, Heading, link, Outdated, Search, searched, NoCommits } from "../page/layout";
 import { useResource } from "../page/live";
-import { amount, minor, Table, text } from "../page/table";
+import { amount, minor, Table, text, type Column } from "../page/table";
 import { number, spaced, total } from "../page/words";
 
 export interface GroupSummary {
@@ -12,6 +12,26 @@ export interface GroupSummary {
     lag: Figure;
 }
 
+interface QueueTotals {
+    name: string;
+    inFlight: number;
+    deadLetters: number;
+    isHeldUp: boolean;
+    hasProblem: boolean;
+}
+
+const isQueue = (group: GroupSummary) => group.type.toLowerCase() === "share";
+
+const nameColumn: Column<GroupSummary> = { title: "Name", style: "prose", order: (group) => group.name, cell: (group) => link("group", group.name) };
+
+const stateColumn: Column<GroupSummary> = {
+    title: "State",
+    order: (group) => group.state,
+    cell: ({ state }) => <Badge tone={state === "Stable" ? "good" : state === "Empty" ? undefined : "warn"}>{spaced(state)}</Badge>,
+};
+
+const lagColumn: Column<GroupSummary> = { ...amount("Lag", (group) => group.lag), cell: (group) => (group.topics === 0 ? <NoCommits /> : figure(group.lag)) };
+
 export const GroupTable = ({ groups, empty }: { groups: GroupSummary[]; empty: string }) => (
     <Table<GroupSummary>
         label="Groups"
@@ -19,23 +39,50 @@ export const GroupTable = ({ groups, empty }: { groups: GroupSummary[]; empty: s
         rows={groups}
         sort="-Lag"
         empty={empty}
-        columns={[
-            { title: "Name", style: "prose", order: (group) => group.name, cell: (group) => link("group", group.name) },
-            {
-                title: "State",
-                order: (group) => group.state,
-                cell: ({ state }) => <Badge tone={state === "Stable" ? "good" : state === "Empty" ? undefined : "warn"}>{spaced(state)}</Badge>,
-            },
-            minor(text("Protocol", (group) => group.type)),
-            minor(amount("Topics", (group) => group.topics)),
-            { ...amount("Lag", (group) => group.lag), cell: (group) => (group.topics === 0 ? <NoCommits /> : figure(group.lag)) },
-        ]}
+        columns={[nameColumn, stateColumn, minor(text("Protocol", (group) => group.type)), minor(amount("Topics", (group) => group.topics)), lagColumn]}
     />
 );
+
+/** The leaders report only busy queues, so the others have nothing in flight, unless a report is missing. */
+function QueueTable({ groups }: { groups: GroupSummary[] }) {
+    const { data, error } = useResource<{ queues: QueueTotals[]; notes: string[] }>("queues");
+    const totals = new Map(data?.queues.map((queue) => [queue.name, queue]));
+    const sum = (field: "inFlight" | "deadLetters") => (group: GroupSummary) => (data?.notes.length === 0 ? (totals.get(group.name)?.[field] ?? 0) : null);
+    const state = (group: GroupSummary) =>
+        totals.get(group.name)?.hasProblem ? (
+            <Badge tone="bad">Dead letters fail</Badge>
+        ) : totals.get(group.name)?.isHeldUp ? (
+            <Badge tone="warn">Held up</Badge>
+        ) : (
+            stateColumn.cell(group)
+        );
+    return (
+        <>
+            <h2>Queues</h2>
+            <Outdated error={error} />
+            <Gaps gaps={data?.notes} />
+            <Table<GroupSummary>
+                label="Queues"
+                keyOf={(row) => row.name}
+                rows={groups}
+                sort="-Lag"
+                columns={[
+                    nameColumn,
+                    { ...stateColumn, cell: state },
+                    minor(amount("In flight", sum("inFlight"))),
+                    minor(amount("Dead letters", sum("deadLetters"))),
+                    lagColumn,
+                ]}
+            />
+        </>
+    );
+}
 
 export function Groups() {
     const resource = useResource<{ groups: GroupSummary[]; gaps: string[] }>("groups");
     const rows = searched(resource.data?.groups ?? [], (group) => group.name);
+    const queues = rows.filter(isQueue),
+        others = rows.filter((group) => !isQueue(group));
     const inState = (state: RegExp) => number(rows.filter((group) => state.test(group.state)).length);
     return (
         <>
@@ -54,7 +101,10 @@ export function Groups() {
                         <div class="row">
                             <Search label="Search groups" />
                         </div>
-                        <GroupTable groups={rows} empty="No groups to show yet. A group appears when its first consumer joins." />
+                        {(others.length > 0 || queues.length === 0) && (
+                            <GroupTable groups={others} empty="No groups to show yet. A group appears when its first consumer joins." />
+                        )}
+                        {queues.length > 0 && <QueueTable groups={queues} />}
                     </>
                 )}
             </Await>

@@ -24,7 +24,14 @@ function summary(steps: Step[]) {
     return `The group will read ${count(again, "record")} again and skip ${skipped ? number(skipped) : "none"}.${caveat}`;
 }
 
-export function Reset({ group, topics, isActive }: { group: string; topics: string[]; isActive: boolean }) {
+interface Props {
+    group: string;
+    topics: string[];
+    isActive: boolean;
+    kind?: "group" | "queue";
+}
+
+export function Reset({ group, topics, isActive, kind = "group" }: Props) {
     const [{ data: steps, error }, setPreview] = useState<Loaded<Step[]>>({});
     const latest = useRef(0);
 
@@ -34,7 +41,7 @@ export function Reset({ group, topics, isActive }: { group: string; topics: stri
         setPreview({});
         if (!input && to !== "earliest" && to !== "latest") return;
         const wish = { topic, to, partition: optionalNumber(partition), value: to === "time" ? +new Date(input) : optionalNumber(input) };
-        const result = await loaded(call<Step[]>("POST", url("group/preview", { group }), wish));
+        const result = await loaded(call<Step[]>("POST", url(`${kind}/preview`, { group }), wish));
         if (turn === latest.current) setPreview(result);
     }
 
@@ -44,11 +51,12 @@ export function Reset({ group, topics, isActive }: { group: string; topics: stri
             action="Reset"
             onValues={preview}
             isReady={() => !!steps}
-            submit={() => change("PUT", url("group/offsets", { group }), steps)}
+            submit={() => change("PUT", url(`${kind}/offsets`, { group }), steps)}
         >
             {({ to }: Values) => (
                 <>
                     <Notice tone="warn">{isActive && "Stop the group's consumers first. Offsets can be reset only while it has no members."}</Notice>
+                    {kind === "queue" && <p>Every record from the new start offset on is delivered again, even if it was settled.</p>}
                     <div class="fields">
                         <Field label="Topic" name="topic" options={Object.fromEntries(topics.map((topic) => [topic, topic]))} />
                         <Field label="Partition" name="partition" type="number" min={0} placeholder="All" />

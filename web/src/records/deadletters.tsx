@@ -19,13 +19,30 @@ interface Preview {
 
 export const holdsDeadLetters = (topic: string) => topic.endsWith(".dead-letter");
 
-/** Why a hosted consumer gave up on a record, by the headers that it added; undefined for other records. */
-export function failureOf({ headers, whole }: KafkaRecord) {
-    function header(name: string) {
-        const found = headers.filter(({ key }) => key === `barnabas-${name}`).pop();
+const headerReader =
+    ({ headers, whole }: KafkaRecord, prefix: string) =>
+    (name: string) => {
+        const found = headers.filter(({ key }) => key === prefix + name).pop();
         return found ? visible(detect(found.value, { isCut: !!whole }).text ?? "") : "?";
-    }
-    if (!headers.some(({ key }) => key === "barnabas-exception-type")) return undefined;
+    };
+
+/** Why a share group or a hosted consumer gave up on a record, by the headers that were added; undefined for other records. */
+export function failureOf(record: KafkaRecord) {
+    const has = (name: string) => record.headers.some(({ key }) => key === name);
+    return has("__dlq.errors.offset") ? queueFailure(record) : has("barnabas-exception-type") ? handlerFailure(record) : undefined;
+}
+
+function queueFailure(record: KafkaRecord) {
+    const header = headerReader(record, "__dlq.errors.");
+    const origin = `offset ${header("offset")} of ${header("topic")}-${header("partition")}`;
+    return {
+        brief: header("message"),
+        full: `${header("group")} gave up on ${origin} after delivery ${header("delivery.count")}. ${header("message")}`,
+    };
+}
+
+function handlerFailure(record: KafkaRecord) {
+    const header = headerReader(record, "barnabas-");
     const [type, message, attempts] = ["exception-type", "exception-message", "attempts"].map(header);
     const verb = header("reason") === "deserialization" ? "deserialize" : "handle";
     const origin = `offset ${header("original-offset")} of ${header("original-topic")}-${header("original-partition")}`;

@@ -1,0 +1,124 @@
+using System.Net;
+using Barnabas.Client;
+using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Administration.Groups;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
+using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Sessions;
+
+namespace Barnabas.WebConsole.Groups;
+
+/// <summary>The API calls about share groups. Offsets and lag come from Kafka's APIs, records in flight only from Barnabas brokers. Stateless.</summary>
+internal static class QueueApi
+{
+    private const string DeadLetterTopicKey = "errors.deadletterqueue.topic.name";
+
+    /// <summary>The totals of the share groups that have records in flight or dead letters.</summary>
+    public static async Task<object> ListAsync(ApiCall call)
+    {
+        var (report, notes) = await AskLeadersAsync(call, "");
+        return new
+        {
+            notes,
+            queues =
+                from queue in report?.Queues ?? []
+                group queue by queue.Group into partitions
+                select new
+                {
+                    name = partitions.Key,
+                    inFlight = partitions.Sum(static queue => queue.Acquired),
+                    deadLetters = partitions.Sum(static queue => queue.DeadLetters + queue.Archiving),
+                    isHeldUp = partitions.Any(static queue => queue.IsFull),
+                    hasProblem = partitions.Any(static queue => queue.DeadLetterProblem is not null),
+                },
+        };
+    }
+
+    public static async Task<object> DescribeAsync(ApiCall call, ConsumerGroupDescription share, TimeProvider time)
+    {
+        var (asking, naming) = (AskLeadersAsync(call, share.GroupId), DeadLetterTopicAsync(call, share.GroupId));
+        var listing = call.Admin.ListShareGroupOffsetsAsync(share.GroupId, null, null, call.Aborted);
+        await Task.WhenAll(asking, naming, listing);
+        var ((report, notes), offsets) = (await asking, await listing);
+
+        // While the leadership moves, two brokers may report a partition.
+        var statuses = (report?.Queues ?? []).ToLookup(static queue => (queue.Topic, queue.Partition, queue.Leader));
+        var partitions = await GroupApi.PartitionsAsync(call, [.. offsets.Keys, .. share.Members.SelectMany(static member => member.Assignment)]);
+        await call.Session.Brokers.FindBoundsAsync(partitions);
+        return new
+        {
+            time = time.GetUtcNow().ToUnixTimeMilliseconds(),
+            notes = notes.Concat(offsets.Failures.Select(static failure => $"The lag of {failure.Key} is unknown. {failure.Value.Message}")),
+            share.State,
+            share.Type,
+            share.Assignor,
+            coordinator = share.Coordinator.Id,
+            members = GroupApi.MembersOf(share),
+            deadLetterTopic = await naming,
+            partitions =
+                from partition in partitions
+                let outcome = offsets.GetValueOrDefault(new TopicPartition(partition.Topic, partition.Index))
+                let stored = outcome is { IsSuccess: true } ? outcome.Value : null
+                let live = statuses[(partition.Topic, partition.Index, partition.Leader)].FirstOrDefault()
+                let isReported = report is not null && partition.Leader >= 0 && !report.UnknownNodes.Contains(partition.Leader)
+                let status = live ?? (isReported ? new QueueStatus(share.GroupId, partition.Topic, partition.Index) : null)
+                select new
+                {
+                    partition.Topic,
+                    partition = partition.Index,
+                    hasStarted = stored is not null || outcome is { IsSuccess: false },
+
+                    // The stored start offset is one write behind the leader's.
+                    start = live?.StartOffset ?? stored?.StartOffset,
+                    partition.End,
+                    stored?.Lag,
+                    inFlight = status?.Acquired,
+                    status?.Released,
+                    deadLetters = status?.DeadLetters + status?.Archiving,
+                    isHeldUp = status is { IsFull: true },
+                    oldest = live is null ? null : QueueEvents.Head(live, share),
+                    problem = live is null ? null : QueueEvents.Problem(live),
+                },
+        };
+    }
+
+    public static async Task<Dictionary<TopicPartition, long?>> StartOffsetsAsync(ApiCall call) =>
+        (await call.Admin.ListShareGroupOffsetsAsync(call["group"], null, null, call.Aborted)).EnsureSuccess()
+            .ToDictionary(static pair => pair.Key, static pair => pair.Value?.StartOffset);
+
+    /// <summary>Deletes the group's state for one topic.</summary>
+    public static async Task DeleteOffsetsAsync(ApiCall call)
+    {
+        var outcomes = await call.Admin.DeleteShareGroupOffsetsAsync(call["group"], [call["topic"]], null, call.Aborted);
+        if (outcomes.Failures.Any(static failure => failure.Value.Code == ErrorCode.NonEmptyGroup))
+        {
+            throw new Refusal("The group has members. Stop its consumers, then delete the offsets.", HttpStatusCode.Conflict);
+        }
+
+        outcomes.EnsureSuccess();
+    }
+
+    /// <summary>Returns what the leaders report, or null, and a note for each part that is missing.</summary>
+    private static async Task<(HistoryReport? Report, string[] Notes)> AskLeadersAsync(ApiCall call, string group)
+    {
+        const string Unknown = "Records in flight and dead letters are unknown";
+        HistoryReport? report = null;
+        string? fault = await BrokerCalls.TryAsync(async () => report = await call.Session.Brokers.HistoryAsync(new(HistoryKind.Queues, group)));
+        return report switch
+        {
+            _ when fault is not null => (null, [$"{Unknown}. {fault}"]),
+            null or { Error: ErrorCode.InvalidRequest } => (null, [$"{Unknown}: Apache Kafka and earlier releases of Barnabas do not report them."]),
+            { Error: not ErrorCode.None } => (null, [$"{Unknown}: the broker refused with {ErrorTable.Get(report.Error).Name}."]),
+            _ => (report, [.. report.UnknownNodes.Select(static node => $"{Unknown} on broker {node}: it did not respond, or does not report them.")]),
+        };
+    }
+
+    /// <summary>Empty if the group keeps no dead letters, and null if its configuration cannot be read.</summary>
+    private static async Task<string?> DeadLetterTopicAsync(ApiCall call, string group)
+    {
+        var resource = ConfigResource.Group(group);
+        var described = (await call.Admin.DescribeConfigsAsync([resource], new() { Timeout = BrokerCalls.RequestTimeout }, call.Aborted))[resource];
+        return described.IsSuccess ? described.Value.Entries.GetValueOrDefault(DeadLetterTopicKey)?.Value ?? "" : null;
+    }
+}
