@@ -65,7 +65,8 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
     private PollLoop<byte[]?, byte[]?> RecordLoop<TKey, TValue>(ServiceContext context, HandlerTable<TKey, TValue> handlers)
     {
         var topics = new FailureTopics(service, context.Consumer.GroupId!);
-        var deserializer = new RecordDeserializer<TKey, TValue>(context.Consumer);
+        ConsumerOptions options = context.Consumer;
+        var deserializer = new RecordDeserializer<TKey, TValue>(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options.Time);
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
         // Dead letters need the original bytes, so records are deserialized after the poll.
         var consumer = new KafkaConsumer<byte[]?, byte[]?>(

@@ -38,6 +38,9 @@ public sealed class ConsumerRecord<TKey, TValue>
 
     public required IReadOnlyList<Header> Headers { get; init; }
 
+    /// <summary>How often a share group has delivered the record, starting at 1; 0 if it does not come from a share group.</summary>
+    public int DeliveryCount { get; init; }
+
     /// <summary>
     /// The span that sent the record, according to its headers: link to it, or use it as the parent of the span that processes the record. Null if the headers
     /// have no readable context. Every call parses the headers again.

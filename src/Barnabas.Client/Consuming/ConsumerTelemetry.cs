@@ -18,11 +18,12 @@ internal sealed class ConsumerTelemetry : IDisposable
     private readonly Meter _meter = new(KafkaTelemetry.MeterName, ClientSoftware.Version);
     private readonly Counter<long> _consumed;
     private readonly Histogram<double> _duration;
-    private readonly ConsumerOptions _options;
+    private readonly ClientOptions _options;
+    private readonly string? _group;
 
-    public ConsumerTelemetry(ConsumerOptions options)
+    public ConsumerTelemetry(ClientOptions options, string? group)
     {
-        _options = options;
+        (_options, _group) = (options, group);
         _consumed = _meter.CreateCounter<long>("messaging.client.consumed.messages", "{message}", "Records that polls returned to the application.");
         _duration = _meter.CreateHistogram<double>("messaging.client.operation.duration", "s", "Duration of polls that returned records.");
     }
@@ -85,7 +86,7 @@ internal sealed class ConsumerTelemetry : IDisposable
             tags.Add(MessagingTags.Destination, topic);
         }
 
-        if (_options.GroupId is { } group)
+        if (_group is { } group)
         {
             tags.Add(MessagingTags.Group, group);
         }

@@ -51,7 +51,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         ConsumerTable.Table.Start(options, _logger);
         ConsumerOptionRules.Check(options);
         var interceptors = new ConsumerInterceptors<TKey, TValue>(options.Interceptors, _logger);
-        _telemetry = new(options);
+        _telemetry = new(options, options.GroupId);
         _metrics = new(options, _assignment);
         _poll = new(options.Time, "Kafka poll");
         var keys = BuiltInSerialization.Resolve<TKey>("key.deserializer", IRegistryUser.Bind(options.KeyDeserializer, options.SchemaRegistry, options.Time));

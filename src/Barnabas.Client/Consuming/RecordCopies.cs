@@ -1,4 +1,5 @@
 using Barnabas.Client.Records;
+using Barnabas.Protocol.Records;
 
 namespace Barnabas.Client.Consuming;
 
@@ -20,6 +21,24 @@ internal static class RecordCopies
             Key = key,
             Value = value,
             Headers = headers,
+            DeliveryCount = record.DeliveryCount,
         };
+    }
+
+    /// <summary>Copies the headers out of a fetched batch; null if the record has none.</summary>
+    public static Headers? HeadersOf(in Record record)
+    {
+        if (record.Headers.Count == 0)
+        {
+            return null;
+        }
+
+        var headers = new Headers();
+        foreach (RecordHeader header in record.Headers)
+        {
+            headers.Add(header.Key, header.Value?.ToArray());
+        }
+
+        return headers;
     }
 }

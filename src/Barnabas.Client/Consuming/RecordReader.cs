@@ -188,7 +188,7 @@ internal sealed class RecordReader<TKey, TValue>(
     {
         ref readonly Record record = ref fetched.Current;
         TopicPartition partition = fetched.Asked.Partition;
-        Headers? headers = HeadersOf(record);
+        Headers? headers = RecordCopies.HeadersOf(record);
         return new()
         {
             TopicPartition = partition,
@@ -215,21 +215,5 @@ internal sealed class RecordReader<TKey, TValue>(
             // The application's deserializer may throw anything, and the caller has to learn which record caused it.
             throw new RecordDeserializationException(partition, offset, part == RecordPart.Key ? "key" : "value", e);
         }
-    }
-
-    private static Headers? HeadersOf(in Record record)
-    {
-        if (record.Headers.Count == 0)
-        {
-            return null;
-        }
-
-        var headers = new Headers();
-        foreach (RecordHeader header in record.Headers)
-        {
-            headers.Add(header.Key, header.Value?.ToArray());
-        }
-
-        return headers;
     }
 }

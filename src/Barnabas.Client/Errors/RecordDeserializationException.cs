@@ -3,13 +3,26 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Client.Errors;
 
 /// <summary>
-/// A key or value cannot be deserialized, or the record's batch is corrupt. The position stays at the record: call <c>Seek(TopicPartition, Offset + 1)</c> to
-/// skip it.
+/// A key or value cannot be deserialized, or the record's batch is corrupt. A consumer's position stays at the record: call
+/// <c>Seek(TopicPartition, Offset + 1)</c> to skip it. A share consumer moves on by itself.
 /// </summary>
-public sealed class RecordDeserializationException(TopicPartition partition, long offset, string what, Exception? innerException)
-    : KafkaException(ErrorCode.CorruptMessage, $"The {what} of {partition} at offset {offset} cannot be read: {innerException?.Message.TrimEnd('.')}. Seek to {offset + 1} to skip it.", innerException)
+public sealed class RecordDeserializationException : KafkaException
 {
-    public TopicPartition TopicPartition { get; } = partition;
+    private readonly string _what;
 
-    public long Offset { get; } = offset;
+    public RecordDeserializationException(TopicPartition partition, long offset, string what, Exception? innerException)
+        : this(partition, offset, what, innerException, $"Seek to {offset + 1} to skip it.")
+    {
+    }
+
+    private RecordDeserializationException(TopicPartition partition, long offset, string what, Exception? cause, string remedy)
+        : base(ErrorCode.CorruptMessage, $"The {what} of {partition} at offset {offset} cannot be read: {cause?.Message.TrimEnd('.')}. {remedy}", cause) =>
+        (TopicPartition, Offset, _what) = (partition, offset, what);
+
+    public TopicPartition TopicPartition { get; }
+
+    public long Offset { get; }
+
+    /// <summary>The same failure for a reader that cannot seek.</summary>
+    internal RecordDeserializationException WithRemedy(string remedy) => new(TopicPartition, Offset, _what, InnerException, remedy);
 }

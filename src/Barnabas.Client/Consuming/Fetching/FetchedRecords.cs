@@ -13,7 +13,7 @@ namespace Barnabas.Client.Consuming.Fetching;
 internal sealed class FetchedRecords
 {
     /// <summary>The maximum decompressed size of a batch: 16 times the largest batch that a broker accepts with Kafka's largest sensible settings.</summary>
-    private const int MaxBatchBytes = 1 << 30;
+    public const int MaxBatchBytes = 1 << 30;
 
     private readonly SharedFetchResponse _answer;
     private readonly AbortedTransactions? _aborted;

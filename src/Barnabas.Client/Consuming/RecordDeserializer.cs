@@ -1,10 +1,9 @@
-using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Records;
 using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Serialization;
 
-namespace Barnabas.Client.Hosting.Consuming.Handling;
+namespace Barnabas.Client.Consuming;
 
 /// <summary>Deserializes records that were polled as bytes, with the deserializers of the consumer's options. Thread-safe.</summary>
 internal sealed class RecordDeserializer<TKey, TValue>
@@ -15,10 +14,10 @@ internal sealed class RecordDeserializer<TKey, TValue>
     private readonly IDeserializer<TValue> _values;
 
     /// <exception cref="ClientConfigurationException">A deserializer is missing, or is for another type.</exception>
-    public RecordDeserializer(ConsumerOptions options)
+    public RecordDeserializer(IDeserializer? keys, IDeserializer? values, SchemaRegistryOptions registry, TimeProvider time)
     {
-        _configuredKeys = IRegistryUser.Bind(options.KeyDeserializer, options.SchemaRegistry, options.Time);
-        _configuredValues = IRegistryUser.Bind(options.ValueDeserializer, options.SchemaRegistry, options.Time);
+        _configuredKeys = IRegistryUser.Bind(keys, registry, time);
+        _configuredValues = IRegistryUser.Bind(values, registry, time);
         _keys = BuiltInSerialization.Resolve<TKey>("key.deserializer", _configuredKeys);
         _values = BuiltInSerialization.Resolve<TValue>("value.deserializer", _configuredValues);
     }

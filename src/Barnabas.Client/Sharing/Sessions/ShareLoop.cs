@@ -1,0 +1,324 @@
+using System.Diagnostics;
+using Barnabas.Client.Clusters;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Network.Brokers;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+
+namespace Barnabas.Client.Sharing.Sessions;
+
+/// <summary>
+/// Drives a <see cref="ShareMachine"/>: sends its requests, wakes it when something is due, and guards it with one lock. No code of the application runs under
+/// that lock, apart from loggers and metric listeners. Starts with the first subscription. Thread-safe.
+/// </summary>
+internal sealed class ShareLoop : IAsyncDisposable
+{
+    private readonly ShareContext _context;
+    private readonly ClusterClient _cluster;
+    private readonly ShareMachine _machine;
+    private readonly TopicErrors _topicErrors;
+    private readonly Wakeup _wake;
+    private readonly Lock _gate = new();
+    private readonly CancellationTokenSource _abort = new();
+    private Task? _loop;
+
+    /// <summary>Why the loop has stopped; null while it runs.</summary>
+    private KafkaException? _end;
+
+    public ShareLoop(ShareContext context, ClusterClient cluster)
+    {
+        (_context, _cluster) = (context, cluster);
+        _machine = new(context);
+        _wake = new(context.Options.Time);
+        _topicErrors = new(cluster, () => _machine.Subscription, static () => [], context.Logger);
+        cluster.Updated += _wake.Signal;
+    }
+
+    private long Now => _context.Options.Time.MonotonicMs;
+
+    public void Subscribe(IReadOnlySet<string> topics) => Change(() =>
+    {
+        _machine.Subscribe(topics);
+        _loop ??= Task.Run(RunAsync);
+    });
+
+    public void Assign(IReadOnlyList<PartitionId> assignment) => Change(() => _machine.Assign(assignment));
+
+    /// <summary>Makes a reader throw.</summary>
+    public void Report(KafkaException failure) => Change(() => _machine.Queue.Fail(failure));
+
+    public void PutBack(List<RecordLock> locks) => Change(() => _machine.Queue.PutBack(locks, Now));
+
+    /// <summary>Returns records as soon as there are any; none after the timeout; null if the consumer is closed.</summary>
+    /// <param name="wanted">How many records to acquire if there are none.</param>
+    /// <param name="most">How many to return.</param>
+    /// <param name="timeout">May be infinite.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    public ValueTask<List<RecordLock>?> TakeAsync(int wanted, int most, TimeSpan timeout, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        DeliveryQueue.Reader reader;
+        lock (_gate)
+        {
+            if (_machine.IsClosing)
+            {
+                return new(result: null);
+            }
+
+            if (_end is not null)
+            {
+                throw _end.Told(_end.Message);
+            }
+
+            if (_machine.Subscription.Count == 0)
+            {
+                throw new InvalidOperationException("The share consumer is not subscribed to any topic. Call Subscribe first.");
+            }
+
+            if (_machine.Queue.Take(most, Now) is { } locks)
+            {
+                return new(locks);
+            }
+
+            reader = _machine.Queue.Wait(wanted, most);
+        }
+
+        _wake.Signal();
+        return WaitAsync(reader, timeout.TotalMilliseconds > int.MaxValue ? Timeout.InfiniteTimeSpan : timeout, cancellation);
+    }
+
+    public CancellationToken LockLostOf(RecordLock held)
+    {
+        lock (_gate)
+        {
+            return held.Lost;
+        }
+    }
+
+    public void Settle(RecordLock held, AcknowledgeType type) => _ = Settle(held, type, isAwaited: false);
+
+    public Task SettleAsync(RecordLock held, AcknowledgeType type) => Settle(held, type, isAwaited: true)!;
+
+    public Task RenewAsync(RecordLock held) => Begin(() => _machine.Renew(held, Now));
+
+    public Task CommitAsync() => Begin(_machine.Commit);
+
+    /// <summary>Closes the sessions, and stops the loop.</summary>
+    public async Task CloseAsync(CancellationToken cancellation)
+    {
+        Task loop = Begin(() =>
+        {
+            _machine.Close();
+            return _loop ?? Task.CompletedTask;
+        });
+        await loop.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _abort.CancelAsync().ConfigureAwait(false);
+        _wake.Signal();
+        await loop.ConfigureAwait(false);
+    }
+
+    /// <summary>For after <see cref="CloseAsync"/>.</summary>
+    public ValueTask DisposeAsync()
+    {
+        _wake.Dispose();
+        _abort.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    private void Change(Action change)
+    {
+        lock (_gate)
+        {
+            change();
+        }
+
+        _wake.Signal();
+    }
+
+    private Task Begin(Func<Task> begin)
+    {
+        Task? begun = null;
+        Change(() => begun = begin());
+        return begun!;
+    }
+
+    private Task? Settle(RecordLock held, AcknowledgeType type, bool isAwaited)
+    {
+        (Task? Confirmation, bool IsSooner) settled;
+        lock (_gate)
+        {
+            settled = _machine.Settle(held, type, isAwaited, Now);
+        }
+
+        if (settled.IsSooner)
+        {
+            _wake.Signal();
+        }
+
+        return settled.Confirmation;
+    }
+
+    private async ValueTask<List<RecordLock>?> WaitAsync(DeliveryQueue.Reader reader, TimeSpan timeout, CancellationToken cancellation)
+    {
+        await ((Task)reader.Task).WaitAsync(timeout, _context.Options.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        bool isWithdrawn;
+        lock (_gate)
+        {
+            isWithdrawn = _machine.Queue.Withdraw(reader, isTimeout: !cancellation.IsCancellationRequested, Now);
+        }
+
+        if (!isWithdrawn)
+        {
+            return await reader.Task.ConfigureAwait(false);
+        }
+
+        cancellation.ThrowIfCancellationRequested();
+        return [];
+    }
+
+    private async Task RunAsync()
+    {
+        Activity.Current = null;
+        CancellationToken abort = _abort.Token;
+        List<ShareCall> calls = [];
+        try
+        {
+            while (!abort.IsCancellationRequested && Step(calls) is { } waitMs)
+            {
+                calls.ForEach(call => _ = SendAsync(call, abort));
+                calls.Clear();
+                await _wake.WaitAsync(waitMs).ConfigureAwait(false);
+            }
+
+            End(new(ErrorCode.RequestTimedOut, "The consumer was closed before the broker had responded."));
+        }
+        catch (Exception e)
+        {
+            Crash(e);
+        }
+    }
+
+    /// <summary>Returns how long to wait; null if the loop is to stop.</summary>
+    private long? Step(List<ShareCall> calls)
+    {
+        try
+        {
+            _topicErrors.ThrowIfAny();
+        }
+        catch (KafkaException refusal)
+        {
+            Report(refusal);
+        }
+
+        long now;
+        (long NextMs, bool NeedsMetadata) step;
+        lock (_gate)
+        {
+            step = _machine.Step(_cluster.View, calls, now = Now);
+            if (_machine.IsClosed || _end is not null)
+            {
+                return null;
+            }
+        }
+
+        if (step.NeedsMetadata)
+        {
+            _cluster.RequestUpdate();
+        }
+
+        return step.NextMs == long.MaxValue ? long.MaxValue : step.NextMs - now;
+    }
+
+    private async Task SendAsync(ShareCall call, CancellationToken abort)
+    {
+        try
+        {
+            ShareReply reply = await AskAsync(call, abort).ConfigureAwait(false);
+            bool hasOrphans;
+            lock (_gate)
+            {
+                if (_end is not null)
+                {
+                    return;
+                }
+
+                hasOrphans = _machine.OnReply(call, reply, Now);
+            }
+
+            // The session backs off after a failure, so no request of its own is on the connection yet.
+            if (hasOrphans)
+            {
+                _cluster.Abandon(call.Session.Broker);
+            }
+
+            if (reply.NeedsMetadata && !abort.IsCancellationRequested)
+            {
+                _cluster.Learn(reply.Leaders, reply.Nodes);
+                _cluster.Suspect(call.Session.Broker);
+                _cluster.RequestUpdate();
+            }
+        }
+        catch (Exception e)
+        {
+            // After an abort, the cluster client is closed under the request, and the locks have already been ended.
+            if (!abort.IsCancellationRequested)
+            {
+                Crash(e);
+            }
+        }
+
+        _wake.Signal();
+    }
+
+    private async Task<ShareReply> AskAsync(ShareCall call, CancellationToken abort)
+    {
+        int broker = call.Session.Broker;
+        try
+        {
+            if (call.Grant is not { } grant)
+            {
+                using var acknowledged = await _cluster
+                    .AskAsync<ShareAcknowledgeResponse>(broker, ApiKey.ShareAcknowledge, _ => call.ToAcknowledge(_context), abort).ConfigureAwait(false);
+                return ShareReply.Of(call, acknowledged.Response, acknowledged.Version, _context);
+            }
+
+            long start = _context.Options.Time.GetTimestamp();
+            var timeout = TimeSpan.FromMilliseconds(Math.Min((long)_context.Options.RequestTimeoutMs + grant.WaitMs, int.MaxValue));
+            using var fetched = await _cluster
+                .AskAsync<ShareFetchResponse>(broker, ApiKey.ShareFetch, version => call.ToFetch(_context, version), abort, timeout: timeout)
+                .ConfigureAwait(false);
+            ShareReply reply = ShareReply.Of(call, fetched.Response, fetched.Version, _context);
+            _context.Metrics.OnFetched(reply.Acquired.Values.Select(static acquired => acquired.Records), start);
+            return reply;
+        }
+        catch (KafkaException failure)
+        {
+            return new() { Failure = ShareErrors.Explained(_context.Group, failure) };
+        }
+    }
+
+    /// <summary>Without the loop, readers and settlements would wait forever.</summary>
+    private void Crash(Exception cause)
+    {
+        ShareLog.LoopFailed(_context.Logger, cause);
+        End(new FailedException(cause));
+    }
+
+    private void End(KafkaException reason)
+    {
+        lock (_gate)
+        {
+            _machine.Abort(_end ??= reason);
+        }
+    }
+
+    private sealed class FailedException(Exception cause)
+        : KafkaException(ErrorCode.UnknownServerError, $"The share consumer has failed, and must be closed: {cause.Message}", cause)
+    {
+        public override bool IsFatal => true;
+
+        internal override KafkaException Told(string message) => new FailedException(InnerException!);
+    }
+}
