@@ -6,6 +6,8 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>The configuration of a group: its own values, then the broker's (<see cref="ConfigDefinition.BrokerKey"/>), then the defaults. Stateless.</summary>
 internal static class GroupConfiguration
 {
+    private const string DeadLetterTopic = "errors.deadletterqueue.topic.name";
+
     /// <summary>A group that chooses no assignor inherits the first one in the broker's list.</summary>
     private const string StreamsAssignor = "streams.assignor.name", StreamsAssignors = "group.streams.assignors";
 
@@ -39,7 +41,9 @@ internal static class GroupConfiguration
             }
         }
 
-        return ApiError.None;
+        return values.GetValueOrDefault(DeadLetterTopic)?.Trim().StartsWith("__", StringComparison.Ordinal) == true
+            ? new(ErrorCode.InvalidConfig, $"{DeadLetterTopic}: DLQ topic name must not start with '__'")
+            : ApiError.None;
     }
 
     public static IEnumerable<ConfigEntry> Describe(IReadOnlyDictionary<string, string> values, BrokerConfiguration broker)

@@ -7,6 +7,8 @@ internal static class GroupConfigurationRules
 {
     private static readonly string[] BoundedKeys = ["session.timeout.ms", "heartbeat.interval.ms", "assignment.interval.ms"];
 
+    private static readonly string[] CodecKeys = ["offsets.topic.compression.codec", "share.coordinator.state.topic.compression.codec"];
+
     private static readonly string[] Assignors = ["uniform", "range"];
 
     /// <summary>Returns the short name of an assignor, which may be configured by the name of one of Kafka's own classes.</summary>
@@ -60,9 +62,9 @@ internal static class GroupConfigurationRules
             yield return "Disabling the 'classic' protocol is not supported.";
         }
 
-        if (!Enum.IsDefined((CompressionCodec)Math.Clamp(configuration.OffsetsTopicCompressionCodec, byte.MinValue, byte.MaxValue)))
+        foreach (string key in CodecKeys.Where(key => !Enum.IsDefined((CompressionCodec)Math.Clamp((int)layers[key]!, byte.MinValue, byte.MaxValue))))
         {
-            yield return $"offsets.topic.compression.codec: {configuration.OffsetsTopicCompressionCodec} is not the id of a codec";
+            yield return $"{key}: {layers[key]} is not the id of a codec";
         }
     }
 }

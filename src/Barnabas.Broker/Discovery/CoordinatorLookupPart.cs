@@ -2,18 +2,19 @@ using Barnabas.Broker.Groups;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
+using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Topics;
 using Barnabas.Broker.Transactions;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Discovery;
 
-/// <summary>Tells clients which broker coordinates a group or a transactional id.</summary>
+/// <summary>Tells clients which broker coordinates a group, a transactional id or a share partition.</summary>
 internal sealed class CoordinatorLookupPart(
-    NodeContext node, MetadataPart metadata, TopicsPart topics, GroupsPart groups, TransactionsPart transactions) : NodePart
+    NodeContext node, MetadataPart metadata, TopicsPart topics, GroupsPart groups, TransactionsPart transactions, ShareStatePart shareState) : NodePart
 {
     private readonly CoordinatorOutages _outages = new(node.Time, node.Logging.CreateLogger<CoordinatorOutages>());
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
-        [new FindCoordinatorHandler(groups.Coordinator, transactions.Coordinator, metadata.Image, topics.Creation, _outages)];
+        [new FindCoordinatorHandler(groups.Coordinator, transactions.Coordinator, shareState.Coordinator, metadata.Image, topics.Creation, _outages)];
 }

@@ -1,8 +1,10 @@
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Requests;
+using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Topics;
 using Barnabas.Broker.Transactions;
+using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -11,15 +13,21 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Discovery;
 
 /// <summary>
-/// FindCoordinator: v0 finds only groups; v1 adds coordinator types, throttling and error messages; v4 takes many keys at once (KIP-699); v6 adds share groups
-/// (KIP-932). The first request for a coordinator creates the topic with its records. Thread-safe.
+/// FindCoordinator: v0 finds only groups; v1 adds coordinator types, throttling and error messages; v4 takes many keys at once (KIP-699); v6 adds share
+/// coordinators (KIP-932), which ZooKeeper mode does not have. The first request for a coordinator creates the topic with its records. Thread-safe.
 /// </summary>
 internal sealed class FindCoordinatorHandler(
-    GroupCoordinator groups, TransactionCoordinator transactions, Func<MetadataImage> image, AutoTopicCreation creation, CoordinatorOutages outages)
+    GroupCoordinator groups,
+    TransactionCoordinator transactions,
+    ShareCoordinator? shares,
+    Func<MetadataImage> image,
+    AutoTopicCreation creation,
+    CoordinatorOutages outages)
     : GroupApiHandler<FindCoordinatorRequest, FindCoordinatorResponse>
 {
     private const short FirstVersionWithManyKeys = 4;
     private const short FirstVersionWithErrorMessage = 1;
+    private const short FirstVersionWithShares = 6;
     private const sbyte GroupType = 0;
     private const sbyte TransactionType = 1;
     private const sbyte ShareType = 2;
@@ -42,7 +50,7 @@ internal sealed class FindCoordinatorHandler(
         var view = new ListenerView(current.Cluster, listener);
         var coordinators = keys.ConvertAll(asked => asked.Refusal == ErrorCode.None
             ? Find(request.KeyType, asked.Key, current, view, listener)
-            : new() { Key = asked.Key, NodeId = -1, Port = -1, ErrorCode = asked.Refusal });
+            : new() { Key = asked.Key, NodeId = -1, Port = -1, ErrorCode = asked.Refusal, ErrorMessage = MessageOf(asked.Refusal) });
         if (context.ApiVersion >= FirstVersionWithManyKeys)
         {
             return new() { Coordinators = coordinators };
@@ -63,14 +71,25 @@ internal sealed class FindCoordinatorHandler(
     {
         GroupType when !context.May(Right.DescribeGroup, key) => ErrorCode.GroupAuthorizationFailed,
         TransactionType when !context.May(Right.DescribeTransactionalId, key) => ErrorCode.TransactionalIdAuthorizationFailed,
+        ShareType when context.ApiVersion < FirstVersionWithShares => ErrorCode.InvalidRequest,
+        ShareType when !context.May(Right.ClusterAction) => ErrorCode.ClusterAuthorizationFailed,
+        ShareType when !SharePartitionKey.TryParse(key, out _) => ErrorCode.InvalidRequest,
         _ => ErrorCode.None,
     };
+
+    /// <summary>Kafka sends a message only with an error that fails the whole request.</summary>
+    private static string MessageOf(ErrorCode refusal) => refusal == ErrorCode.ClusterAuthorizationFailed ? refusal.Facts.Message : "";
 
     private FindCoordinatorResponse.Coordinator Find(sbyte type, string key, MetadataImage current, ListenerView view, string listener)
     {
         string? records = TopicOf(type);
         var error = records is null ? ErrorCode.InvalidRequest : ErrorCode.CoordinatorNotAvailable;
-        int index = type == TransactionType ? transactions.PartitionOf(key) : groups.PartitionOf(key);
+        int index = type switch
+        {
+            TransactionType => transactions.PartitionOf(key),
+            ShareType when shares is not null && SharePartitionKey.TryParse(key, out var share) => shares.PartitionOf(share),
+            _ => groups.PartitionOf(key),
+        };
         if (records is not null && current.Topics.Partition(records, index) is { } partition)
         {
             foreach (var (broker, endpoint) in view.AliveBrokers)
@@ -89,10 +108,11 @@ internal sealed class FindCoordinatorHandler(
     }
 
     /// <summary>The internal topic with the records of the coordinators of a type; null for types that this broker does not have.</summary>
-    private static string? TopicOf(sbyte type) => type switch
+    private string? TopicOf(sbyte type) => type switch
     {
         GroupType => TopicName.ConsumerOffsets,
         TransactionType => TopicName.TransactionState,
+        ShareType when shares is not null => TopicName.ShareGroupState,
         _ => null,
     };
 }

@@ -23,6 +23,8 @@ using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
+using Barnabas.Broker.ShareState;
+using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Broker.Telemetry;
 using Barnabas.Broker.Topics;
 using Barnabas.Broker.Transactions;
@@ -58,12 +60,14 @@ internal sealed class BrokerParts
         _controllers = parts.Add(new ListenersPart(node, isOfController: true, tls, authentication.Sasl, () => Dispatcher(Handlers!.Controller, null)));
         var following = parts.Add(new FollowingPart(node, metadata.Source));
         _clients = parts.Add(new ListenersPart(node, isOfController: false, tls, authentication.Sasl, () => Dispatcher(Handlers!.Broker, quotas.Clients)));
+        ShareState = parts.Add(new ShareStatePart(node, links, metadata, replication.Partitions, topics.Creation));
         var groups = parts.Add(new GroupsPart(node, metadata, replication.Partitions, cluster.Peers));
         var transactions = parts.Add(new TransactionsPart(node, links, metadata, replication.Partitions, groups.Coordinator));
-        parts.Add(new CoordinatorLookupPart(node, metadata, topics, groups, transactions));
+        parts.Add(new CoordinatorLookupPart(node, metadata, topics, groups, transactions, ShareState));
         Schemas = parts.Add(new SchemasPart(node, links, metadata, context, replication.Partitions, groups.Coordinator, authorization.Authorizer));
         RegistryEndpoint = new(() => new(node, tls, authentication.Sasl, Schemas, metadata.Image));
-        parts.Add(new ProducingPart(node, metadata, replication.Partitions, transactions, Schemas));
+        var producing = parts.Add(new ProducingPart(node, metadata, replication.Partitions, transactions, Schemas));
+        DeadLetters = parts.Add(new DeadLettersPart(node, links, metadata, replication.Partitions, producing, context.Threads));
         parts.Add(new FetchingPart(node, metadata, replication));
         parts.Add(new MembershipPart(node, metadata, following, storage, replication, _clients));
         parts.Add(new MaintenancePart(node, disk, storage, metadata, replication));
@@ -98,6 +102,10 @@ internal sealed class BrokerParts
     public LocalRequests Local { get; }
 
     public SchemasPart Schemas { get; }
+
+    public ShareStatePart ShareState { get; }
+
+    public DeadLettersPart DeadLetters { get; }
 
     public Lazy<RegistryEndpoint> RegistryEndpoint { get; }
 

@@ -12,8 +12,10 @@ internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, Par
 {
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [new AllocateProducerIdsHandler(site.Controller)] :
     [
-        new ProduceHandler(partitions, transactions.Gate.AskAsync, new(metadata.Image)) { Validator = new(schemas) },
+        NewProduceHandler(),
         new DescribeProducersHandler(partitions),
         new InitProducerIdHandler(transactions.ProducerIds, new TransactionalProducers(transactions.ProducerIds, transactions.Coordinator, node.Current).StartAsync),
     ];
+
+    public ProduceHandler NewProduceHandler() => new(partitions, transactions.Gate.AskAsync, new(metadata.Image)) { Validator = new(schemas) };
 }

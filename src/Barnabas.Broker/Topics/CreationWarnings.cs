@@ -45,6 +45,7 @@ internal sealed partial class CreationWarnings(ILogger logger)
     {
         TopicName.ConsumerOffsets => ("Groups", "offsets.topic.replication.factor"),
         TopicName.TransactionState => ("Transactional producers", "transaction.state.log.replication.factor"),
+        TopicName.ShareGroupState => ("Share groups", "share.coordinator.state.topic.replication.factor"),
         InternalTopicSettings.Schemas => (null, "offsets.topic.replication.factor"),
         _ => (null, "default.replication.factor"),
     };

@@ -50,6 +50,8 @@ internal static class ClusterFiles
             offsets.topic.replication.factor={replicas}
             transaction.state.log.replication.factor={replicas}
             transaction.state.log.min.isr={inSync}
+            share.coordinator.state.topic.replication.factor={replicas}
+            share.coordinator.state.topic.min.isr={inSync}
 
             """);
     }

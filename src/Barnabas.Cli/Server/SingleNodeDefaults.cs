@@ -31,6 +31,8 @@ internal static class SingleNodeDefaults
         properties.TryAdd("offsets.topic.replication.factor", "1");
         properties.TryAdd("transaction.state.log.replication.factor", "1");
         properties.TryAdd("transaction.state.log.min.isr", "1");
+        properties.TryAdd("share.coordinator.state.topic.replication.factor", "1");
+        properties.TryAdd("share.coordinator.state.topic.min.isr", "1");
     }
 
     /// <summary>Only this machine's programs can connect, because the broker has no authentication.</summary>

@@ -20,4 +20,7 @@ internal sealed record ShareStateResult(ErrorCode Error, string? Message = null)
 
     /// <summary>Only in a read: ascending and disjoint. Offsets between two batches were in flight, and must be delivered again.</summary>
     public IReadOnlyList<StateBatch> Batches { get; init; } = [];
+
+    /// <summary>A failure with Kafka's standard message.</summary>
+    public static ShareStateResult Of(ErrorCode error) => new(error, error.Facts.Message);
 }

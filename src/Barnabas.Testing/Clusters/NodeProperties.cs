@@ -34,6 +34,9 @@ internal static class NodeProperties
             ["offsets.topic.replication.factor"] = "1",
             ["offsets.topic.num.partitions"] = "4",
             ["transaction.state.log.num.partitions"] = "4",
+            ["share.coordinator.state.topic.num.partitions"] = "4",
+            ["share.coordinator.state.topic.replication.factor"] = "1",
+            ["share.coordinator.state.topic.min.isr"] = "1",
             ["group.initial.rebalance.delay.ms"] = "0",
             ["log.retention.ms"] = "-1",
         };
@@ -79,5 +82,7 @@ internal static class NodeProperties
         properties["offsets.topic.replication.factor"] = copies;
         properties["transaction.state.log.replication.factor"] = copies;
         properties["transaction.state.log.min.isr"] = inSync;
+        properties["share.coordinator.state.topic.replication.factor"] = copies;
+        properties["share.coordinator.state.topic.min.isr"] = inSync;
     }
 }

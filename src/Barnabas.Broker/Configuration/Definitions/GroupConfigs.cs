@@ -18,9 +18,9 @@ internal static class GroupConfigs
             .Doc("Heartbeat interval given to the members."),
         Int("consumer.session.timeout.ms", Medium, ClusterWide).Default(45_000).AtLeast(1).From("group.consumer.session.timeout.ms").ActedOn()
             .Doc("Time without a heartbeat after which a member is removed."),
-        Boolean("errors.deadletterqueue.copy.record.enable", Medium, ClusterWide).Default(false)
+        Boolean("errors.deadletterqueue.copy.record.enable", Medium, ClusterWide).Default(false).ActedOn()
             .Doc("Copy the key and value of a record into its dead letter."),
-        String("errors.deadletterqueue.topic.name", Medium, ClusterWide).Default("")
+        String("errors.deadletterqueue.topic.name", Medium, ClusterWide).Default("").ActedOn()
             .Doc("Topic for the records that a share group gives up on; empty for none."),
         Int("share.assignment.interval.ms", Medium, ClusterWide).Default(1000).AtLeast(0).From("group.share.assignment.interval.ms")
             .Doc("Shortest time between two assignments of the group."),

@@ -59,19 +59,19 @@ internal static class SharingConfigs
             .Doc("Back-off before the initialisation of a share-partition is retried."),
         String("group.share.persister.class.name", Medium).Default("org.apache.kafka.server.share.persister.DefaultStatePersister").Internal()
             .Doc("Class that stores the state of share-partitions."),
-        Int("share.coordinator.threads", Medium).Default(1).AtLeast(1)
+        Int("share.coordinator.threads", Medium).Default(1).AtLeast(1).ActedOn()
             .Doc("Threads that run the share coordinator."),
-        Int("share.coordinator.append.linger.ms", Medium).Default(-1).AtLeast(-1)
+        Int("share.coordinator.append.linger.ms", Medium).Default(-1).AtLeast(-1).NotNeeded("writes are batched without a timer")
             .Doc("How long the share coordinator collects writes for one batch; -1 adapts to the load."),
-        Int("share.coordinator.cached.buffer.max.bytes", Medium, ClusterWide).Default(1_048_588).AtLeast(524_288)
+        Int("share.coordinator.cached.buffer.max.bytes", Medium, ClusterWide).Default(1_048_588).AtLeast(524_288).NotNeeded("the broker sizes this itself")
             .Doc("Largest write buffer that the share coordinator keeps for reuse."),
-        Int("share.coordinator.write.timeout.ms", High).Default(5000).AtLeast(1)
+        Int("share.coordinator.write.timeout.ms", High).Default(5000).AtLeast(1).ActedOn()
             .Doc("Longest wait until share state is replicated."),
-        Int("share.coordinator.load.buffer.size", High).Default(5_242_880).AtLeast(1)
+        Int("share.coordinator.load.buffer.size", High).Default(5_242_880).AtLeast(1).ActedOn()
             .Doc("Bytes per read while share state is loaded."),
-        Int("share.coordinator.snapshot.update.records.per.snapshot", Medium).Default(500).Between(0, 500)
+        Int("share.coordinator.snapshot.update.records.per.snapshot", Medium).Default(500).Between(0, 500).ActedOn()
             .Doc("Updates of share state between two full snapshots."),
-        Int("share.coordinator.cold.partition.snapshot.interval.ms", Low).Default(300_000).AtLeast(1).Internal()
+        Int("share.coordinator.cold.partition.snapshot.interval.ms", Low).Default(300_000).AtLeast(1).Internal().ActedOn()
             .Doc("Interval between snapshots of inactive share-partitions."),
         Int("share.coordinator.state.topic.num.partitions", High).Default(50).AtLeast(1).ActedOn()
             .Doc("Partitions of __share_group_state; must never change."),
@@ -81,13 +81,13 @@ internal static class SharingConfigs
             .Doc("min.insync.replicas of __share_group_state."),
         Int("share.coordinator.state.topic.segment.bytes", High).Default(104_857_600).AtLeast(1).ActedOn()
             .Doc("Segment size of __share_group_state."),
-        Int("share.coordinator.state.topic.compression.codec", High).Default(0)
+        Int("share.coordinator.state.topic.compression.codec", High).Default(0).ActedOn()
             .Doc("Compression codec of __share_group_state, by number."),
-        Int("share.coordinator.state.topic.prune.interval.ms", Low).Default(300_000).AtLeast(1).Internal()
+        Int("share.coordinator.state.topic.prune.interval.ms", Low).Default(300_000).AtLeast(1).Internal().ActedOn()
             .Doc("Interval between removals of outdated share state."),
-        Boolean("errors.deadletterqueue.auto.create.topics.enable", Medium, ClusterWide).Default(false)
+        Boolean("errors.deadletterqueue.auto.create.topics.enable", Medium, ClusterWide).Default(false).ActedOn()
             .Doc("Create the dead-letter topic of a share group if it does not exist."),
-        String("errors.deadletterqueue.topic.name.prefix", Medium, ClusterWide).Default("dlq.")
+        String("errors.deadletterqueue.topic.name.prefix", Medium, ClusterWide).Default("dlq.").ActedOn()
             .Doc("Prefix that the names of share groups' dead-letter topics must have."),
         Boolean("group.share.assignor.offload.enable", Medium, ClusterWide).Default(true).Internal()
             .Doc("Compute the assignments of share groups on a background thread."),

@@ -31,7 +31,7 @@ internal static class TopicConfigs
             .Doc("How the subject for confluent.value.schema.validation is named."),
         Long("delete.retention.ms", Medium, ClusterWide).Default(86_400_000).AtLeast(0).From("log.cleaner.delete.retention.ms").ActedOn()
             .Doc("How long a tombstone is kept after its log has been compacted."),
-        Boolean("errors.deadletterqueue.group.enable", Medium, ClusterWide).Default(false)
+        Boolean("errors.deadletterqueue.group.enable", Medium, ClusterWide).Default(false).ActedOn()
             .Doc("Let share groups use this topic for their dead letters."),
         Long("file.delete.delay.ms", Medium, ClusterWide).Default(60_000).AtLeast(0).From("log.segment.delete.delay.ms").ActedOn()
             .Doc("How long a deleted file stays on disk under another name."),

@@ -1,0 +1,42 @@
+using Barnabas.Coordination.ShareState;
+using Barnabas.Network.Brokers;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.ShareState.Apis;
+
+/// <summary>The result for one partition in a response.</summary>
+internal readonly record struct PartitionResult(Guid TopicId, int Partition, ShareStateResult Result);
+
+/// <summary>The sending side of one of the five state APIs.</summary>
+internal interface IShareStateApi
+{
+    /// <summary>Sends operations of this API and of one group in one request.</summary>
+    /// <exception cref="BrokerLinkException">There was no response.</exception>
+    Task<List<PartitionResult>> SendAsync(BrokerLink link, IReadOnlyList<ShareStateOperation> operations, CancellationToken cancellation);
+}
+
+/// <summary>
+/// Converts between operations and the messages of a state API, in both directions. All five list topics with their partitions for one group, but each has
+/// message classes of its own. Stateless.
+/// </summary>
+internal abstract class ShareStateApi<TOperation, TRequest, TResponse> : IShareStateApi
+    where TOperation : ShareStateOperation
+    where TRequest : class, IRequest<TResponse>
+    where TResponse : class, IResponse, IMessageType<TResponse>, new()
+{
+    public async Task<List<PartitionResult>> SendAsync(BrokerLink link, IReadOnlyList<ShareStateOperation> operations, CancellationToken cancellation)
+    {
+        var request = RequestOf(operations[0].Key.GroupId, operations.Cast<TOperation>().GroupBy(static operation => operation.Key.TopicId));
+        using var answer = await link.AskAsync<TResponse>(request.ApiKey, _ => request, cancellation).ConfigureAwait(false);
+        return [.. ResultsOf(answer.Response)];
+    }
+
+    /// <summary>Returns a list for each topic of the request.</summary>
+    public abstract List<List<TOperation>> OperationsOf(TRequest request);
+
+    public abstract TResponse ResponseOf(IEnumerable<IGrouping<Guid, PartitionResult>> topics);
+
+    protected abstract TRequest RequestOf(string groupId, IEnumerable<IGrouping<Guid, TOperation>> topics);
+
+    protected abstract IEnumerable<PartitionResult> ResultsOf(TResponse response);
+}

@@ -1,0 +1,132 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Coordinators;
+using Barnabas.Broker.Partitions;
+using Barnabas.Coordination.Runtime;
+using Barnabas.Coordination.ShareState;
+using Barnabas.Metadata;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.ShareState;
+
+/// <summary>The share coordinators of this broker, which keep their records in <c>__share_group_state</c>.</summary>
+internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateShard>
+{
+    private readonly PartitionTable _partitions;
+    private readonly ShareStateMetrics _metrics;
+    private readonly Action<Action> _elsewhere;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+
+    public ShareCoordinator(
+        int brokerId, PartitionTable partitions, BrokerConfiguration configuration, ShareStateMetrics metrics, Threads threads, TimeProvider time, ILogger logger)
+        : base(brokerId, TopicName.ShareGroupState, partitions, () => Setting(configuration, "state.topic.num.partitions"))
+    {
+        (_partitions, _metrics, _time, _logger) = (partitions, metrics, time, logger);
+        int threadCount = Setting(configuration, "threads");
+        _elsewhere = threads.Pool("share coordinator", () => threadCount);
+        WriteTimeout = TimeSpan.FromMilliseconds(Setting(configuration, "write.timeout.ms"));
+        ShareStateSettings settings = new()
+        {
+            UpdatesPerSnapshot = Setting(configuration, "snapshot.update.records.per.snapshot"),
+            ColdSnapshotIntervalMs = Setting(configuration, "cold.partition.snapshot.interval.ms"),
+            PruneIntervalMs = Setting(configuration, "state.topic.prune.interval.ms"),
+        };
+        Runtime = new(
+            index => new(settings, (shard, offset) => _ = PruneAsync(index, shard, offset)),
+            ShareStateRecords.Codec,
+            new()
+            {
+                LoadBufferSize = Setting(configuration, "load.buffer.size"),
+                CommitTimeoutMs = (int)WriteTimeout.TotalMilliseconds,
+                Compression = (CompressionCodec)Setting(configuration, "state.topic.compression.codec"),
+                RunElsewhere = _elsewhere,
+                Loaded = metrics.OnLoaded,
+                Answers = threads,
+            },
+            time,
+            logger);
+    }
+
+    /// <summary>How long an operation waits for its record to be replicated.</summary>
+    public TimeSpan WriteTimeout { get; }
+
+    protected override CoordinatorRuntime<ShareStateShard> Runtime { get; }
+
+    public int PartitionOf(SharePartitionKey key) => PartitionOf(key.ToString());
+
+    /// <summary>Runs an operation once, on the coordinator of a partition of <c>__share_group_state</c>.</summary>
+    public async Task<ShareStateResult> RunAsync(int partition, ShareStateOperation operation)
+    {
+        long started = _time.GetTimestamp();
+        var answer = await Runtime.AskLoadedAsync<ShareStateResult>(partition, (shard, decision, reply) => shard.Run(decision, operation, reply))
+            .ConfigureAwait(false);
+        if (operation is ShareStateOperation.Write)
+        {
+            _metrics.OnWritten(_time.GetElapsedTime(started));
+        }
+
+        return answer.Response ?? ShareStateResult.Of(answer.Error);
+    }
+
+    protected override void Apply(MetadataChange change)
+    {
+        var topics = change.Image.Topics;
+        if (change.Delta.Topics is not { } delta || topics.Find(TopicName.ShareGroupState) is null)
+        {
+            return;
+        }
+
+        // Most changes are of leaders and ISRs, which do not concern the shards.
+        List<string> grown =
+        [
+            .. from changed in delta.ChangedTopics.Values
+               let topic = topics.Find(changed.Id)
+               where topic is not null && topic.Partitions.Length != changed.Image?.Partitions.Length
+               select topic.Name,
+        ];
+        if (grown.Count > 0 || delta.DeletedTopics.Count > 0)
+        {
+            ImageTopicCatalog catalog = new(change.Image.Provenance.LastOffset, topics);
+            Runtime.ChangeTopics(new(catalog, grown, [.. delta.DeletedTopics.Values.Select(ImageTopicCatalog.Of)]));
+        }
+    }
+
+    private static int Setting(BrokerConfiguration configuration, string name) => (int)configuration.Value($"share.coordinator.{name}")!;
+
+    private async Task PruneAsync(int index, ShareStateShard shard, long offset)
+    {
+        if (_partitions.Find(TopicName.ShareGroupState, index, out var partition) != ErrorCode.None || offset <= partition!.Log.LogStartOffset)
+        {
+            return;
+        }
+
+        // Otherwise a power failure could keep the deletion, and lose the snapshots that replace the deleted records.
+        var flushed = await partition.Log.FlushAsync().ConfigureAwait(false);
+        _elsewhere(() =>
+        {
+            try
+            {
+                // A successor that is still loading must not see the start of the log move.
+                var error = flushed == ErrorCode.None && Runtime.EpochOf(index, shard) is not null ? partition.DeleteRecordsBefore(offset).Error : flushed;
+                if (error != ErrorCode.None)
+                {
+                    LogNotPruned(_logger, null, index, offset, error);
+                }
+            }
+            catch (Exception failure)
+            {
+                LogNotPruned(_logger, failure, index, offset, ErrorCode.UnknownServerError);
+            }
+        });
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The outdated records of __share_group_state-{Partition} below offset {Offset} could not be deleted ({Error}), so the partition keeps growing. "
+            + "Check its disk, and that the topic has cleanup.policy=delete")]
+    private static partial void LogNotPruned(ILogger logger, Exception? failure, int partition, long offset, ErrorCode error);
+}

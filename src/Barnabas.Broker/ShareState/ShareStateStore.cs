@@ -1,0 +1,140 @@
+using Barnabas.Broker.ShareState.Apis;
+using Barnabas.Coordination.ShareState;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.ShareState;
+
+/// <summary>Retries operations on share state until they succeed, fail for good, or run out of time. Thread-safe.</summary>
+/// <param name="attempt">Runs an operation once, on its current coordinator.</param>
+/// <param name="image">The current metadata.</param>
+/// <param name="metrics">Counts abandoned operations.</param>
+/// <param name="threads">The threads on which callers continue.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logger">Receives the causes of abandoned operations.</param>
+internal sealed partial class ShareStateStore(
+    Func<IShareStateApi, ShareStateOperation, Task<ShareStateResult>> attempt,
+    Func<MetadataImage> image,
+    ShareStateMetrics metrics,
+    Threads threads,
+    TimeProvider time,
+    ILogger logger) : IShareStateStore, IDisposable
+{
+    /// <summary>Outlasts the failover from a dead coordinator, and ends before a client's request times out.</summary>
+    internal static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(20);
+
+    /// <summary>Bounds the memory that piles up while coordinators are unavailable.</summary>
+    internal const int MaxPending = 100_000;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
+
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Lock _gate = new();
+    private long? _warned;
+    private int _pending;
+
+    public Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) =>
+        RunAsync(InitializeStateApi.Instance, new ShareStateOperation.Initialize(key, stateEpoch, startOffset));
+
+    public Task<ShareStateResult> ReadAsync(SharePartitionKey key, int leaderEpoch) =>
+        RunAsync(ReadStateApi.Instance, new ShareStateOperation.Read(key, leaderEpoch));
+
+    public Task<ShareStateResult> WriteAsync(SharePartitionKey key, ShareStateWrite write) =>
+        RunAsync(WriteStateApi.Instance, new ShareStateOperation.Write(key, write));
+
+    public Task<ShareStateResult> SummarizeAsync(SharePartitionKey key) => RunAsync(SummarizeStateApi.Instance, new ShareStateOperation.Summarize(key));
+
+    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key) => RunAsync(DeleteStateApi.Instance, new ShareStateOperation.Delete(key));
+
+    /// <summary>Ends the retries. Later operations fail at once.</summary>
+    public void Dispose() => _stopping.Cancel();
+
+    private async Task<ShareStateResult> RunAsync(IShareStateApi api, ShareStateOperation operation)
+    {
+        try
+        {
+            if (Interlocked.Increment(ref _pending) > MaxPending)
+            {
+                return Abandon(operation, $"More than {MaxPending} operations are waiting for share coordinators.");
+            }
+
+            long started = time.GetTimestamp();
+            for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+            {
+                _stopping.Token.ThrowIfCancellationRequested();
+                var result = await attempt(api, operation).ConfigureAwait(false);
+                if (!IsTransient(result.Error, operation.Key))
+                {
+                    return Conclude(operation, result);
+                }
+
+                if (time.GetElapsedTime(started) + pause > RetryTimeout)
+                {
+                    return Abandon(operation, result.Message ?? result.Error.Facts.Message);
+                }
+
+                await threads.Delay(pause, time, _stopping.Token).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        {
+            return new(ErrorCode.CoordinatorNotAvailable, "The broker is stopping.");
+        }
+        catch (Exception failure)
+        {
+            Warn(operation, failure.Message, failure);
+            return new(ErrorCode.UnknownServerError, failure.Message);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _pending);
+        }
+    }
+
+    /// <summary>A coordinator that does not know a partition may just be behind on the metadata.</summary>
+    private bool IsTransient(ErrorCode error, SharePartitionKey key) =>
+        error is ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator
+            or ErrorCode.NetworkException or ErrorCode.RequestTimedOut
+        || (error == ErrorCode.UnknownTopicOrPartition && image().Topics.Partition(key.TopicId, key.Partition) is not null);
+
+    private ShareStateResult Conclude(ShareStateOperation operation, ShareStateResult result)
+    {
+        if (result.Error == ErrorCode.ClusterAuthorizationFailed)
+        {
+            Warn(operation, "The brokers' principal needs ClusterAction on the cluster.");
+        }
+
+        return result;
+    }
+
+    private ShareStateResult Abandon(ShareStateOperation operation, string cause)
+    {
+        metrics.OnAbandoned();
+        Warn(operation, cause);
+        return new(ErrorCode.CoordinatorNotAvailable, cause);
+    }
+
+    private void Warn(ShareStateOperation operation, string cause, Exception? failure = null)
+    {
+        lock (_gate)
+        {
+            if (_warned is { } warned && time.GetElapsedTime(warned) < WarningInterval)
+            {
+                return;
+            }
+
+            _warned = time.GetTimestamp();
+        }
+
+        LogFailed(logger, failure, operation.Key, cause);
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The state of share partition {Key} is unavailable: {Cause} Further failures are not logged for a minute")]
+    private static partial void LogFailed(ILogger logger, Exception? failure, SharePartitionKey key, string cause);
+}

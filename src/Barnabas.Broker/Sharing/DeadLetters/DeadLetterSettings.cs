@@ -1,0 +1,64 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Metadata;
+using Barnabas.Metadata.Features;
+using Barnabas.Metadata.Images;
+
+namespace Barnabas.Broker.Sharing.DeadLetters;
+
+/// <summary>Reads the <c>errors.deadletterqueue</c> keys of groups, topics and the broker. Stateless.</summary>
+internal static class DeadLetterSettings
+{
+    /// <summary>The key with which a topic accepts dead letters.</summary>
+    public const string TopicEnable = "errors.deadletterqueue.group.enable";
+
+    private const string GroupTopic = "errors.deadletterqueue.topic.name";
+    private const string GroupCopies = "errors.deadletterqueue.copy.record.enable";
+    private const string BrokerPrefix = "errors.deadletterqueue.topic.name.prefix";
+    private const string BrokerCreates = "errors.deadletterqueue.auto.create.topics.enable";
+    private const int FirstShareVersion = 2;
+
+    /// <summary>Returns the group's dead-letter topic, or null if it has none or the cluster's <c>share.version</c> is too low.</summary>
+    public static string? TopicOf(string groupId, MetadataImage image) =>
+        OfGroup(groupId, GroupTopic, image)?.Trim() is { Length: > 0 } topic && image.Features.LevelOf(FeatureName.ShareVersion) >= FirstShareVersion ? topic : null;
+
+    public static bool CopiesRecords(string groupId, MetadataImage image) => IsTrue(OfGroup(groupId, GroupCopies, image));
+
+    /// <summary>
+    /// Returns why a topic must not get dead letters, or null if it may. The broker writes them with its own rights, so these rules are all that keeps a group
+    /// from writing into any topic.
+    /// </summary>
+    public static string? Refusal(string topic, MetadataImage image, BrokerConfiguration broker)
+    {
+        string prefix = (string?)broker.Value(BrokerPrefix) ?? "";
+        if (topic.StartsWith("__", StringComparison.Ordinal) || TopicName.Fault(topic) is not null)
+        {
+            return $"'{topic}' is not a valid name for a dead-letter topic. Change the group's {GroupTopic}.";
+        }
+
+        if (!topic.StartsWith(prefix, StringComparison.Ordinal))
+        {
+            return $"The name of dead-letter topic {topic} does not start with '{prefix}'. Change the group's {GroupTopic}, or the brokers' {BrokerPrefix}.";
+        }
+
+        if (image.Topics.Find(topic) is null)
+        {
+            return broker.Value(BrokerCreates) is true
+                ? null
+                : $"Dead-letter topic {topic} does not exist. Create it with {TopicEnable}=true, or set the brokers' {BrokerCreates}=true.";
+        }
+
+        return IsTrue(image.Configurations.OfTopic(topic).GetValueOrDefault(TopicEnable)) ? null : $"Topic {topic} does not accept dead letters. Set its {TopicEnable}=true.";
+    }
+
+    /// <summary>Returns the size of the largest batch that a topic accepts.</summary>
+    public static int MaxBatchBytes(string topic, MetadataImage image, BrokerConfiguration broker)
+    {
+        var log = broker.ForTopic(image.Configurations.OfTopic(topic)).Log;
+        return Math.Min(log.MaxMessageBytes, log.SegmentBytes);
+    }
+
+    private static string? OfGroup(string groupId, string key, MetadataImage image) =>
+        image.Configurations.Of(new(ConfigResourceType.Group, groupId)).GetValueOrDefault(key);
+
+    private static bool IsTrue(string? text) => bool.TryParse(text, out bool value) && value;
+}

@@ -1,0 +1,209 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Partitions;
+using Barnabas.Metadata.Control;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Threading;
+
+namespace Barnabas.Broker.Sharing.DeadLetters;
+
+/// <summary>
+/// Writes ranges of dead letters batch by batch. Only a few ranges are worked on at a time, and one thread reads and decompresses for all of them, which bounds
+/// the memory. The other ranges wait in order. Thread-safe.
+/// </summary>
+internal sealed class DeadLetterWriter(
+    PartitionTable partitions,
+    DeadLetterTopics topics,
+    Func<MetadataImage> image,
+    CurrentConfiguration configuration,
+    DeadLetterMetrics metrics,
+    Threads threads,
+    TimeProvider time) : IDeadLetterWriter, IDisposable
+{
+    private const int MaxActive = 16;
+    private const int MaxBatchBytes = 1024 * 1024;
+
+    /// <summary>After this time, which includes the wait for its turn, an attempt starts no further batch.</summary>
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly Action<Action> _reader = threads.Pool("dead letters", static () => 1);
+    private readonly Lock _gate = new();
+    private readonly Queue<Completion> _waiting = [];
+    private int _active;
+    private volatile bool _isStopped;
+
+    public bool IsEnabledFor(string groupId) => DeadLetterSettings.TopicOf(groupId, image()) is not null;
+
+    public async Task<DeadLetterOutcome> WriteAsync(DeadLetterRange range)
+    {
+        Attempt attempt = new(range, time.GetTimestamp());
+        string? failure;
+        Exception? fault = null;
+        await EnterAsync().ConfigureAwait(false);
+        try
+        {
+            failure = await RunAsync(attempt).ConfigureAwait(false);
+        }
+        catch (Exception unexpected)
+        {
+            (failure, fault) = ($"Dead letters could not be written: {unexpected.Message}", unexpected);
+        }
+        finally
+        {
+            Leave();
+        }
+
+        if (failure is not null && !_isStopped)
+        {
+            metrics.OnFailed(range.Source.GroupId, failure, fault);
+        }
+
+        return new(failure is null ? range.LastOffset + 1 : attempt.Left.FirstOffset, failure);
+    }
+
+    public void Dispose() => _isStopped = true;
+
+    private static string Describe(ApiError error) => error.Message is { Length: > 0 } message ? message : error.Code.Facts.Message;
+
+    /// <summary>Returns the cause of failure, or null. The settings are read for each batch, because they can change at any time.</summary>
+    private async Task<string?> RunAsync(Attempt attempt)
+    {
+        string? failure = null;
+        bool hasCreated = false;
+        while (failure is null && attempt.Left.FirstOffset <= attempt.Left.LastOffset)
+        {
+            var current = image();
+            if (DeadLetterSettings.TopicOf(attempt.Left.Source.GroupId, current) is not { } name)
+            {
+                return null;
+            }
+
+            if (_isStopped || time.GetElapsedTime(attempt.Started) > AttemptTimeout)
+            {
+                return _isStopped ? "The broker is stopping." : "Dead letters arrive faster than their topics accept them. Check the leaders of those topics.";
+            }
+
+            if (DeadLetterSettings.Refusal(name, current, configuration.Value) is { } refusal)
+            {
+                return refusal;
+            }
+
+            if (current.Topics.Find(name) is { } topic)
+            {
+                failure = await WriteBatchAsync(attempt, topic, current).ConfigureAwait(false);
+            }
+            else if (hasCreated)
+            {
+                return $"Dead-letter topic {name} is being created.";
+            }
+            else
+            {
+                var error = await topics.CreateAsync(name).ConfigureAwait(false);
+                (hasCreated, failure) = (true, error.Code == ErrorCode.None ? null : $"Dead-letter topic {name} cannot be created: {Describe(error)}");
+            }
+        }
+
+        return failure;
+    }
+
+    private async Task<string?> WriteBatchAsync(Attempt attempt, TopicImage topic, MetadataImage current)
+    {
+        var source = attempt.Left.Source;
+        if (partitions.Find(source.TopicId, source.Partition, out var partition) != ErrorCode.None)
+        {
+            return "This broker no longer leads the source partition.";
+        }
+
+        int accepted = DeadLetterSettings.MaxBatchBytes(topic.Name, current, configuration.Value);
+        DeadLetterLimits limits = new(Math.Min(accepted, attempt.Limits.BatchBytes), Math.Min(accepted, attempt.Limits.CopyBytes));
+        using DeadLetterBatch letters = new(attempt.Left, partition!.Id.Topic, time.GetUtcNow().ToUnixTimeMilliseconds(), limits);
+        var read = await FillAsync(letters, DeadLetterSettings.CopiesRecords(source.GroupId, current) ? partition : null).ConfigureAwait(false);
+        if (read != ErrorCode.None)
+        {
+            return $"The record at offset {letters.NextOffset} of {partition.Id} cannot be read for its dead letter: {read.Facts.Message}";
+        }
+
+        int index = source.Partition % topic.Partitions.Length;
+        var batch = letters.Build();
+        var error = await topics.ProduceAsync(topic, index, batch).ConfigureAwait(false);
+        metrics.OnProduced(source.GroupId, letters.Count, isWritten: error.Code == ErrorCode.None);
+        if (error.Code == ErrorCode.None)
+        {
+            attempt.Left = attempt.Left with { FirstOffset = letters.NextOffset };
+            return null;
+        }
+
+        // The leader's own message.max.bytes may be lower than this broker's.
+        if (error.Code is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge && (letters.Count > 1 || letters.HasCopy))
+        {
+            attempt.Limits = letters.Count > 1 ? limits with { BatchBytes = batch.Length / 2 } : limits with { CopyBytes = batch.Length - 1 };
+            return null;
+        }
+
+        return $"Dead letters cannot be written to {topic.Name}-{index}: {Describe(error)}";
+    }
+
+    /// <summary>Without a partition to copy from, the dead letters have only headers.</summary>
+    private Task<ErrorCode> FillAsync(DeadLetterBatch letters, Partition? source)
+    {
+        Completion<ErrorCode> filled = new(threads);
+        _reader(() =>
+        {
+            try
+            {
+                if (source is null)
+                {
+                    letters.AddHeadersBelow(long.MaxValue);
+                }
+
+                filled.Complete(source is null ? ErrorCode.None : SourceRecords.Copy(source.Log, letters));
+            }
+            catch (Exception failure)
+            {
+                filled.Fail(failure);
+            }
+        });
+        return filled.Task;
+    }
+
+    private Task EnterAsync()
+    {
+        lock (_gate)
+        {
+            if (_active < MaxActive)
+            {
+                _active++;
+                return Task.CompletedTask;
+            }
+
+            Completion turn = new(threads);
+            _waiting.Enqueue(turn);
+            return turn.Task;
+        }
+    }
+
+    private void Leave()
+    {
+        lock (_gate)
+        {
+            if (_waiting.TryDequeue(out var next))
+            {
+                next.Complete();
+            }
+            else
+            {
+                _active--;
+            }
+        }
+    }
+
+    private sealed class Attempt(DeadLetterRange range, long started)
+    {
+        /// <summary>The part of the range that is not written yet.</summary>
+        public DeadLetterRange Left { get; set; } = range;
+
+        public long Started => started;
+
+        public DeadLetterLimits Limits { get; set; } = new(MaxBatchBytes, int.MaxValue);
+    }
+}

@@ -1,0 +1,172 @@
+using Barnabas.Coordination.Catalog;
+using Barnabas.Coordination.Runtime;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Coordination.ShareState;
+
+/// <summary>
+/// The share coordinator of one partition of <c>__share_group_state</c> (KIP-932): it stores the part of a share partition's state that has to survive its
+/// leader. Owned by its partition's loop.
+/// </summary>
+internal sealed class ShareStateShard : ICoordinatorShard
+{
+    // The messages are Kafka's.
+    private static readonly ShareStateResult NegativePartition = new(ErrorCode.InvalidRequest, "The partition id cannot be a negative number.");
+    private static readonly ShareStateResult NegativeLeaderEpoch = new(ErrorCode.InvalidRequest, "The leader epoch cannot be a negative number.");
+    private static readonly ShareStateResult NegativeStateEpoch = new(ErrorCode.InvalidRequest, "The state epoch cannot be a negative number.");
+
+    private readonly ShareStateTable _table = new();
+    private readonly ShareStateSettings _settings;
+    private readonly ShareStateSweep _sweep;
+
+    /// <param name="settings">The settings.</param>
+    /// <param name="deleteBefore">Starts to delete the log's records below an offset, and returns at once. It is called again at each interval.</param>
+    public ShareStateShard(ShareStateSettings settings, Action<ShareStateShard, long> deleteBefore)
+    {
+        _settings = settings;
+        _sweep = new(_table, settings, offset => deleteBefore(this, offset));
+    }
+
+    /// <summary>A decision takes one operation, because the next one has to see this one's record.</summary>
+    public void Run(Decision decision, ShareStateOperation operation, PendingReply<ShareStateResult> reply) => decision.Reply(reply, operation switch
+    {
+        { Key.Partition: < 0 } => NegativePartition,
+        ShareStateOperation.Write write => Write(decision, write.Key, write.Change),
+        ShareStateOperation.Read read => Read(decision, read.Key, read.LeaderEpoch),
+        ShareStateOperation.Initialize initialize => Initialize(decision, initialize.Key, initialize.StateEpoch, initialize.StartOffset),
+        ShareStateOperation.Summarize => Unknown(decision, operation.Key) ?? Summarize(operation.Key),
+        ShareStateOperation.Delete => Unknown(decision, operation.Key) ?? Delete(decision, operation.Key),
+        _ => throw new ArgumentOutOfRangeException(nameof(operation)),
+    });
+
+    public void Replay(CoordinatorRecord record, long offset, long producerId, short producerEpoch) => _table.Replay(record, offset);
+
+    public void ReplayTransactionEnd(long producerId, short producerEpoch, bool committed)
+    {
+        // No transaction writes to this topic.
+    }
+
+    public void OnLoaded(Decision decision) => _sweep.OnLoaded(decision);
+
+    public void OnUnloaded(Decision decision)
+    {
+        // The runtime responds to the waiting requests.
+    }
+
+    public void OnTimer(TimerKey timer, Decision decision) => _sweep.OnTimer(timer, decision);
+
+    public void OnCatalog(CatalogChange change, Decision decision)
+    {
+        if (change.Deleted.Count > 0)
+        {
+            _sweep.Rewrite(decision);
+        }
+    }
+
+    private static ShareStateResult? Unknown(Decision decision, SharePartitionKey key) =>
+        key.Partition < decision.Topics.Find(key.TopicId)?.PartitionCount ? null : ShareStateResult.Of(ErrorCode.UnknownTopicOrPartition);
+
+    private ShareStateResult Initialize(Decision decision, SharePartitionKey key, int stateEpoch, long startOffset)
+    {
+        var state = _table.Entries.GetValueOrDefault(key)?.State;
+        var refusal = stateEpoch < 0 ? NegativeStateEpoch
+            : stateEpoch < state?.StateEpoch ? ShareStateResult.Of(ErrorCode.FencedStateEpoch)
+            : Unknown(decision, key);
+        if (refusal is not null)
+        {
+            return refusal;
+        }
+
+        // A late duplicate must not erase the start offset that a leader has chosen since: the next leader would choose again, and skip records.
+        if (state?.StateEpoch != stateEpoch || (startOffset != -1 && startOffset != state.StartOffset))
+        {
+            decision.Append(ShareStateRecords.Snapshot(key, new()
+            {
+                SnapshotEpoch = state is null ? 0 : state.SnapshotEpoch + 1,
+                StateEpoch = stateEpoch,
+                StartOffset = startOffset,
+                DeliveryCompleteCount = startOffset == -1 ? -1 : 0,
+                CreatedMs = decision.NowMs,
+                WrittenMs = decision.NowMs,
+            }));
+        }
+
+        return ShareStateResult.Success;
+    }
+
+    private ShareStateResult Read(Decision decision, SharePartitionKey key, int leaderEpoch)
+    {
+        var entry = _table.Entries.GetValueOrDefault(key);
+        var refusal = leaderEpoch < 0 ? NegativeLeaderEpoch
+            : entry is null ? new(ErrorCode.InvalidRequest, "Read operation on uninitialized share partition not allowed.")
+            : leaderEpoch < entry.HighestLeaderEpoch ? ShareStateResult.Of(ErrorCode.FencedLeaderEpoch)
+            : Unknown(decision, key);
+        if (refusal is not null)
+        {
+            return refusal;
+        }
+
+        var state = entry!.State;
+        if (leaderEpoch != state.LeaderEpoch)
+        {
+            Record(decision, key, entry, state with { LeaderEpoch = leaderEpoch }, []);
+        }
+
+        return new(ErrorCode.None) { StateEpoch = state.StateEpoch, StartOffset = state.StartOffset, Batches = state.Batches };
+    }
+
+    private ShareStateResult Write(Decision decision, SharePartitionKey key, ShareStateWrite write)
+    {
+        var entry = _table.Entries.GetValueOrDefault(key);
+        var refusal = write.LeaderEpoch < 0 ? NegativeLeaderEpoch
+            : write.StateEpoch < 0 ? NegativeStateEpoch
+            : entry is null ? new(ErrorCode.InvalidRequest, "Write operation on uninitialized share partition not allowed.")
+            : write.LeaderEpoch < entry.HighestLeaderEpoch ? ShareStateResult.Of(ErrorCode.FencedLeaderEpoch)
+            : write.StateEpoch < entry.State.StateEpoch ? ShareStateResult.Of(ErrorCode.FencedStateEpoch)
+            : Unknown(decision, key);
+        if (refusal is not null)
+        {
+            return refusal;
+        }
+
+        // Kafka's leaders send concurrent writes, which can arrive in any order. The count belongs to the highest start offset.
+        var state = entry!.State;
+        int completed = write.StartOffset > state.StartOffset ? write.DeliveryCompleteCount
+            : write.StartOffset == state.StartOffset ? Math.Max(write.DeliveryCompleteCount, state.DeliveryCompleteCount)
+            : state.DeliveryCompleteCount;
+        var next = state with { StartOffset = Math.Max(write.StartOffset, state.StartOffset), DeliveryCompleteCount = completed };
+        Record(decision, key, entry, next, [.. write.Batches]);
+        return ShareStateResult.Success;
+    }
+
+    private ShareStateResult Summarize(SharePartitionKey key) => _table.Entries.GetValueOrDefault(key)?.State is not { } state
+        ? ShareStateResult.Success
+        : new(ErrorCode.None)
+        {
+            StateEpoch = state.StateEpoch,
+            LeaderEpoch = state.LeaderEpoch,
+            StartOffset = state.StartOffset,
+            DeliveryCompleteCount = state.DeliveryCompleteCount,
+        };
+
+    private ShareStateResult Delete(Decision decision, SharePartitionKey key)
+    {
+        if (_table.Entries.ContainsKey(key))
+        {
+            decision.Append(ShareStateRecords.Tombstone(key));
+        }
+
+        return ShareStateResult.Success;
+    }
+
+    private void Record(Decision decision, SharePartitionKey key, ShareStateTable.Entry entry, ShareSnapshot next, ReadOnlySpan<StateBatch> changes) =>
+        decision.Append(entry.Updates < _settings.UpdatesPerSnapshot
+            ? ShareStateRecords.Update(key, next, StateBatches.Merge([], changes, next.StartOffset))
+            : ShareStateRecords.Snapshot(key, next with
+            {
+                SnapshotEpoch = next.SnapshotEpoch + 1,
+                CreatedMs = decision.NowMs,
+                WrittenMs = decision.NowMs,
+                Batches = StateBatches.Merge(next.Batches, changes, next.StartOffset),
+            }));
+}

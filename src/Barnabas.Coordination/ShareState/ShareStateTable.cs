@@ -1,0 +1,62 @@
+using Barnabas.Coordination.Runtime;
+using Barnabas.Protocol.ShareRecords;
+
+namespace Barnabas.Coordination.ShareState;
+
+/// <summary>The share partitions of a shard, and where their records are in its log. Only replaying changes it. Owned by the shard's loop.</summary>
+internal sealed class ShareStateTable
+{
+    private readonly Dictionary<SharePartitionKey, Entry> _entries = [];
+    private long _endOffset;
+
+    public IReadOnlyDictionary<SharePartitionKey, Entry> Entries => _entries;
+
+    /// <summary>The offset of the last record that is not a cold snapshot.</summary>
+    public long LastChangeOffset { get; private set; } = -1;
+
+    /// <summary>Returns the offset from which replaying gives the same state as replaying the whole log.</summary>
+    public long FirstNeededOffset() => _entries.Count == 0 ? _endOffset : _entries.Values.Min(static entry => entry.SnapshotOffset);
+
+    public void Replay(CoordinatorRecord record, long offset)
+    {
+        _endOffset = offset + 1;
+        if (record.Value is not ShareSnapshotValue snapshot || snapshot.CreateTimestamp == snapshot.WriteTimestamp)
+        {
+            LastChangeOffset = offset;
+        }
+
+        switch (record.Key, record.Value)
+        {
+            case (ShareSnapshotKey key, ShareSnapshotValue value):
+                var replaced = Open(new(key.GroupId, key.TopicId, key.Partition), offset);
+                (replaced.State, replaced.SnapshotOffset, replaced.Updates) = (ShareStateRecords.Read(value), offset, 0);
+                replaced.HighestLeaderEpoch = Math.Max(replaced.HighestLeaderEpoch, value.LeaderEpoch);
+                break;
+            case (ShareSnapshotKey key, null):
+                _entries.Remove(new(key.GroupId, key.TopicId, key.Partition));
+                break;
+            case (ShareUpdateKey key, ShareUpdateValue value):
+                // If pruning has removed the update's snapshot, a newer snapshot or a tombstone follows.
+                var updated = Open(new(key.GroupId, key.TopicId, key.Partition), offset);
+                (updated.State, updated.Updates) = (ShareStateRecords.Apply(updated.State, value), updated.Updates + 1);
+                updated.HighestLeaderEpoch = Math.Max(updated.HighestLeaderEpoch, value.LeaderEpoch);
+                break;
+        }
+    }
+
+    private Entry Open(SharePartitionKey key, long offset) =>
+        _entries.TryGetValue(key, out var entry) ? entry : _entries[key] = new() { SnapshotOffset = offset };
+
+    internal sealed class Entry
+    {
+        public ShareSnapshot State { get; set; } = new();
+
+        public long SnapshotOffset { get; set; }
+
+        /// <summary>The number of updates since the snapshot.</summary>
+        public int Updates { get; set; }
+
+        /// <summary>Initializing again resets the recorded leader epoch to 0, but earlier leaders stay fenced.</summary>
+        public int HighestLeaderEpoch { get; set; }
+    }
+}
