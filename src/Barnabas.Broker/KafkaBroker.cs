@@ -7,6 +7,8 @@ using Barnabas.Broker.Monitoring;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
+using Barnabas.Broker.ShareState;
+using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Transports;
@@ -63,6 +65,10 @@ public sealed class KafkaBroker : IAsyncDisposable
 
     /// <summary>The schema registry.</summary>
     internal SchemasPart Schemas => _parts.Schemas;
+
+    internal IShareStateStore ShareState => _parts.ShareState.Store;
+
+    internal IDeadLetterWriter DeadLetters => _parts.DeadLetters.Writer;
 
     /// <summary>The schema registry for clients over HTTP, who have yet to be authenticated.</summary>
     internal RegistryEndpoint RegistryEndpoint => _parts.RegistryEndpoint.Value;

@@ -24,6 +24,7 @@ using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
 using Barnabas.Broker.ShareState;
+using Barnabas.Broker.Sharing;
 using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Broker.Telemetry;
 using Barnabas.Broker.Topics;
@@ -69,6 +70,7 @@ internal sealed class BrokerParts
         var producing = parts.Add(new ProducingPart(node, metadata, replication.Partitions, transactions, Schemas));
         DeadLetters = parts.Add(new DeadLettersPart(node, links, metadata, replication.Partitions, producing, context.Threads));
         parts.Add(new FetchingPart(node, metadata, replication));
+        parts.Add(new SharingPart(node, metadata, replication.Partitions, context.Threads, ShareState.Store, DeadLetters.Writer));
         parts.Add(new MembershipPart(node, metadata, following, storage, replication, _clients));
         parts.Add(new MaintenancePart(node, disk, storage, metadata, replication));
         if (node.Configuration.ZooKeeper.Endpoint is { } address)
