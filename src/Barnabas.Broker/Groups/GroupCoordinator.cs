@@ -2,6 +2,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Coordinators;
 using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.Groups;
+using Barnabas.Coordination.Groups.Shares;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Features;
@@ -18,11 +19,13 @@ internal sealed class GroupCoordinator : HostedCoordinator<GroupShard>
     private readonly BrokerGroupConfiguration _groupConfiguration;
     private MetadataTopicCatalog _topics = MetadataTopicCatalog.Empty;
     private volatile bool _hasConsumerFeature;
+    private volatile bool _hasShareFeature;
 
     public GroupCoordinator(
         int brokerId,
         PartitionTable partitions,
         CurrentConfiguration configuration,
+        IShareGroupHost shareHost,
         Threads threads,
         TimeProvider time,
         Random random,
@@ -34,7 +37,7 @@ internal sealed class GroupCoordinator : HostedCoordinator<GroupShard>
         var logger = logging.CreateLogger<GroupCoordinator>();
         var settings = configuration.Value;
         Runtime = new(
-            _ => new(_groupConfiguration, new Random(random.Next()), new GroupEvents(logger, onEvent)),
+            _ => new(_groupConfiguration, new Random(random.Next()), new GroupEvents(logger, onEvent), shareHost),
             GroupRecordTypes.Codec,
             new()
             {
@@ -51,12 +54,16 @@ internal sealed class GroupCoordinator : HostedCoordinator<GroupShard>
     /// <summary>Whether members may use the consumer protocol, which both the cluster's features and this broker's configuration must enable.</summary>
     public bool OffersConsumerProtocol => _hasConsumerFeature && _groupConfiguration.Broker.OffersConsumer;
 
+    /// <summary>As in Kafka 4.2 and later, only the cluster's features decide this, not <c>group.coordinator.rebalance.protocols</c>.</summary>
+    public bool OffersShareGroups => _hasShareFeature;
+
     protected override CoordinatorRuntime<GroupShard> Runtime { get; }
 
     protected override void Apply(MetadataChange change)
     {
         _groupConfiguration.OnMetadataChange(change);
         _hasConsumerFeature = change.Image.Features.LevelOf(FeatureName.GroupVersion) >= 1;
+        _hasShareFeature = change.Image.Features.LevelOf(FeatureName.ShareVersion) >= 1;
         if (_topics.Apply(change) is { } next)
         {
             _topics = next.Catalog;

@@ -1,16 +1,11 @@
-using Barnabas.Broker.Partitions;
-using Barnabas.Broker.Peers;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups;
-using Barnabas.Metadata.Images;
-using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.Messages;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker.Groups;
 
-/// <summary>Compares the offsets of this broker's groups with the end offsets of their partitions, in one request to each leader. Thread-safe.</summary>
-internal sealed class GroupLag(PartitionTable partitions, PeerQuestions peers, Func<MetadataImage> image, int maxSeries, TimeProvider time)
+/// <summary>Compares the offsets of this broker's groups with the end offsets of their partitions. Thread-safe.</summary>
+internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly long _began = time.GetTimestamp();
@@ -26,7 +21,7 @@ internal sealed class GroupLag(PartitionTable partitions, PeerQuestions peers, F
         var commits = positions
             .SelectMany(static position => position.Offsets.Select(at => (position.Group, Id: new TopicPartition(position.Topic, at.Partition), at.Offset)))
             .Where(static commit => commit.Offset >= 0).ToList();
-        var ends = await EndsAsync(commits.Select(static commit => commit.Id)).ConfigureAwait(false);
+        var ends = await endOffsets.ReadAsync(commits.Select(static commit => commit.Id)).ConfigureAwait(false);
         var lags = commits
             .Select(commit =>
                 new PartitionLag(commit.Group, commit.Id, commit.Offset, ends.TryGetValue(commit.Id, out long end) ? Math.Max(end - commit.Offset, 0) : null))
@@ -48,50 +43,6 @@ internal sealed class GroupLag(PartitionTable partitions, PeerQuestions peers, F
                    select lag with { Seconds = history?.AgeMs(lag.Committed, nowMs) / 1000 },
             ];
         }
-    }
-
-    private static ListOffsetsRequest RequestFor(IEnumerable<TopicPartition> wanted) => new()
-    {
-        ReplicaId = -1,
-        Topics =
-        [
-            .. wanted.GroupBy(static id => id.Topic).Select(static topic => new ListOffsetsRequest.ListOffsetsTopic
-            {
-                Name = topic.Key,
-                Partitions = [.. topic.Select(static id => new ListOffsetsRequest.ListOffsetsPartition { PartitionIndex = id.Partition, Timestamp = ListOffsetsTimestamp.Latest })],
-            }),
-        ],
-    };
-
-    private async Task<Dictionary<TopicPartition, long>> EndsAsync(IEnumerable<TopicPartition> wanted)
-    {
-        Dictionary<TopicPartition, long> ends = [];
-        List<TopicPartition> elsewhere = [];
-        foreach (var id in wanted.Distinct())
-        {
-            if (partitions.Find(id.Topic, id.Partition, out var led) == ErrorCode.None)
-            {
-                ends[id] = led!.HighWatermark;
-            }
-            else
-            {
-                elsewhere.Add(id);
-            }
-        }
-
-        var topics = image().Topics;
-        var answers = await Task.WhenAll(elsewhere
-            .GroupBy(id => topics.Partition(id.Topic, id.Partition)?.Leader ?? PartitionRegistration.NoLeader)
-            .Select(leader => peers.AskAsync(leader.Key, RequestFor(leader), static response => response.Topics))).ConfigureAwait(false);
-        foreach (var topic in answers.SelectMany(static answer => answer ?? []))
-        {
-            foreach (var partition in topic.Partitions.Where(static partition => partition.ErrorCode == ErrorCode.None))
-            {
-                ends[new(topic.Name, partition.PartitionIndex)] = partition.Offset;
-            }
-        }
-
-        return ends;
     }
 
     /// <summary>A group's committed offsets for a topic.</summary>

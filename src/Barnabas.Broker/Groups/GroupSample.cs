@@ -1,6 +1,7 @@
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Consumers;
+using Barnabas.Coordination.Groups.Shares;
 
 namespace Barnabas.Broker.Groups;
 
@@ -14,6 +15,7 @@ internal sealed record GroupSample(string Id, string Protocol, string State, int
         {
             ClassicGroup classic => (classic.Members.Count, classic.Generation),
             ConsumerGroup consumers => (consumers.Members.Count, consumers.Epoch),
+            ShareGroup shares => (shares.Members.Count, shares.Epoch),
             _ => (0, 0),
         };
         return new(group.Id, group.TypeName, group.StateName, members, epoch);

@@ -1,9 +1,11 @@
+using Barnabas.Broker.Groups.Shares;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
+using Barnabas.Broker.ShareState;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Groups;
@@ -18,15 +20,19 @@ internal sealed class GroupsPart : NodePart
     private readonly MetadataPart _metadata;
     private readonly GroupLag _lag;
 
-    public GroupsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, PeerQuestions peers)
+    public GroupsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, PeerQuestions peers, IShareStateStore shareState)
     {
         (_node, _metadata) = (node, metadata);
-        Coordinator = new(node.Id, partitions, node.Current, node.Threads, node.Time, node.NewRandom(), node.Logging, node.History.Add);
-        _lag = new(partitions, peers, metadata.Image, node.Configuration.Monitoring.MaxSeries, node.Time);
+        BrokerShareGroupHost shareHost = new(node.Current, metadata.Image, shareState);
+        Coordinator = new(node.Id, partitions, node.Current, shareHost, node.Threads, node.Time, node.NewRandom(), node.Logging, node.History.Add);
+        EndOffsets = new(partitions, peers, metadata.Image);
+        _lag = new(EndOffsets, node.Configuration.Monitoring.MaxSeries, node.Time);
         node.History.GroupStatus = BlockersAsync;
     }
 
     public GroupCoordinator Coordinator { get; }
+
+    public EndOffsets EndOffsets { get; }
 
     public override IEnumerable<IMetadataPublisher> Subscribers => [_metadata.Hosting.Before(Coordinator)];
 

@@ -1,6 +1,7 @@
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Consumers;
+using Barnabas.Coordination.Groups.Shares;
 
 namespace Barnabas.Broker.Groups;
 
@@ -16,6 +17,7 @@ internal static class RebalanceBlockers
         {
             ClassicGroup classic => Of(classic),
             ConsumerGroup consumers => Of(consumers),
+            ShareGroup { IsEmpty: false, Failure: { } failure } => [$"the share state of new partitions, which the share coordinator refused with {failure.Error}"],
             _ => [],
         };
         List<string> lines = [.. awaited.Take(MostNamed).Select(static what => $"the rebalance is waiting for {what}")];

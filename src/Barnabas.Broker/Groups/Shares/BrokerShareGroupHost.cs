@@ -1,0 +1,38 @@
+using System.Globalization;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.ShareState;
+using Barnabas.Coordination.Groups.Shares;
+using Barnabas.Coordination.ShareState;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Broker.Groups.Shares;
+
+/// <summary>Gives the group coordinators of this broker the settings of share groups, and access to their share state. Thread-safe.</summary>
+internal sealed class BrokerShareGroupHost(CurrentConfiguration configuration, Func<MetadataImage> image, IShareStateStore store) : IShareGroupHost
+{
+    public ShareGroupSettings SettingsOf(string groupId)
+    {
+        BrokerConfiguration broker = configuration.Value;
+        var own = image().Configurations.Of(new(ConfigResourceType.Group, groupId));
+        return new()
+        {
+            SessionTimeoutMs = Int("share.session.timeout.ms", "group.share.session.timeout.ms"),
+            HeartbeatIntervalMs = Int("share.heartbeat.interval.ms", "group.share.heartbeat.interval.ms"),
+            AssignmentIntervalMs = Int("share.assignment.interval.ms", "group.share.assignment.interval.ms"),
+            MaxSize = (int)broker.Value("group.share.max.size")!,
+            InitializeRetryIntervalMs = (int)broker.Value("group.share.initialize.retry.interval.ms")!,
+        };
+
+        int Int(string groupKey, string brokerKey) =>
+            own.TryGetValue(groupKey, out string? text) && int.TryParse(text, CultureInfo.InvariantCulture, out int value) ? value : (int)broker.Value(brokerKey)!;
+    }
+
+    public async Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset)
+    {
+        ShareStateResult result = await store.InitializeAsync(key, stateEpoch, startOffset).ConfigureAwait(false);
+        return result.Error == ErrorCode.FencedStateEpoch ? result with { StateEpoch = (await store.SummarizeAsync(key).ConfigureAwait(false)).StateEpoch } : result;
+    }
+
+    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key) => store.DeleteAsync(key);
+}

@@ -1,0 +1,37 @@
+using Barnabas.Broker.ShareState;
+using Barnabas.Coordination.ShareState;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.Groups.Shares;
+
+/// <summary>Finds out how far share groups have read, from the share coordinators and the partitions' leaders. Thread-safe.</summary>
+internal sealed class ShareLag(IShareStateStore store, EndOffsets endOffsets)
+{
+    /// <summary>Returns the progress of each share partition, in the same order.</summary>
+    public async Task<Progress[]> MeasureAsync(IReadOnlyList<Queue> queues)
+    {
+        ShareStateResult[] summaries = await Task.WhenAll(queues.Select(queue => store.SummarizeAsync(queue.Key))).ConfigureAwait(false);
+
+        // The ends are read last, so that they are not behind the start offsets.
+        var ends = await endOffsets.ReadAsync(queues.Where((_, i) => HasLag(summaries[i])).Select(static queue => queue.Partition)).ConfigureAwait(false);
+        return
+        [
+            .. queues.Zip(summaries, (queue, summary) => new Progress(
+                queue,
+                summary,
+                HasLag(summary) && ends.TryGetValue(queue.Partition, out long end) ? Math.Max(end - summary.StartOffset - summary.DeliveryCompleteCount, 0) : null)),
+        ];
+    }
+
+    private static bool HasLag(ShareStateResult summary) => summary is { Error: ErrorCode.None, StartOffset: >= 0, DeliveryCompleteCount: >= 0 };
+
+    /// <summary>A share partition with the name of its topic.</summary>
+    internal readonly record struct Queue(SharePartitionKey Key, string Topic)
+    {
+        public TopicPartition Partition => new(Topic, Key.Partition);
+    }
+
+    /// <summary>The lag counts the offsets that are not settled yet. It is null if the group has not started reading, or if a broker did not respond.</summary>
+    internal sealed record Progress(Queue Queue, ShareStateResult Summary, long? Lag);
+}
