@@ -21,6 +21,7 @@ public class ShardBench<TShard>
     private readonly List<LoggedRecord> _log = [];
     private readonly Queue<Decision> _uncommitted = new();
     private readonly Queue<BackgroundWork> _background = new();
+    private readonly List<Task<Action<Decision>>> _awaited = [];
     private readonly List<Reaction> _reactions = [];
     private ErrorCode _nextAppend;
     private long _timerOrder;
@@ -152,6 +153,16 @@ public class ShardBench<TShard>
         _runsBackground = false;
     }
 
+    /// <summary>Continues after the awaited calls that have completed.</summary>
+    public void RunAwaited()
+    {
+        while (_awaited.Find(static call => call.IsCompleted) is { } call)
+        {
+            _awaited.Remove(call);
+            Run(call.Result);
+        }
+    }
+
     /// <summary>The partition goes elsewhere: the shard is told, and what was not committed fails.</summary>
     public void Unload()
     {
@@ -166,6 +177,7 @@ public class ShardBench<TShard>
         _timers.Clear();
         _timerOf.Clear();
         _background.Clear();
+        _awaited.Clear();
     }
 
     /// <summary>Another owner: a new shard that has loaded the log. This bench goes on with it.</summary>
@@ -241,6 +253,7 @@ public class ShardBench<TShard>
             _background.Enqueue(work);
         }
 
+        _awaited.AddRange(decision.Awaited?.Select(static work => work.Start()) ?? []);
         _uncommitted.Enqueue(decision);
         if (!HoldsCommits)
         {
@@ -250,6 +263,7 @@ public class ShardBench<TShard>
         if (!HoldsBackground)
         {
             RunBackground();
+            RunAwaited();
         }
     }
 
