@@ -22,7 +22,7 @@ internal static class GroupConfigs
             .Doc("Copy the key and value of a record into its dead letter."),
         String("errors.deadletterqueue.topic.name", Medium, ClusterWide).Default("").ActedOn()
             .Doc("Topic for the records that a share group gives up on; empty for none."),
-        Int("share.assignment.interval.ms", Medium, ClusterWide).Default(1000).AtLeast(0).From("group.share.assignment.interval.ms")
+        Int("share.assignment.interval.ms", Medium, ClusterWide).Default(1000).AtLeast(0).From("group.share.assignment.interval.ms").ActedOn()
             .Doc("Shortest time between two assignments of the group."),
         Boolean("share.assignor.offload.enable", Medium, ClusterWide).Default(true).From("group.share.assignor.offload.enable").Internal()
             .Doc("Compute assignments on a background thread."),
@@ -30,7 +30,7 @@ internal static class GroupConfigs
             .Doc("Where a share group starts in a partition that it has never read."),
         Int("share.delivery.count.limit", Medium, ClusterWide).Default(5).AtLeast(2).From("group.share.delivery.count.limit").ActedOn()
             .Doc("How often a record is delivered before the group gives up on it."),
-        Int("share.heartbeat.interval.ms", Medium, ClusterWide).Default(5000).AtLeast(1).From("group.share.heartbeat.interval.ms")
+        Int("share.heartbeat.interval.ms", Medium, ClusterWide).Default(5000).AtLeast(1).From("group.share.heartbeat.interval.ms").ActedOn()
             .Doc("Heartbeat interval given to the members."),
         String("share.isolation.level", Medium, ClusterWide).Default("read_uncommitted").OneOf("read_committed", "read_uncommitted").ActedOn()
             .Doc("Whether members see records of open and aborted transactions."),
@@ -46,7 +46,7 @@ internal static class GroupConfigs
             .Doc("Longest wait of the exponential back-off."),
         Boolean("share.renew.acknowledge.enable", Medium, ClusterWide).Default(true).ActedOn()
             .Doc("Let members extend the lock of a record."),
-        Int("share.session.timeout.ms", Medium, ClusterWide).Default(45_000).AtLeast(1).From("group.share.session.timeout.ms")
+        Int("share.session.timeout.ms", Medium, ClusterWide).Default(45_000).AtLeast(1).From("group.share.session.timeout.ms").ActedOn()
             .Doc("Time without a heartbeat after which a member is removed."),
         Long("streams.acceptable.recovery.lag", Medium, ClusterWide).Default(10_000).AtLeast(0).From("group.streams.acceptable.recovery.lag").Internal()
             .Doc("Lag, in records, up to which a copy of a task counts as caught up."),

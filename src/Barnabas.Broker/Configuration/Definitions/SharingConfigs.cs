@@ -13,23 +13,23 @@ internal static class SharingConfigs
             .Doc("Enable the early version of share groups in Kafka 3.9."),
         List("group.share.assignors", Medium).Default("simple").DistinctNonEmpty()
             .Doc("Server-side assignors of share groups."),
-        Int("group.share.assignment.interval.ms", Medium, ClusterWide).Default(1000).AtLeast(0)
+        Int("group.share.assignment.interval.ms", Medium, ClusterWide).Default(1000).AtLeast(0).ActedOn()
             .Doc("Shortest time between two assignments of a share group."),
-        Int("group.share.min.assignment.interval.ms", Medium).Default(0).AtLeast(0)
+        Int("group.share.min.assignment.interval.ms", Medium).Default(0).AtLeast(0).ActedOn()
             .Doc("Smallest share.assignment.interval.ms that a group may set."),
-        Int("group.share.max.assignment.interval.ms", Medium).Default(15_000).AtLeast(0)
+        Int("group.share.max.assignment.interval.ms", Medium).Default(15_000).AtLeast(0).ActedOn()
             .Doc("Largest share.assignment.interval.ms that a group may set."),
-        Int("group.share.heartbeat.interval.ms", Medium).Default(5000).AtLeast(1)
+        Int("group.share.heartbeat.interval.ms", Medium).Default(5000).AtLeast(1).ActedOn()
             .Doc("Heartbeat interval given to members of share groups."),
-        Int("group.share.min.heartbeat.interval.ms", Medium).Default(5000).AtLeast(1)
+        Int("group.share.min.heartbeat.interval.ms", Medium).Default(5000).AtLeast(1).ActedOn()
             .Doc("Smallest share.heartbeat.interval.ms that a group may set."),
-        Int("group.share.max.heartbeat.interval.ms", Medium).Default(15_000).AtLeast(1)
+        Int("group.share.max.heartbeat.interval.ms", Medium).Default(15_000).AtLeast(1).ActedOn()
             .Doc("Largest share.heartbeat.interval.ms that a group may set."),
-        Int("group.share.session.timeout.ms", Medium).Default(45_000).AtLeast(1)
+        Int("group.share.session.timeout.ms", Medium).Default(45_000).AtLeast(1).ActedOn()
             .Doc("Time without a heartbeat after which a member of a share group is removed."),
-        Int("group.share.min.session.timeout.ms", Medium).Default(45_000).AtLeast(1)
+        Int("group.share.min.session.timeout.ms", Medium).Default(45_000).AtLeast(1).ActedOn()
             .Doc("Smallest share.session.timeout.ms that a group may set."),
-        Int("group.share.max.session.timeout.ms", Medium).Default(60_000).AtLeast(1)
+        Int("group.share.max.session.timeout.ms", Medium).Default(60_000).AtLeast(1).ActedOn()
             .Doc("Largest share.session.timeout.ms that a group may set."),
         Int("group.share.record.lock.duration.ms", Medium).Default(30_000).Between(1_000, 3_600_000).ActedOn()
             .Doc("How long an acquired record stays locked."),
@@ -51,11 +51,11 @@ internal static class SharingConfigs
             .Doc("Largest share.delivery.count.limit that a group may set."),
         Short("group.share.max.groups", Medium).Default(10).Between(1, 100).Only39()
             .Doc("Largest number of share groups, in Kafka 3.9."),
-        Int("group.share.max.size", Medium).Default(200).Between(1, 1_000)
+        Int("group.share.max.size", Medium).Default(200).Between(1, 1_000).ActedOn()
             .Doc("Largest number of members in a share group."),
         Int("group.share.max.share.sessions", Medium).Default(2000).AtLeast(1).ActedOn()
             .Doc("Most share sessions kept at a time."),
-        Int("group.share.initialize.retry.interval.ms", Low).Default(30_000).AtLeast(1).Internal()
+        Int("group.share.initialize.retry.interval.ms", Low).Default(30_000).AtLeast(1).Internal().ActedOn()
             .Doc("Back-off before the initialisation of a share-partition is retried."),
         String("group.share.persister.class.name", Medium).Default("org.apache.kafka.server.share.persister.DefaultStatePersister").Internal()
             .Doc("Class that stores the state of share-partitions."),

@@ -74,7 +74,8 @@ internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator groups, 
             from partition in wanted.Partitions
             where partition >= 0 && partition < topic?.Partitions.Length
             select new ShareLag.Queue(new(groupId, topic.Id, partition), topic.Name);
-        var measured = (await lag.MeasureAsync([.. existing.Distinct()]).ConfigureAwait(false)).ToDictionary(static progress => progress.Queue.Partition);
+        var measured = (await lag.MeasureAsync([.. existing.Distinct()], Timeout.InfiniteTimeSpan).ConfigureAwait(false))
+            .ToDictionary(static progress => progress.Queue.Partition);
         return topics.ConvertAll(topic => new DescribedTopic
         {
             TopicName = topic.TopicName,

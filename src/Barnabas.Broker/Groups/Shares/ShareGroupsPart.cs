@@ -1,7 +1,9 @@
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.ShareState;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Groups.Shares;
 
@@ -10,7 +12,7 @@ internal sealed class ShareGroupsPart(NodeContext node, MetadataPart metadata, G
 {
     public const string Disabled = "Share groups are disabled. Enable them with: kafka-features upgrade --feature share.version=1";
 
-    private readonly ShareLag _lag = new(store, groups.EndOffsets);
+    private readonly ShareLag _lag = new(store, groups.EndOffsets, node.Time);
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController || node.Configuration.ZooKeeper.IsMode ? [] :
     [
@@ -20,4 +22,12 @@ internal sealed class ShareGroupsPart(NodeContext node, MetadataPart metadata, G
         new AlterShareGroupOffsetsHandler(groups.Coordinator),
         new DeleteShareGroupOffsetsHandler(groups.Coordinator),
     ];
+
+    public override void DeclareMetrics(Instruments instruments)
+    {
+        if (node.Configuration.IsBroker)
+        {
+            new ShareGroupMetrics(groups.Coordinator, _lag, metadata.Image, node.Time, node.Logging.CreateLogger<ShareGroupMetrics>()).Declare(instruments);
+        }
+    }
 }

@@ -6,12 +6,19 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.Groups.Shares;
 
 /// <summary>Finds out how far share groups have read, from the share coordinators and the partitions' leaders. Thread-safe.</summary>
-internal sealed class ShareLag(IShareStateStore store, EndOffsets endOffsets)
+internal sealed class ShareLag(IShareStateStore store, EndOffsets endOffsets, TimeProvider time)
 {
-    /// <summary>Returns the progress of each share partition, in the same order.</summary>
-    public async Task<Progress[]> MeasureAsync(IReadOnlyList<Queue> queues)
+    private static readonly ShareStateResult Late = new(ErrorCode.CoordinatorNotAvailable, "The share coordinator did not respond in time.");
+
+    public static bool HasLag(ShareStateResult summary) => summary is { Error: ErrorCode.None, StartOffset: >= 0, DeliveryCompleteCount: >= 0 };
+
+    /// <summary>Returns the progress of each share partition, in the same order. The timeout is that for the share coordinators.</summary>
+    public async Task<Progress[]> MeasureAsync(IReadOnlyList<Queue> queues, TimeSpan timeout)
     {
-        ShareStateResult[] summaries = await Task.WhenAll(queues.Select(queue => store.SummarizeAsync(queue.Key))).ConfigureAwait(false);
+        Task<ShareStateResult>[] calls = [.. queues.Select(queue => store.SummarizeAsync(queue.Key))];
+        Task all = Task.WhenAll(calls);
+        await all.WaitAsync(timeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        ShareStateResult[] summaries = await Task.WhenAll(calls.Select(static call => call.IsCompleted ? call : Task.FromResult(Late))).ConfigureAwait(false);
 
         // The ends are read last, so that they are not behind the start offsets.
         var ends = await endOffsets.ReadAsync(queues.Where((_, i) => HasLag(summaries[i])).Select(static queue => queue.Partition)).ConfigureAwait(false);
@@ -23,8 +30,6 @@ internal sealed class ShareLag(IShareStateStore store, EndOffsets endOffsets)
                 HasLag(summary) && ends.TryGetValue(queue.Partition, out long end) ? Math.Max(end - summary.StartOffset - summary.DeliveryCompleteCount, 0) : null)),
         ];
     }
-
-    private static bool HasLag(ShareStateResult summary) => summary is { Error: ErrorCode.None, StartOffset: >= 0, DeliveryCompleteCount: >= 0 };
 
     /// <summary>A share partition with the name of its topic.</summary>
     internal readonly record struct Queue(SharePartitionKey Key, string Topic)
