@@ -15,7 +15,7 @@ public sealed class AccessMatrixSuite() : Suite(apacheVersion: "4.4")
 
     /// <summary>The rows on each of their listeners, by the name of the case.</summary>
     internal static OrderedDictionary<string, (Row Row, ApiListeners Listener)> All { get; } = new(
-        from row in (Row[])[.. TopicRows.All, .. CoordinatorRows.All, .. ClusterRows.All]
+        from row in (Row[])[.. TopicRows.All, .. CoordinatorRows.All, .. ShareRows.All, .. ClusterRows.All]
         from listener in s_listeners
         where (row.Only ?? ApiTable.Find(row.Api)!.Listeners).HasFlag(listener)
         select KeyValuePair.Create($"{row.Name} ({listener})", (row, listener)));
@@ -34,6 +34,7 @@ public sealed class AccessMatrixSuite() : Suite(apacheVersion: "4.4")
 
     private protected override async Task StartNodeAsync()
     {
+        ShareRequests.Enable(Node.Settings);
         _secured = new(Node, Requests);
         await _secured.StartAsync();
         foreach (ApiListeners listener in s_listeners)
@@ -47,6 +48,7 @@ public sealed class AccessMatrixSuite() : Suite(apacheVersion: "4.4")
         var (row, listener) = All[name];
         var (lowest, highest) = Expected[listener][row.Api];
         await _secured!.BeginRowAsync(Scenario.Plain(name));
+        await (row.Prepare?.Invoke(_secured) ?? Task.CompletedTask);
         List<(Account Account, Peer Peer)> users = [];
         foreach (Account account in Account.All)
         {

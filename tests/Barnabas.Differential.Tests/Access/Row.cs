@@ -22,6 +22,9 @@ internal sealed record Row(string Name, ApiKey Api, Func<Cell, Task> Run)
     /// <summary>Whether all accounts may ask at once, which is much faster: each sends a single request that changes no other's answer.</summary>
     public bool IsConcurrent { get; init; }
 
+    /// <summary>Runs before the row's first cell.</summary>
+    public Func<SecuredNode, Task>? Prepare { get; init; }
+
     public static Row Of<TResponse>(Func<Cell, IRequest<TResponse>> request, string variant = "", Action<TResponse>? reduce = null)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {

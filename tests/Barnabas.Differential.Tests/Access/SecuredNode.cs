@@ -34,6 +34,9 @@ internal sealed class SecuredNode(Node node, RequestDigest? requests = null) : I
     /// <summary>A topic that is there to be deleted; null once that has happened.</summary>
     public string? Spare { get; set; }
 
+    /// <summary>Whether the groups of <see cref="ShareRows"/> have been created.</summary>
+    public bool HasShareGroups { get; set; }
+
     /// <summary>The end of <see cref="Known.WrittenPartition"/> when the row began.</summary>
     public long WrittenBefore { get; private set; }
 

@@ -23,6 +23,9 @@ public sealed class ApacheAnswersTests
     public Task ControllerSuite() => PlayAsync(new ControllerSuite());
 
     [Fact]
+    public Task ShareSuite() => PlayAsync(new ShareSuite());
+
+    [Fact]
     public Task SecuredSuite() => PlayAsync(new SecuredSuite());
 
     [Fact]
