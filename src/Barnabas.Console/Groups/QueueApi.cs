@@ -1,6 +1,5 @@
 using System.Net;
 using Barnabas.Client;
-using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
@@ -12,8 +11,6 @@ namespace Barnabas.WebConsole.Groups;
 /// <summary>The API calls about share groups. Offsets and lag come from Kafka's APIs, records in flight only from Barnabas brokers. Stateless.</summary>
 internal static class QueueApi
 {
-    private const string DeadLetterTopicKey = "errors.deadletterqueue.topic.name";
-
     /// <summary>The totals of the share groups that have records in flight or dead letters.</summary>
     public static async Task<object> ListAsync(ApiCall call)
     {
@@ -37,10 +34,11 @@ internal static class QueueApi
 
     public static async Task<object> DescribeAsync(ApiCall call, ConsumerGroupDescription share, TimeProvider time)
     {
-        var (asking, naming) = (AskLeadersAsync(call, share.GroupId), DeadLetterTopicAsync(call, share.GroupId));
+        var asking = AskLeadersAsync(call, share.GroupId);
+        var naming = DeadLetterSetting.FindAsync(call.Admin, share.GroupId, BrokerCalls.RequestTimeout, call.Aborted);
         var listing = call.Admin.ListShareGroupOffsetsAsync(share.GroupId, null, null, call.Aborted);
         await Task.WhenAll(asking, naming, listing);
-        var ((report, notes), offsets) = (await asking, await listing);
+        var ((report, notes), deadLetters, offsets) = (await asking, await naming, await listing);
 
         // While the leadership moves, two brokers may report a partition.
         var statuses = (report?.Queues ?? []).ToLookup(static queue => (queue.Topic, queue.Partition, queue.Leader));
@@ -55,7 +53,8 @@ internal static class QueueApi
             share.Assignor,
             coordinator = share.Coordinator.Id,
             members = GroupApi.MembersOf(share),
-            deadLetterTopic = await naming,
+            deadLetterTopic = deadLetters.Topic,
+            deadLetterWarning = deadLetters.Warning,
             partitions =
                 from partition in partitions
                 let outcome = offsets.GetValueOrDefault(new TopicPartition(partition.Topic, partition.Index))
@@ -112,13 +111,5 @@ internal static class QueueApi
             { Error: not ErrorCode.None } => (null, [$"{Unknown}: the broker refused with {ErrorTable.Get(report.Error).Name}."]),
             _ => (report, [.. report.UnknownNodes.Select(static node => $"{Unknown} on broker {node}: it did not respond, or does not report them.")]),
         };
-    }
-
-    /// <summary>Empty if the group keeps no dead letters, and null if its configuration cannot be read.</summary>
-    private static async Task<string?> DeadLetterTopicAsync(ApiCall call, string group)
-    {
-        var resource = ConfigResource.Group(group);
-        var described = (await call.Admin.DescribeConfigsAsync([resource], new() { Timeout = BrokerCalls.RequestTimeout }, call.Aborted))[resource];
-        return described.IsSuccess ? described.Value.Entries.GetValueOrDefault(DeadLetterTopicKey)?.Value ?? "" : null;
     }
 }

@@ -3,6 +3,7 @@ import { Await, Badge, Facts, figure, Gaps, Heading, link, Outdated, Search, sea
 import { useResource } from "../page/live";
 import { amount, minor, Table, text, type Column } from "../page/table";
 import { number, spaced, total } from "../page/words";
+import { DeadLetterNote } from "./queue";
 
 export interface GroupSummary {
     name: string;
@@ -74,6 +75,7 @@ function QueueTable({ groups }: { groups: GroupSummary[] }) {
                     lagColumn,
                 ]}
             />
+            <DeadLetterNote />
         </>
     );
 }

@@ -34,14 +34,19 @@ export interface QueueDescription {
     members: Member[];
     /** Empty if the group keeps no dead letters, and null if that is unknown. */
     deadLetterTopic: string | null;
+    deadLetterWarning: string | null;
     partitions: SharePartition[];
 }
 
 const mostLines = 6;
 
+export const DeadLetterNote = () => (
+    <small>A broker counts dead letters while the group has consumers connected to it. The dead-letter topic has all of them.</small>
+);
+
 /** The page of a share group. */
 export function Queue({ group, data, error }: { group: string; data: QueueDescription; error?: string }) {
-    const { time, notes, state, coordinator, members, deadLetterTopic, partitions } = data;
+    const { time, notes, state, coordinator, members, deadLetterTopic, deadLetterWarning, partitions } = data;
     const lags = partitions.filter((row) => row.hasStarted).map((row) => row.lag);
     const lag = lags.length ? total(lags) : null;
     const lines = (textOf: (row: SharePartition) => string | null | false) =>
@@ -65,6 +70,7 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
             </Heading>
             <Outdated error={error} />
             <Gaps gaps={notes} />
+            <Lines tone="bad" lines={deadLetterWarning ? [`${deadLetterWarning[0].toUpperCase()}${deadLetterWarning.slice(1)}.`] : []} />
             <Lines tone="bad" lines={lines((row) => row.problem)} most={mostLines} />
             <Lines tone="warn" lines={lines((row) => row.isHeldUp && row.oldest)} most={mostLines} />
             <Facts
@@ -82,7 +88,12 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
             <Tabs
                 query={{ group }}
                 tabs={{
-                    Partitions: <Partitions partitions={partitions} />,
+                    Partitions: (
+                        <>
+                            <Partitions partitions={partitions} />
+                            <DeadLetterNote />
+                        </>
+                    ),
                     Members: <Members members={members} />,
                     Why: session().hasHistory !== false && <Events kind="group" name={group} />,
                 }}

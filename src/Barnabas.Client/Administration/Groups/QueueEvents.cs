@@ -36,6 +36,10 @@ internal static class QueueEvents
             {
                 var unloaded = lags.Keys.Except(loaded);
                 queues.AddRange(unloaded.Select(partition => new QueueStatus(name, partition.Topic, partition.Partition) { Leader = group.Coordinator.Id }));
+                if ((await DeadLetterSetting.FindAsync(admin, name, Timeout, cancellation).ConfigureAwait(false)).Warning is { } warning)
+                {
+                    events.Add(new(nowMs, group.Coordinator.Id, HistoryText.Printable(warning)));
+                }
             }
 
             string prefix = query.Kind == HistoryKind.Group ? "" : $"share group {HistoryText.Printable(name)}: ";
