@@ -36,6 +36,7 @@ public static class Tool
         ["producer-perf"] = "org.apache.kafka.tools.ProducerPerformance",
         ["reassign-partitions"] = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand",
         ["replica-verification"] = "org.apache.kafka.tools.ReplicaVerificationTool",
+        ["share-consumer-perf-test"] = "org.apache.kafka.tools.ShareConsumerPerformance",
         ["share-groups"] = "org.apache.kafka.tools.consumer.group.ShareGroupCommand",
         ["storage"] = "kafka.tools.StorageTool",
         ["streams-application-reset"] = "org.apache.kafka.tools.StreamsResetter",
@@ -43,6 +44,7 @@ public static class Tool
         ["transactions"] = "org.apache.kafka.tools.TransactionsCommand",
         ["verifiable-consumer"] = "org.apache.kafka.tools.VerifiableConsumer",
         ["verifiable-producer"] = "org.apache.kafka.tools.VerifiableProducer",
+        ["verifiable-share-consumer"] = "org.apache.kafka.tools.VerifiableShareConsumer",
     };
 
     /// <summary>Those that had another class in 3.9.</summary>

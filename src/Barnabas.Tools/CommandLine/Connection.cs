@@ -3,6 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Sharing;
 using Barnabas.Tools.Running;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -73,6 +74,13 @@ internal sealed class Connection
     {
         properties.TryAdd("allow.auto.create.topics", "true");
         return CheckedAsync(ConsumerOptions.FromProperties(WithServers(properties, parsed), context.Logging), context, cancellation);
+    }
+
+    public Task<ShareConsumerOptions> ShareConsumerOptionsAsync(
+        Dictionary<string, string> properties, ParseResult parsed, ToolContext context, CancellationToken cancellation)
+    {
+        properties.TryAdd("allow.auto.create.topics", "true");
+        return CheckedAsync(ShareConsumerOptions.FromProperties(WithServers(properties, parsed), context.Logging), context, cancellation);
     }
 
     private static Task<T> CheckedAsync<T>(T options, ToolContext context, CancellationToken cancellation)

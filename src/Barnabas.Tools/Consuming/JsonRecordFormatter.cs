@@ -27,6 +27,11 @@ internal sealed class JsonRecordFormatter(IReadOnlyDictionary<string, string> pr
             writer.WriteNumber("partition", record.Partition);
             writer.WriteNumber("offset", record.Offset);
             writer.WriteNumber("timestamp", record.Timestamp);
+            if (record.DeliveryCount > 0)
+            {
+                writer.WriteNumber("deliveryCount", record.DeliveryCount);
+            }
+
             writer.WriteStartArray("headers");
             foreach (var header in record.Headers)
             {

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Globalization;
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Serialization;
@@ -37,7 +36,7 @@ internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatt
             }
 
             await consumer.CloseAsync(CloseBound).ConfigureAwait(false);
-            context.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Processed a total of {_printed} messages"));
+            PrintedRecords.Report(context, _printed);
         }
     }
 
@@ -117,7 +116,7 @@ internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatt
             }
         }
 
-        if (!Flush())
+        if (!PrintedRecords.Flush(context, _buffer))
         {
             // It is unknown which of these records reached the output, so all of them will be read again.
             _printed = before;
@@ -131,21 +130,5 @@ internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatt
         }
 
         return goesOn;
-    }
-
-    private bool Flush()
-    {
-        try
-        {
-            context.Output.Write(_buffer.WrittenSpan);
-            context.Output.Flush();
-            _buffer.ResetWrittenCount();
-            return true;
-        }
-        catch (OutputException e)
-        {
-            context.Error.WriteLine(e is BrokenOutputException ? "Unable to write to standard out, closing consumer." : e.Message);
-            return false;
-        }
     }
 }

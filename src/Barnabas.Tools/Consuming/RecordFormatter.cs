@@ -70,13 +70,17 @@ internal sealed class RecordFormatter : IRecordFormatter
         if (_printDelivery)
         {
             Begin(output, ref isFirst);
-            Text(output, "Delivery:NOT_PRESENT");
+            Text(output, record.DeliveryCount > 0 ? string.Create(CultureInfo.InvariantCulture, $"Delivery:{record.DeliveryCount}") : "Delivery:NOT_PRESENT");
         }
 
         if (_printEpoch)
         {
             Begin(output, ref isFirst);
-            Text(output, record.LeaderEpoch is { } epoch ? string.Create(CultureInfo.InvariantCulture, $"Epoch:{epoch}") : "Epoch:NOT_PRESENT");
+
+            // Kafka's console share consumer does not pass the epoch on.
+            Text(output, record is { LeaderEpoch: { } epoch, DeliveryCount: 0 }
+                ? string.Create(CultureInfo.InvariantCulture, $"Epoch:{epoch}")
+                : "Epoch:NOT_PRESENT");
         }
 
         if (_printHeaders)

@@ -20,4 +20,8 @@ internal sealed record ConsumePlan(string? Topic, Regex? Pattern, long Records)
     public required bool IsDetailed { get; init; }
 
     public required bool HasHeader { get; init; }
+
+    public string TimeoutWarning =>
+        $"WARNING: Exiting before consuming the expected number of records: timeout ({IdleTimeout.TotalMilliseconds:F0} ms) exceeded."
+        + " You can use the --timeout option to increase the timeout.";
 }

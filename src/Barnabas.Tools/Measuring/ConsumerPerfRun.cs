@@ -96,7 +96,7 @@ internal sealed class ConsumerPerfRun : IConsumerRebalanceListener
         {
             if (_time.GetElapsedTime(lastRecord) > _plan.IdleTimeout)
             {
-                Tell($"WARNING: Exiting before consuming the expected number of records: timeout ({_plan.IdleTimeout.TotalMilliseconds:F0} ms) exceeded. You can use the --timeout option to increase the timeout.", isWarning: true);
+                Tell(_plan.TimeoutWarning, isWarning: true);
                 return;
             }
 
