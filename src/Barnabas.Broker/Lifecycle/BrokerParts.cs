@@ -8,6 +8,7 @@ using Barnabas.Broker.Discovery;
 using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Groups;
+using Barnabas.Broker.Groups.Shares;
 using Barnabas.Broker.Http;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.LogDirs;
@@ -62,7 +63,8 @@ internal sealed class BrokerParts
         var following = parts.Add(new FollowingPart(node, metadata.Source));
         _clients = parts.Add(new ListenersPart(node, isOfController: false, tls, authentication.Sasl, () => Dispatcher(Handlers!.Broker, quotas.Clients)));
         ShareState = parts.Add(new ShareStatePart(node, links, metadata, replication.Partitions, topics.Creation));
-        var groups = parts.Add(new GroupsPart(node, metadata, replication.Partitions, cluster.Peers));
+        var groups = parts.Add(new GroupsPart(node, metadata, replication.Partitions, cluster.Peers, ShareState.Store));
+        parts.Add(new ShareGroupsPart(node, metadata, groups, ShareState.Store));
         var transactions = parts.Add(new TransactionsPart(node, links, metadata, replication.Partitions, groups.Coordinator));
         parts.Add(new CoordinatorLookupPart(node, metadata, topics, groups, transactions, ShareState));
         Schemas = parts.Add(new SchemasPart(node, links, metadata, context, replication.Partitions, groups.Coordinator, authorization.Authorizer));
