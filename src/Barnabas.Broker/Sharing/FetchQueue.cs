@@ -6,17 +6,17 @@ namespace Barnabas.Broker.Sharing;
 /// </summary>
 internal sealed class FetchQueue
 {
-    private readonly LinkedList<(WaitingFetch Wait, long Version)> _waiting = new();
-    private LinkedListNode<(WaitingFetch Wait, long Version)>? _woken;
+    private readonly LinkedList<QueuedFetch> _waiting = new();
+    private LinkedListNode<QueuedFetch>? _woken;
 
     /// <summary>Counts the changes of the share partition and its log. A fetch is woken only for a version that it has not seen.</summary>
     public long Version { get; set; }
 
     public bool CanWake => _woken is null && _waiting.Count > 0;
 
-    public LinkedListNode<(WaitingFetch Wait, long Version)> Add(WaitingFetch wait, long seenVersion) => _waiting.AddLast((wait, seenVersion));
+    public LinkedListNode<QueuedFetch> Add(WaitingFetch wait, long seenVersion) => _waiting.AddLast(new QueuedFetch(wait, seenVersion));
 
-    public void Remove(LinkedListNode<(WaitingFetch Wait, long Version)> place)
+    public void Remove(LinkedListNode<QueuedFetch> place)
     {
         _woken = _woken == place ? null : _woken;
         place.List?.Remove(place);
@@ -26,7 +26,7 @@ internal sealed class FetchQueue
     public WaitingFetch? TakeNext()
     {
         _woken = _waiting.First;
-        while (_woken?.Value.Version == Version)
+        while (_woken?.Value.SeenVersion == Version)
         {
             _woken = _woken.Next;
         }

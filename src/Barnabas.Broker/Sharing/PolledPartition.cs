@@ -18,7 +18,7 @@ internal sealed class PolledPartition(SessionPartition asked)
     public long SeenVersion { get; set; } = -1;
 
     /// <summary>The poll's place among the fetches that wait for the share partition.</summary>
-    public LinkedListNode<(WaitingFetch Wait, long Version)>? Place { get; set; }
+    public LinkedListNode<QueuedFetch>? Place { get; set; }
 
     /// <summary>Whether the poll has tried to acquire records, so that it has to end its turn.</summary>
     public bool HasTurn { get; set; }

@@ -7,7 +7,6 @@ using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Microsoft.Extensions.Logging;
-using Place = System.Collections.Generic.LinkedListNode<(Barnabas.Broker.Sharing.WaitingFetch Wait, long Version)>;
 
 namespace Barnabas.Broker.Sharing;
 
@@ -27,22 +26,22 @@ internal sealed class SharePartitionLeader
     private readonly int _leaderEpoch;
     private readonly FetchQueue _fetches = new();
     private readonly DeadLetterAttempts _deadLetters = new();
+    private readonly DeadlineTimer _timer;
     private ShareGroupSettings _settings;
     private SharePartition? _state;
     private int _stateEpoch;
-    private Phase _phase;
+    private volatile Phase _phase;
     private ApiError _failure;
     private int _sessions = 1;
     private List<TaskCompletionSource<ApiError>>? _awaitingNextWrite;
     private long _writeNotBeforeMs = long.MinValue;
-    private ITimer? _timer;
-    private long _timerDueMs = RecordRange.Never;
 
     /// <summary>Its first session is attached.</summary>
     public SharePartitionLeader(SharePartitionKey key, Partition partition, SharingContext context, Action<SharePartitionLeader> onClosed)
     {
         (Key, Partition, _context, _onClosed, _leaderEpoch) = (key, partition, context, onClosed, partition.LeaderEpoch);
         _settings = context.SettingsOf(key.GroupId, null);
+        _timer = new(context.Time, _ => Review(hasTimerFired: true));
         partition.HighWatermarkMoved += OnReadable;
         partition.RoleOrStartChanged += ReviewSoon;
     }
@@ -65,6 +64,8 @@ internal sealed class SharePartitionLeader
     private long ReadableEnd => _settings.IsReadCommitted ? Math.Min(Partition.Log.LastStableOffset, Partition.HighWatermark) : Partition.HighWatermark;
 
     private bool CanDeliver => _phase == Phase.Active && _state!.CanDeliver(ReadableEnd);
+
+    private bool IsUnused => _sessions == 0 && _phase != Phase.Loading && !_deadLetters.IsRunning && _state?.IsIdle != false;
 
     public bool TryAttach()
     {
@@ -96,18 +97,23 @@ internal sealed class SharePartitionLeader
     /// <summary>Returns what a fetch should read from the log.</summary>
     public ReadPlan Plan(int maxRecords)
     {
+        if (_phase == Phase.NeedsLoad || IsDeposed)
+        {
+            Proceed();
+        }
+
         ReadPlan plan;
-        bool hasWork;
+        bool hasNewWork;
         lock (_gate)
         {
-            var before = _state?.NeedsWrite;
+            bool? neededWrite = _state?.NeedsWrite;
             Refresh();
             long end = ReadableEnd;
             plan = new(_failure, _phase == Phase.Active ? _state!.Plan(end, maxRecords) : null, end, _settings.IsReadCommitted, _state, _fetches.Version);
-            hasWork = _phase == Phase.NeedsLoad || _state?.NeedsWrite != before || IsDeposed;
+            hasNewWork = _state?.NeedsWrite != neededWrite;
         }
 
-        if (hasWork)
+        if (hasNewWork)
         {
             Proceed();
         }
@@ -118,17 +124,16 @@ internal sealed class SharePartitionLeader
     /// <summary>Acquires records among the batches that were read for a plan. Returns null if the session or this leader has ended.</summary>
     public List<Delivery>? Acquire(ShareSession session, in ReadPlan plan, ReadOnlySpan<LogBatch> batches, int maxRecords, bool roundsUp)
     {
-        List<Delivery>? deliveries = null;
         lock (_gate)
         {
-            if (_phase == Phase.Active && _state == plan.State && !session.IsClosed && !IsDeposed)
+            if (_phase != Phase.Active || _state != plan.State || session.IsClosed || IsDeposed)
             {
-                deliveries = _state!.Acquire(session.Holder, plan.Delivery!.Value.First, batches, maxRecords, roundsUp, _context.Time.MonotonicMs);
-                _fetches.Version++;
+                return null;
             }
-        }
 
-        return deliveries;
+            _fetches.Version++;
+            return _state!.Acquire(session.Holder, plan.Delivery!.Value.First, batches, maxRecords, roundsUp, _context.Time.MonotonicMs);
+        }
     }
 
     /// <summary>Completes when the acknowledgements are stored, or have been rolled back.</summary>
@@ -158,7 +163,7 @@ internal sealed class SharePartitionLeader
     }
 
     /// <summary>Queues a fetch that has found nothing. Returns null instead if it should read again at once.</summary>
-    public Place? Enqueue(WaitingFetch wait, long seenVersion)
+    public LinkedListNode<QueuedFetch>? Enqueue(WaitingFetch wait, long seenVersion)
     {
         lock (_gate)
         {
@@ -167,7 +172,7 @@ internal sealed class SharePartitionLeader
     }
 
     /// <summary>Ends a fetch's turn, and its place in the queue if it has one. Must follow <see cref="Acquire"/>.</summary>
-    public void EndTurn(Place? place)
+    public void EndTurn(LinkedListNode<QueuedFetch>? place)
     {
         if (place is not null)
         {
@@ -205,7 +210,7 @@ internal sealed class SharePartitionLeader
 
             (_phase, _failure, _state) = (Phase.Closed, reason, null);
             (fetches, acknowledgements, _awaitingNextWrite) = (_fetches.TakeAll(), _awaitingNextWrite, null);
-            _timer?.Dispose();
+            _timer.Dispose();
         }
 
         Partition.HighWatermarkMoved -= OnReadable;
@@ -214,8 +219,6 @@ internal sealed class SharePartitionLeader
         acknowledgements?.ForEach(waiting => waiting.SetResult(reason));
         fetches.ForEach(static fetch => fetch.Wake());
     }
-
-    private bool IsUnused => _sessions == 0 && _phase != Phase.Loading && !_deadLetters.IsRunning && _state?.IsIdle != false;
 
     /// <summary>Brings the state up to date with the settings, the log and the time, and returns the time. Called under the lock.</summary>
     private long Refresh()
@@ -257,18 +260,17 @@ internal sealed class SharePartitionLeader
             _phase = loads ? Phase.Loading : _phase;
             if (_state is { } state)
             {
-                long now = _context.Time.MonotonicMs, due = state.NextDueMs;
-                if (state is { NeedsWrite: true, IsWriting: false } && (_awaitingNextWrite is not null || IsDue(_writeNotBeforeMs, now, ref due)))
+                long now = _context.Time.MonotonicMs;
+                _timer.FireBy(state.NextDueMs, now);
+                if (state is { NeedsWrite: true, IsWriting: false } && (_awaitingNextWrite is not null || _timer.HasReached(_writeNotBeforeMs, now)))
                 {
                     (write, _awaitingNextWrite) = ((state, state.BeginWrite(_stateEpoch, _leaderEpoch), _awaitingNextWrite), null);
                 }
 
-                if (state.NextDeadLetters is { } range && !_deadLetters.IsRunning && IsDue(_deadLetters.NotBeforeMs, now, ref due))
+                if (state.NextDeadLetters is { } range && !_deadLetters.IsRunning && _timer.HasReached(_deadLetters.NotBeforeMs, now))
                 {
                     (deadLetters, _deadLetters.IsRunning) = ((state, range), true);
                 }
-
-                Schedule(due, now);
             }
 
             woken = _fetches.CanWake && CanDeliver ? _fetches.TakeNext() : null;
@@ -297,23 +299,6 @@ internal sealed class SharePartitionLeader
         }
     }
 
-    private static bool IsDue(long notBeforeMs, long nowMs, ref long timerDueMs)
-    {
-        timerDueMs = notBeforeMs > nowMs ? Math.Min(timerDueMs, notBeforeMs) : timerDueMs;
-        return notBeforeMs <= nowMs;
-    }
-
-    /// <summary>The timer is only ever moved forward, so acknowledgements do not touch it. If it fires too early, it is set again.</summary>
-    private void Schedule(long dueMs, long nowMs)
-    {
-        if (dueMs < _timerDueMs)
-        {
-            _timerDueMs = dueMs;
-            _timer ??= _context.Time.CreateTimer(_ => Review(hasTimerFired: true), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-            _timer.Change(TimeSpan.FromMilliseconds(Math.Max(dueMs - nowMs, 1)), Timeout.InfiniteTimeSpan);
-        }
-    }
-
     /// <summary>Runs on the timer or the thread pool, where an exception would stop the process.</summary>
     private void Review(bool hasTimerFired)
     {
@@ -321,7 +306,11 @@ internal sealed class SharePartitionLeader
         {
             lock (_gate)
             {
-                _timerDueMs = hasTimerFired ? RecordRange.Never : _timerDueMs;
+                if (hasTimerFired)
+                {
+                    _timer.OnFired();
+                }
+
                 Refresh();
                 _fetches.Version++;
             }

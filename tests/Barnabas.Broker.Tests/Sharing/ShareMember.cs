@@ -11,7 +11,7 @@ internal sealed class ShareMember(
 {
     public const int LongPollMs = 3_600_000;
 
-    public static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Bound = TimeSpan.FromSeconds(30);
 
     public int Epoch { get; set; }
 
