@@ -35,7 +35,7 @@ configure() {
     printf '%s\n' "node.id=$2" process.roles=broker,controller "controller.quorum.voters=$4" controller.listener.names=CONTROLLER \
         "listeners=PLAINTEXT://127.0.0.1:$3,CONTROLLER://127.0.0.1:$(($3 + 1))" listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT \
         "log.dirs=$work/$1" offsets.topic.replication.factor=1 transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1 \
-        log.segment.delete.delay.ms=100 "${@:5}" >"$work/$1.properties"
+        share.coordinator.state.topic.replication.factor=1 share.coordinator.state.topic.min.isr=1 log.segment.delete.delay.ms=100 "${@:5}" >"$work/$1.properties"
 }
 
 # format NAME KIND, and launch NAME KIND: the kind is "apache", or an executable of Barnabas.

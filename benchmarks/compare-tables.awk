@@ -8,6 +8,10 @@ BEGIN {
     label["fetch"] = "fetch, 1 MiB at a time"
     label["e2e-10k"] = "end to end, 10,000 a second"
     label["e2e-2k"] = "end to end, 2,000 a second"
+    label["queue-1"] = "1 share consumer"
+    label["queue-16"] = "16 share consumers"
+    label["queue-100"] = "100 share consumers"
+    label["groups-1k"] = "1,000 share groups"
 }
 
 {
@@ -63,11 +67,13 @@ END {
     print "|---|---|---|---|---|"
     for (i = 1; i <= scenario_count; i++) {
         scenario = scenarios[i]
-        row((scenario in label ? label[scenario] : scenario) " | CPU per request", scenario, "CPU us/request", "us")
+        unit_of_work = scenario ~ /^(queue|groups)-/ ? "settled record" : "request"
+        row((scenario in label ? label[scenario] : scenario) " | CPU per " unit_of_work, scenario, "CPU us/request", "us")
         # The throughput of a paced load says nothing.
         if (scenario ~ /^(produce-tiny|connect)$/) row("| requests a second", scenario, "requests/s", "")
-        else if (scenario !~ /^(e2e|members)-/) row("| throughput", scenario, "MB/s", " MB/s")
+        else if (scenario !~ /^(e2e|members|queue|groups)-/) row("| throughput", scenario, "MB/s", " MB/s")
         row("| p99 latency", scenario, "p99 us", "us")
+        if (scenario ~ /^groups-/) row("| resident memory", scenario, "RSS MB", " MB")
     }
     for (i = 1; i <= scenario_count; i++) {
         warn_if_cold("ours", "Barnabas", scenarios[i])

@@ -7,7 +7,8 @@
 #   --seconds N        how long a load is measured in a round (3)
 #   --warm-up N        seconds of each load before the first round (5; 20 for three nodes)
 #   --scenarios A,B    which loads of Barnabas.LoadGenerator to run; "none" measures only the start and the idle memory
-# BARNABAS_REFERENCE is the directory with Apache Kafka, PORT the first of twelve ports (24800), and TMPDIR the place for some gigabytes of data.
+# BARNABAS_REFERENCE is the directory with Apache Kafka, APACHE_RELEASE its release (4.3), PORT the first of twelve ports (24800),
+# and TMPDIR the place for some gigabytes of data.
 set -euo pipefail
 export LC_ALL=C
 

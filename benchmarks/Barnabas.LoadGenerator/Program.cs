@@ -35,9 +35,9 @@ var tlsPorts = new Option<int[]>("--tls-port")
 };
 var only = new Option<string[]>("--scenario")
 {
-    Description = $"Which to run: {string.Join(", ", LoadScenario.All.Select(s => s.Name))}.",
+    Description = $"Which to run: {string.Join(", ", LoadScenario.All.Select(s => s.Name))}. By default, all that need no share groups.",
     AllowMultipleArgumentsPerToken = true,
-    DefaultValueFactory = _ => [.. LoadScenario.All.Select(s => s.Name)],
+    DefaultValueFactory = _ => [.. LoadScenario.All.Where(s => s.Kind != LoadKind.Queue).Select(s => s.Name)],
 };
 only.AcceptOnlyFromAmong([.. LoadScenario.All.Select(s => s.Name)]);
 var rounds = new Option<int>("--rounds") { Description = "How often each scenario runs on each broker.", DefaultValueFactory = _ => 3 };

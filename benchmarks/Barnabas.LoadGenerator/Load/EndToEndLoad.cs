@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Diagnostics;
 using Barnabas.Protocol.Records;
 
@@ -15,16 +14,12 @@ internal sealed class EndToEndLoad(Server server, LoadScenario scenario, string 
     /// <summary>How long records may be on their way after the last one was sent.</summary>
     private static readonly TimeSpan Drain = TimeSpan.FromMinutes(2);
 
-    private long _sent;
     private long _arrived;
-    private long _bytes;
 
     public async Task<LoadMeasure> RunAsync(TimeSpan time, CancellationToken cancellation)
     {
-        byte[] batch = PreparedRequests.Batch(records: 1, scenario.RecordBytes);
-        int valueInBatch = ValueOffset(scenario.RecordBytes, batch.Length);
         var readers = Enumerable.Range(0, scenario.Partitions).Select(i => new PartitionReader(topic, i, LongPollMs)).ToArray();
-        var producers = Enumerable.Range(0, scenario.Connections).Select(_ => new LoadConnection()).ToArray();
+        using var producers = new PacedProducers(scenario, scenario.Connections);
         using var arrived = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         try
         {
@@ -33,19 +28,15 @@ internal sealed class EndToEndLoad(Server server, LoadScenario scenario, string 
                 await reader.ConnectAsync(server, cancellation);
             }
 
-            foreach (var producer in producers)
-            {
-                await producer.ConnectAsync(server, cancellation);
-            }
-
+            await producers.ConnectAsync(server, cancellation);
             long began = Stopwatch.GetTimestamp();
-            var reading = readers.Select(reader => ReadAsync(reader, valueInBatch, arrived.Token)).ToArray();
-            var acknowledged = producers.Select(producer => AcknowledgeAsync(producer, arrived.Token)).ToArray();
+            var reading = readers.Select(reader => ReadAsync(reader, arrived.Token)).ToArray();
+            var acknowledged = producers.CheckResponses(arrived.Token);
 
-            await Task.Factory.StartNew(() => Send(producers, batch, valueInBatch, time, cancellation), TaskCreationOptions.LongRunning);
+            await producers.SendAsync(server, topic, time, cancellation);
 
             long deadline = Stopwatch.GetTimestamp();
-            while (Interlocked.Read(ref _arrived) < _sent && Stopwatch.GetElapsedTime(deadline) < Drain)
+            while (Interlocked.Read(ref _arrived) < producers.Batches && Stopwatch.GetElapsedTime(deadline) < Drain)
             {
                 await Task.WhenAny(Task.WhenAny([.. reading, .. acknowledged]), Task.Delay(5, cancellation));
             }
@@ -53,9 +44,9 @@ internal sealed class EndToEndLoad(Server server, LoadScenario scenario, string 
             await arrived.CancelAsync();
             await Task.WhenAll(acknowledged);
             var recorders = await Task.WhenAll(reading);
-            return _arrived == _sent
-                ? new LoadMeasure(_arrived, _bytes, Stopwatch.GetElapsedTime(began), recorders)
-                : throw new InvalidOperationException($"{_sent - _arrived} of {_sent} records did not arrive.");
+            return _arrived == producers.Batches
+                ? new LoadMeasure(_arrived, producers.Bytes, Stopwatch.GetElapsedTime(began), recorders)
+                : throw new InvalidOperationException($"{producers.Batches - _arrived} of {producers.Batches} records did not arrive.");
         }
         finally
         {
@@ -63,47 +54,10 @@ internal sealed class EndToEndLoad(Server server, LoadScenario scenario, string 
             {
                 reader.Dispose();
             }
-
-            foreach (var producer in producers)
-            {
-                producer.Dispose();
-            }
         }
     }
 
-    /// <summary>A record is: length, attributes, timestamp delta, offset delta, null key, value length, value, no headers.</summary>
-    private static int ValueOffset(int valueBytes, int batchBytes) => batchBytes - 1 - valueBytes;
-
-    /// <summary>A thread of its own, because timers are too coarse for ten thousand sends a second.</summary>
-    private void Send(LoadConnection[] producers, byte[] batch, int valueInBatch, TimeSpan time, CancellationToken cancellation)
-    {
-        byte[][] frames = [.. producers.Select((_, i) => PreparedRequests.Produce(topic, i % scenario.Partitions, batch, server.Acks))];
-        int batchInFrame = frames[0].AsSpan().IndexOf(batch);
-        long began = Stopwatch.GetTimestamp();
-        for (int nth = 0; !cancellation.IsCancellationRequested; nth++)
-        {
-            var due = TimeSpan.FromSeconds((double)nth / scenario.Rate);
-            if (due > time)
-            {
-                return;
-            }
-
-            while (Stopwatch.GetElapsedTime(began) < due)
-            {
-                Thread.Sleep(1);
-            }
-
-            byte[] frame = frames[nth % frames.Length];
-            var sealedBatch = frame.AsSpan(batchInFrame, batch.Length);
-            BinaryPrimitives.WriteInt64BigEndian(sealedBatch[valueInBatch..], Stopwatch.GetTimestamp());
-            RecordBatchStamp.RenewCrc(sealedBatch);
-            producers[nth % frames.Length].Send(frame);
-            Volatile.Write(ref _sent, _sent + 1);
-            _bytes += frame.Length;
-        }
-    }
-
-    private async Task<LatencyRecorder> ReadAsync(PartitionReader reader, int valueInBatch, CancellationToken arrived)
+    private async Task<LatencyRecorder> ReadAsync(PartitionReader reader, CancellationToken arrived)
     {
         var recorder = new LatencyRecorder();
         try
@@ -113,7 +67,7 @@ internal sealed class EndToEndLoad(Server server, LoadScenario scenario, string 
                 var batches = await reader.FetchAsync(arrived);
                 while (!batches.IsEmpty)
                 {
-                    recorder.Record(BinaryPrimitives.ReadInt64BigEndian(batches.Span[valueInBatch..]));
+                    recorder.Record(PacedProducers.SentAt(batches.Span, scenario));
                     batches = batches[new RecordBatchHeader(batches.Span).SizeInBytes..];
                     Interlocked.Increment(ref _arrived);
                 }
@@ -122,21 +76,6 @@ internal sealed class EndToEndLoad(Server server, LoadScenario scenario, string 
         catch (OperationCanceledException)
         {
             return recorder;
-        }
-    }
-
-    private static async Task AcknowledgeAsync(LoadConnection producer, CancellationToken arrived)
-    {
-        try
-        {
-            while (true)
-            {
-                ProduceLoad.Check(await producer.ReceiveAsync(arrived));
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // All records have arrived; their last acknowledgements do not matter.
         }
     }
 }

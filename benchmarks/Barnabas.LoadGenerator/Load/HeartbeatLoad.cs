@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Protocol.Wire;
 
 namespace Barnabas.LoadGenerator.Load;
 
@@ -23,8 +22,6 @@ internal sealed class HeartbeatLoad(Server server, LoadScenario scenario, string
     /// <summary>Kafka's default <c>heartbeat.interval.ms</c>.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
-
     private readonly List<LoadConnection> _connections = [];
     private readonly List<Member> _members = [];
     private long _requests;
@@ -37,7 +34,7 @@ internal sealed class HeartbeatLoad(Server server, LoadScenario scenario, string
             var connection = new LoadConnection(SmallBuffer);
             _connections.Add(connection);
             await connection.ConnectAsync(server, cancellation);
-            await AskUntilAsync(connection, new FindCoordinatorRequest { Key = groupPrefix }, FindCoordinatorVersion, static found => found.ErrorCode, cancellation);
+            await connection.AskUntilAsync(new FindCoordinatorRequest { Key = groupPrefix }, FindCoordinatorVersion, static found => found.ErrorCode, cancellation);
         }
 
         _members.AddRange(await Task.WhenAll(_connections.Select((connection, i) => JoinAsync(connection, $"{groupPrefix}-{i / MembersPerGroup}", cancellation))));
@@ -71,7 +68,7 @@ internal sealed class HeartbeatLoad(Server server, LoadScenario scenario, string
         };
         while (true)
         {
-            var joined = await AskUntilAsync(connection, join, JoinVersion, static joined => joined.ErrorCode, cancellation);
+            var joined = await connection.AskUntilAsync(join, JoinVersion, static joined => joined.ErrorCode, cancellation);
             join.MemberId = joined.MemberId;
             var sync = new SyncGroupRequest
             {
@@ -80,13 +77,13 @@ internal sealed class HeartbeatLoad(Server server, LoadScenario scenario, string
                 MemberId = joined.MemberId,
                 Assignments = joined.Members.ConvertAll(static member => new SyncGroupRequest.SyncGroupRequestAssignment { MemberId = member.MemberId, Assignment = new byte[32] }),
             };
-            var synced = await AskAsync(connection, sync, SyncVersion, cancellation);
+            var synced = await connection.AskAsync(sync, SyncVersion, cancellation);
             if (synced.ErrorCode == ErrorCode.RebalanceInProgress)
             {
                 continue;
             }
 
-            Check(synced.ErrorCode);
+            LoadCalls.Check(synced.ErrorCode);
             var heartbeat = new HeartbeatRequest { GroupId = group, GenerationId = joined.GenerationId, MemberId = joined.MemberId };
             return new(connection, PreparedRequests.Frame(heartbeat, HeartbeatVersion));
         }
@@ -103,7 +100,7 @@ internal sealed class HeartbeatLoad(Server server, LoadScenario scenario, string
             await member.Connection.SendAsync(member.Heartbeat, cancellation);
             var answer = await member.Connection.ReceiveAsync(cancellation);
             recorder.Record(began);
-            Check(HeartbeatResponse.Decode(PreparedRequests.Body(answer, ApiKey.Heartbeat, HeartbeatVersion), HeartbeatVersion).ErrorCode);
+            LoadCalls.Check(HeartbeatResponse.Decode(PreparedRequests.Body(answer, ApiKey.Heartbeat, HeartbeatVersion), HeartbeatVersion).ErrorCode);
             Interlocked.Increment(ref _requests);
             if (Stopwatch.GetElapsedTime(start) + Interval > time)
             {
@@ -111,40 +108,6 @@ internal sealed class HeartbeatLoad(Server server, LoadScenario scenario, string
             }
 
             await Task.Delay(Interval, cancellation);
-        }
-    }
-
-    private static async Task<TResponse> AskUntilAsync<TResponse>(
-        LoadConnection connection, IRequest<TResponse> request, short version, Func<TResponse, ErrorCode> errorOf, CancellationToken cancellation)
-        where TResponse : IResponse, IMessageType<TResponse>, new()
-    {
-        while (true)
-        {
-            var response = await AskAsync(connection, request, version, cancellation);
-            var error = errorOf(response);
-            if (!error.IsRetriable)
-            {
-                Check(error);
-                return response;
-            }
-
-            await Task.Delay(RetryDelay, cancellation);
-        }
-    }
-
-    private static async Task<TResponse> AskAsync<TResponse>(LoadConnection connection, IRequest<TResponse> request, short version, CancellationToken cancellation)
-        where TResponse : IResponse, IMessageType<TResponse>, new()
-    {
-        await connection.SendAsync(PreparedRequests.Frame(request, version), cancellation);
-        var answer = await connection.ReceiveAsync(cancellation);
-        return TResponse.Decode(PreparedRequests.Body(answer.ToArray(), request.ApiKey, version), version);
-    }
-
-    private static void Check(ErrorCode error)
-    {
-        if (error != ErrorCode.None)
-        {
-            throw new InvalidOperationException($"A group member was refused: {error.KafkaName}.");
         }
     }
 

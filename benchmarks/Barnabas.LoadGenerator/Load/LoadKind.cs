@@ -17,4 +17,9 @@ public enum LoadKind
 
     /// <summary>A new connection for each request; latency includes the handshakes.</summary>
     Connect,
+
+    /// <summary>
+    /// Share consumers accept batches that are sent at a fixed rate; latency is from send to arrival, and each settled record counts as a request.
+    /// </summary>
+    Queue,
 }

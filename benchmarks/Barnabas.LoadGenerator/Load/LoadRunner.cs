@@ -24,6 +24,7 @@ public sealed class LoadRunner(Server server, TimeSpan time, TimeSpan warmUp)
         await CreateAsync(topic, scenario.Partitions, cancellation);
         string warmUpTopic = topic;
         using var members = new HeartbeatLoad(server, scenario, topic);
+        using var queue = new QueueLoad(server, scenario, topic);
         switch (scenario.Kind)
         {
             case LoadKind.Fetch:
@@ -36,22 +37,28 @@ public sealed class LoadRunner(Server server, TimeSpan time, TimeSpan warmUp)
             case LoadKind.Heartbeat:
                 await members.JoinAsync(cancellation);
                 break;
+            case LoadKind.Queue:
+                await queue.JoinAsync(cancellation);
+                break;
         }
 
-        await MeasureAsync(scenario, members, warmUpTopic, warmUp, cancellation);
+        await MeasureAsync(scenario, members, queue, warmUpTopic, warmUp, cancellation);
         var cpuBefore = ProcessUse.Cpu(server.ProcessIds);
-        var measure = await MeasureAsync(scenario, members, topic, time, cancellation);
+        var measure = await MeasureAsync(scenario, members, queue, topic, time, cancellation);
         var result = new LoadResult(
             measure.Requests, measure.Bytes, measure.Elapsed, measure.SortedLatencies(), ProcessUse.Cpu(server.ProcessIds) - cpuBefore, ProcessUse.ResidentBytes(server.ProcessIds));
+        await queue.LeaveAsync(cancellation);
         await DeleteAsync([.. new[] { topic, warmUpTopic }.Distinct()], cancellation);
         return result;
     }
 
-    private Task<LoadMeasure> MeasureAsync(LoadScenario scenario, HeartbeatLoad members, string topic, TimeSpan span, CancellationToken cancellation) => scenario.Kind switch
+    private Task<LoadMeasure> MeasureAsync(
+        LoadScenario scenario, HeartbeatLoad members, QueueLoad queue, string topic, TimeSpan span, CancellationToken cancellation) => scenario.Kind switch
     {
         LoadKind.Produce => new ProduceLoad(server, scenario, topic).RunAsync(span, cancellation),
         LoadKind.Fetch => new FetchLoad(server, scenario, topic).RunAsync(span, cancellation),
         LoadKind.Heartbeat => members.RunAsync(span, cancellation),
+        LoadKind.Queue => queue.RunAsync(span, cancellation),
         LoadKind.Connect => new ConnectLoad(server, scenario).RunAsync(span, cancellation),
         _ => new EndToEndLoad(server, scenario, topic).RunAsync(span, cancellation),
     };
