@@ -1,6 +1,7 @@
 using Barnabas.Interop.Tests.Clusters;
 using Barnabas.Interop.Tests.Differential;
 using Barnabas.Interop.Tests.Durability;
+using Barnabas.Interop.Tests.Queues;
 using Barnabas.Interop.Tests.ZooKeeperMode;
 using Xunit.Sdk;
 using Xunit.v3;
@@ -15,7 +16,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static readonly Type[] Long =
     [
         typeof(ApacheAnswersTests), typeof(SharedDirectoryTests), typeof(ReplicationTests), typeof(MixedClusterTests), typeof(RestartTests),
-        typeof(MigrationTests), typeof(MixedBrokersTests), typeof(SharedSettingsTests),
+        typeof(MixedQueueTests), typeof(MigrationTests), typeof(MixedBrokersTests), typeof(SharedSettingsTests),
         typeof(SecuredCollection), typeof(CutOffTests), typeof(ExactlyOnceTests),
     ];
 
