@@ -4,7 +4,7 @@ read_options "minutes first jobs" "${@:2}"
 
 tool_version=18.12.0
 tool=artifacts/dotnet-coverage/$tool_version
-sources='src/Barnabas\.(Broker/(Partitions|Replication|Coordinators|Groups|Transactions)|Metadata/Control|Coordination/(Groups|Runtime|Transactions))/'
+sources='src/Barnabas\.(Broker/(Partitions|Replication|Coordinators|Groups|Transactions|Sharing|ShareState)|Metadata/Control|Coordination/(Groups|Runtime|Transactions|Sharing|ShareState))/'
 report=artifacts/unreached.txt
 export DOTNET_COVERAGE_TELEMETRY_OPTOUT=1 DOTNET_COVERAGE_NOLOGO=1
 

@@ -85,7 +85,7 @@ internal sealed class QueueLedger(World world, QueuePlan plan)
         _firstDelivered[partition] = Math.Min(offset, _firstDelivered.GetValueOrDefault(partition, offset));
         if (count < 1 || count > Math.Min(record.Deliveries, plan.DeliveryLimit))
         {
-            Report(QueueAnomaly.WrongCount, $"{call} gets {partition}@{offset} with count {count} in delivery {record.Deliveries} (limit {plan.DeliveryLimit})");
+            Report(QueueAnomaly.WrongCount, $"{call} gets {partition}@{offset} with count {count} of {plan.DeliveryLimit} in delivery {record.Deliveries}");
         }
 
         // Acquiring is never written, so a deposed leader may deliver what its successor has settled. A slow response may predate the accept.

@@ -7,7 +7,8 @@ namespace Barnabas.Simulation.Nodes.Queues;
 internal sealed class QueueSources(World world, Machines machines, Ledger ledger, Settings settings, TopicPlan jobs)
 {
     private readonly RecordWriter _writer = new(world, machines.NewClient(), jobs, ledger);
-    private readonly CoordinatorClients? _transactions = settings.Has(CoordinatorClients.Needing) ? new(world, machines, settings) : null;
+    private readonly CoordinatorClients? _transactions =
+        settings.Has(CoordinatorClients.Needing) ? new(world, machines, settings, Math.Min(jobs.MostRecordsPerBatch, 8)) : null;
 
     public IReadOnlyList<TopicPlan> Topics { get; } = settings.Has(Features.Transactions) ? [jobs, TopicPlan.OfCoordinators(settings)[0]] : [jobs];
 

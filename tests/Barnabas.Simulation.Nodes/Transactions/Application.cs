@@ -13,6 +13,8 @@ internal sealed class Application(string id, Dialect[] dialects, Client client, 
 
     public string Id => id;
 
+    public int MostRecordsPerBatch { get; init; } = 1;
+
     /// <summary>Whether it has committed a transaction since <see cref="Finish"/>, and left the next one for the coordinator to abort.</summary>
     public bool HasFinished { get; private set; }
 
@@ -87,7 +89,9 @@ internal sealed class Application(string id, Dialect[] dialects, Client client, 
         client.Log($"begins {attempt}");
         for (int left = client.Random.Next(MostRecords); left >= 0; left--)
         {
-            if (!await producer.SendAsync(client.Random.Next(Routes.Partitions), ledger.NewRecord(attempt), isLate: client.Chance(4)))
+            int records = MostRecordsPerBatch == 1 ? 1 : client.Random.Next(1, MostRecordsPerBatch + 1);
+            int[] values = [.. Enumerable.Range(0, records).Select(_ => ledger.NewRecord(attempt))];
+            if (!await producer.SendAsync(client.Random.Next(Routes.Partitions), values, isLate: client.Chance(4)))
             {
                 return false;
             }

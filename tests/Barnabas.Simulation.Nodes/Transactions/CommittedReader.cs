@@ -65,8 +65,8 @@ internal sealed class CommittedReader(Client client, int partition, Routes route
                 }
                 else
                 {
-                    client.Log($"reads {partition}@{offset}: a record of {producerId}/{header.ProducerEpoch}");
-                    ledger.OnRecord(partition, offset, producerId, BitConverter.ToInt32(record.ValueSpan), isDelivered: !aborted.Exists(HasBegun));
+                    client.Log($"reads {partition}@{record.Offset}: a record of {producerId}/{header.ProducerEpoch}");
+                    ledger.OnRecord(partition, record.Offset, producerId, BitConverter.ToInt32(record.ValueSpan), isDelivered: !aborted.Exists(HasBegun));
                 }
             }
 

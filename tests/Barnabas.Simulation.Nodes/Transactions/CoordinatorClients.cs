@@ -27,7 +27,7 @@ internal sealed class CoordinatorClients
     private readonly CommittedReader[] _readers = [];
     private readonly List<(OffsetLedger Offsets, Member[] Members)> _groups = [];
 
-    public CoordinatorClients(World world, Machines machines, Settings settings)
+    public CoordinatorClients(World world, Machines machines, Settings settings, int mostRecordsPerBatch = 1)
     {
         (_world, _machines, _settings, _ledger) = (world, machines, settings, new(world) { IdsExpire = settings.Has(Features.ExpiringIds) });
         _deleter = new(machines.NewClient(), _routes, _ledger);
@@ -35,7 +35,10 @@ internal sealed class CoordinatorClients
         if (settings.Has(Features.Transactions))
         {
             _applications = [.. Enumerable.Range(1, Applications)
-                .Select(number => new Application($"app{number}", _dialects, machines.NewClient(), machines.NewClient(), _routes, _ledger))];
+                .Select(number => new Application($"app{number}", _dialects, machines.NewClient(), machines.NewClient(), _routes, _ledger)
+                {
+                    MostRecordsPerBatch = mostRecordsPerBatch,
+                })];
             _readers = [.. Enumerable.Range(0, Routes.Partitions).Select(partition => new CommittedReader(machines.NewClient(), partition, _routes, _ledger))];
         }
 

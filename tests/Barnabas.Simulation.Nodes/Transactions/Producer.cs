@@ -42,16 +42,21 @@ internal sealed class Producer(string id, Dialect dialect, Client client, Client
         return started is not null;
     }
 
-    /// <summary>Sends a record. If it <paramref name="isLate"/>, the producer gives up before the request arrives.</summary>
-    public async Task<bool> SendAsync(int partition, int value, bool isLate)
+    /// <summary>Sends a batch. If it <paramref name="isLate"/>, the producer gives up before the request arrives.</summary>
+    public async Task<bool> SendAsync(int partition, int[] values, bool isLate)
     {
         if (!dialect.HasEpochs && _added.Add(partition) && !await AddAsync(partition))
         {
             return false;
         }
 
-        using var batch = new RecordBatchBuilder(new() { ProducerId = _producerId, ProducerEpoch = _epoch, BaseSequence = _sequences[partition]++, IsTransactional = true });
-        batch.Append(client.NowMs, BitConverter.GetBytes(value), BitConverter.GetBytes(value));
+        using var batch = new RecordBatchBuilder(new() { ProducerId = _producerId, ProducerEpoch = _epoch, BaseSequence = _sequences[partition], IsTransactional = true });
+        _sequences[partition] += values.Length;
+        foreach (int value in values)
+        {
+            batch.Append(client.NowMs, BitConverter.GetBytes(value), BitConverter.GetBytes(value));
+        }
+
         var request = new ProduceRequest
         {
             TransactionalId = id,
@@ -70,7 +75,7 @@ internal sealed class Producer(string id, Dialect dialect, Client client, Client
         var written = await CallAsync(Leader, request, dialect.Produce, static response => response.Responses[0].PartitionResponses[0].ErrorCode, mayEcho: true);
         if (written is not null)
         {
-            ledger.OnAcknowledged(partition, written.Responses[0].PartitionResponses[0].BaseOffset);
+            ledger.OnAcknowledged(partition, written.Responses[0].PartitionResponses[0].BaseOffset + values.Length - 1);
         }
 
         return written is not null;
