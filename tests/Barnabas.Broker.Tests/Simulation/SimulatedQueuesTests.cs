@@ -1,0 +1,36 @@
+using Barnabas.Simulation.Nodes;
+using Barnabas.Simulation.Nodes.Queues;
+
+namespace Barnabas.Broker.Tests.Simulation;
+
+/// <summary>Share groups on whole nodes: docs/design/simulated-queues.md.</summary>
+public sealed class SimulatedQueuesTests
+{
+    /// <summary>A mistake must be noticed within this many seeds. The first one usually does it.</summary>
+    private const int SeedsToNotice = 10;
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(1, 3, 30))];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Queues_keep_their_promises(int seed)
+    {
+        Outcome outcome = QueueRun.Run(seed);
+
+        Assert.True(outcome.Failure is null, $"{outcome}");
+    }
+
+    [Theory]
+    [InlineData(nameof(QueueMistake.ReleasesOnRenew), nameof(QueueAnomaly.TwoHolders))]
+    [InlineData(nameof(QueueMistake.ForgetsBatches), nameof(QueueAnomaly.Returned))]
+    [InlineData(nameof(QueueMistake.SkipsHoles), nameof(QueueAnomaly.Skipped))]
+    [InlineData(nameof(QueueMistake.CountsTwice), nameof(QueueAnomaly.WrongCount))]
+    [InlineData(nameof(QueueMistake.IgnoresAcquireMode), nameof(QueueAnomaly.TooManyRecords))]
+    [InlineData(nameof(QueueMistake.IgnoresIsolation), nameof(QueueAnomaly.AbortedDelivery))]
+    [InlineData(nameof(QueueMistake.DropsDeadLetters), nameof(QueueAnomaly.MissingDeadLetter))]
+    [InlineData(nameof(QueueMistake.RejectsOnRelease), nameof(QueueAnomaly.WrongDeadLetter))]
+    [InlineData(nameof(QueueMistake.ForgetsProgress), nameof(QueueAnomaly.StuckLag))]
+    public void A_mistake_is_noticed(string mistake, string anomaly) => Assert.Contains(
+        Enumerable.Range(1, SeedsToNotice),
+        seed => QueueRun.Run(seed, Enum.Parse<QueueMistake>(mistake)).Failure?.Contains($"{anomaly}:", StringComparison.Ordinal) == true);
+}
