@@ -1,8 +1,10 @@
 using System.Collections.Frozen;
 using System.Globalization;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Groups.Streams;
 using Barnabas.Broker.Metadata;
 using Barnabas.Coordination.Groups;
+using Barnabas.Coordination.Groups.Streams;
 using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Groups;
@@ -15,6 +17,7 @@ internal sealed class BrokerGroupConfiguration : IGroupConfiguration, IMetadataP
 {
     private readonly CurrentConfiguration _current;
     private volatile Values _values;
+    private volatile ConfigurationsImage? _configurations;
 
     public BrokerGroupConfiguration(CurrentConfiguration current)
     {
@@ -26,6 +29,10 @@ internal sealed class BrokerGroupConfiguration : IGroupConfiguration, IMetadataP
 
     public ConsumerGroupSettings Consumer(string groupId) => _values.ByGroup.GetValueOrDefault(groupId, _values.Default);
 
+    /// <summary>Read for each heartbeat, so that brokers without Streams groups spend nothing on their settings.</summary>
+    StreamsGroupSettings IGroupConfiguration.Streams(string groupId) => StreamsGroupConfiguration.Of(
+        _configurations?.Resources.GetValueOrDefault(new(ConfigResourceType.Group, groupId)), _current.Value);
+
     public void OnMetadataChange(MetadataChange change)
     {
         if (change.Delta.Configurations?.ChangedResources.Any(static resource => resource.Type is ConfigResourceType.Broker or ConfigResourceType.Group) != true)
@@ -33,6 +40,7 @@ internal sealed class BrokerGroupConfiguration : IGroupConfiguration, IMetadataP
             return;
         }
 
+        _configurations = change.Image.Configurations;
         var broker = _current.Value;
         var defaults = Defaults(broker);
         _values = new(

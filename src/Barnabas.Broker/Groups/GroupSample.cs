@@ -2,6 +2,7 @@ using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Consumers;
 using Barnabas.Coordination.Groups.Shares;
+using Barnabas.Coordination.Groups.Streams;
 
 namespace Barnabas.Broker.Groups;
 
@@ -16,6 +17,7 @@ internal sealed record GroupSample(string Id, string Protocol, string State, int
             ClassicGroup classic => (classic.Members.Count, classic.Generation),
             ConsumerGroup consumers => (consumers.Members.Count, consumers.Epoch),
             ShareGroup shares => (shares.Members.Count, shares.Epoch),
+            StreamsGroup streams => (streams.Members.Count, streams.Epoch),
             _ => (0, 0),
         };
         return new(group.Id, group.TypeName, group.StateName, members, epoch);

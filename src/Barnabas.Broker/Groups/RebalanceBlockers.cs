@@ -2,6 +2,7 @@ using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Consumers;
 using Barnabas.Coordination.Groups.Shares;
+using Barnabas.Coordination.Groups.Streams;
 
 namespace Barnabas.Broker.Groups;
 
@@ -18,6 +19,7 @@ internal static class RebalanceBlockers
             ClassicGroup classic => Of(classic),
             ConsumerGroup consumers => Of(consumers),
             ShareGroup { IsEmpty: false, Failure: { } failure } => [$"the share state of new partitions, which the share coordinator refused with {failure.Error}"],
+            StreamsGroup { State: StreamsGroupState.Reconciling } streams => Of(streams),
             _ => [],
         };
         List<string> lines = [.. awaited.Take(MostNamed).Select(static what => $"the rebalance is waiting for {what}")];
@@ -44,6 +46,14 @@ internal static class RebalanceBlockers
             && consumers.State == ConsumerGroupState.Reconciling
         let what = member.Epoch == ConsumerMember.LeftForNowEpoch ? "to come back"
             : member.State == MemberState.UnrevokedPartitions ? "to give up partitions"
+            : "to fetch its new assignment"
+        select $"{Name(member.Id, member.ClientId, member.ClientHost)} {what}";
+
+    private static IEnumerable<string> Of(StreamsGroup streams) =>
+        from member in streams.Members.Values
+        where !member.IsReconciledTo(streams.AssignmentEpoch) && member.State != StreamsMemberState.UnreleasedTasks
+        let what = member.Epoch == ConsumerMember.LeftForNowEpoch ? "to come back"
+            : member.State == StreamsMemberState.UnrevokedTasks ? "to give up tasks"
             : "to fetch its new assignment"
         select $"{Name(member.Id, member.ClientId, member.ClientHost)} {what}";
 

@@ -9,6 +9,7 @@ using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Groups.Shares;
+using Barnabas.Broker.Groups.Streams;
 using Barnabas.Broker.Http;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.LogDirs;
@@ -65,6 +66,7 @@ internal sealed class BrokerParts
         ShareState = parts.Add(new ShareStatePart(node, links, metadata, replication.Partitions, topics.Creation));
         var groups = parts.Add(new GroupsPart(node, metadata, replication.Partitions, cluster.Peers, ShareState.Store));
         parts.Add(new ShareGroupsPart(node, metadata, groups, ShareState.Store));
+        parts.Add(new StreamsGroupsPart(node, metadata, groups.Coordinator));
         var transactions = parts.Add(new TransactionsPart(node, links, metadata, replication.Partitions, groups.Coordinator));
         parts.Add(new CoordinatorLookupPart(node, metadata, topics, groups, transactions, ShareState));
         Schemas = parts.Add(new SchemasPart(node, links, metadata, context, replication.Partitions, groups.Coordinator, authorization.Authorizer));

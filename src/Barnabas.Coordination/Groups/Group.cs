@@ -66,4 +66,8 @@ public abstract class Group(string id)
     public virtual void OnOffsetCommit(string memberId, Decision decision)
     {
     }
+
+    /// <summary>Checks a partition of a commit, for groups that know their topics by name instead of by id.</summary>
+    internal virtual ErrorCode CheckPartitionCommit(string memberId, int memberEpoch, string topic, Guid topicId, int partition) =>
+        CheckPartitionCommit(memberId, memberEpoch, topicId, partition);
 }

@@ -1,12 +1,12 @@
 using System.ComponentModel;
-using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Groups.Shares;
+using Barnabas.Coordination.Groups.Streams;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.GroupRecords;
 
 namespace Barnabas.Coordination.Groups;
 
-/// <summary>The types of records in <c>__consumer_offsets</c> that a group shard handles. For Streams groups it reads only the keys.</summary>
+/// <summary>The types of records in <c>__consumer_offsets</c> that a group shard handles.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class GroupRecordTypes
 {
@@ -23,6 +23,6 @@ public static class GroupRecordTypes
         CoordinatorRecordType.Of<ConsumerGroupCurrentMemberAssignmentKey, ConsumerGroupCurrentMemberAssignmentValue>(ConsumerGroupCurrentMemberAssignmentKey.RecordType),
         CoordinatorRecordType.Of<ConsumerGroupRegularExpressionKey, ConsumerGroupRegularExpressionValue>(ConsumerGroupRegularExpressionKey.RecordType),
         .. ShareRecords.Types,
-        .. ForeignRecords.Types,
+        .. StreamsRecords.Types,
     ]);
 }

@@ -3,9 +3,9 @@ using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Administration;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Consumers;
-using Barnabas.Coordination.Groups.Foreign;
 using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.Groups.Shares;
+using Barnabas.Coordination.Groups.Streams;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.GroupRecords;
 using Barnabas.Protocol.Messages;
@@ -19,8 +19,6 @@ namespace Barnabas.Coordination.Groups;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class GroupShard : ICoordinatorShard
 {
-    private readonly ForeignGroups _foreign;
-
     internal GroupShard(IGroupConfiguration configuration, Random random, GroupEvents events, IShareGroupHost? shareHost = null)
     {
         Classic = new(Groups, configuration, random, events);
@@ -29,7 +27,7 @@ public sealed partial class GroupShard : ICoordinatorShard
         TransactionalOffsets = new(Groups, Offsets.Deleted, configuration);
         Shares = new(Groups, shareHost ?? new AbsentShareGroupHost(), events);
         Administration = new(Groups, Offsets, Classic, events.Logger) { Shares = Shares.Offsets };
-        _foreign = new(Groups, configuration);
+        Streams = new(Groups, configuration, events, Classic);
     }
 
     public GroupTable Groups { get; } = new();
@@ -45,6 +43,8 @@ public sealed partial class GroupShard : ICoordinatorShard
     internal TransactionalOffsets TransactionalOffsets { get; }
 
     internal ShareMembership Shares { get; }
+
+    internal StreamsMembership Streams { get; }
 
     public void Join(Decision decision, ClientOrigin origin, JoinGroupRequest request, PendingReply<JoinGroupResponse> reply)
     {
@@ -120,8 +120,9 @@ public sealed partial class GroupShard : ICoordinatorShard
             case var _ when ShareRecords.Includes(record):
                 ShareReplay.Replay(Groups, record);
                 break;
-            case var other when ForeignRecords.KeyOf(other) is { } key:
-                _foreign.Replay(key, record.IsTombstone);
+            case StreamsGroupMetadataKey or StreamsGroupTopologyKey or StreamsGroupMemberMetadataKey or StreamsGroupTargetAssignmentMetadataKey
+                or StreamsGroupTargetAssignmentMemberKey or StreamsGroupCurrentMemberAssignmentKey:
+                Streams.Replay(record);
                 break;
             default:
                 throw new InvalidOperationException($"A record of type {record.Type} at offset {offset} belongs to no module of the group coordinator.");
@@ -136,7 +137,7 @@ public sealed partial class GroupShard : ICoordinatorShard
         Consumers.OnLoaded(decision);
         Shares.OnLoaded(decision);
         Offsets.OnLoaded(decision);
-        _foreign.OnLoaded(decision);
+        Streams.OnLoaded(decision);
     }
 
     public void OnUnloaded(Decision decision) => Classic.OnUnloaded(decision);
@@ -157,8 +158,8 @@ public sealed partial class GroupShard : ICoordinatorShard
             case GroupTimer.Expiry:
                 Offsets.OnTimer(timer, decision);
                 break;
-            case GroupTimer.ForeignSessions:
-                _foreign.OnTimer(timer);
+            case GroupTimer.StreamsSession or GroupTimer.StreamsRevocation:
+                Streams.OnTimer(timer, decision);
                 break;
             default:
                 throw new InvalidOperationException($"A timer of kind {timer.Kind} belongs to no module of the group coordinator.");
@@ -169,6 +170,7 @@ public sealed partial class GroupShard : ICoordinatorShard
     {
         Consumers.OnCatalog(change, decision);
         Shares.OnCatalog(change, decision);
+        Streams.OnCatalog(change);
         Offsets.OnCatalog(change, decision);
     }
 }

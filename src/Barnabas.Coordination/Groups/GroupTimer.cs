@@ -33,8 +33,11 @@ public static class GroupTimer
     /// <summary>The next search for expired offsets and groups.</summary>
     public const int Expiry = 9;
 
-    /// <summary>The end of the sessions that the members of a Streams group had with Apache Kafka, by group.</summary>
-    internal const int ForeignSessions = 10;
+    /// <summary>The end of a Streams group member's session, by group and member.</summary>
+    internal const int StreamsSession = 10;
+
+    /// <summary>The time limit for a member of a Streams group to give up tasks, by group and member.</summary>
+    internal const int StreamsRevocation = 11;
 
     /// <summary>The end of a share group member's session, by group and member.</summary>
     internal const int ShareSession = 20;

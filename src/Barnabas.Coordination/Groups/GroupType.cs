@@ -12,6 +12,6 @@ public enum GroupType
     /// <summary>A share group (KIP-932).</summary>
     Share,
 
-    /// <summary>A Streams group (KIP-1071) that Apache Kafka has recorded. Its members are not served.</summary>
+    /// <summary>A Streams group (KIP-1071).</summary>
     Streams,
 }

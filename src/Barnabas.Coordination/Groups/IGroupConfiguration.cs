@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Coordination.Groups.Streams;
 
 namespace Barnabas.Coordination.Groups;
 
@@ -9,4 +10,6 @@ public interface IGroupConfiguration
     GroupSettings Broker { get; }
 
     ConsumerGroupSettings Consumer(string groupId);
+
+    internal StreamsGroupSettings Streams(string groupId) => StreamsGroupSettings.Default;
 }

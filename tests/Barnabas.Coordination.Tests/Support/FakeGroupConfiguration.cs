@@ -1,4 +1,5 @@
 using Barnabas.Coordination.Groups;
+using Barnabas.Coordination.Groups.Streams;
 
 namespace Barnabas.Coordination.Tests.Support;
 
@@ -13,4 +14,8 @@ public sealed class FakeGroupConfiguration : IGroupConfiguration
     public Dictionary<string, ConsumerGroupSettings> ConsumerByGroup { get; } = [];
 
     public ConsumerGroupSettings Consumer(string groupId) => ConsumerByGroup.GetValueOrDefault(groupId, ConsumerDefault);
+
+    internal StreamsGroupSettings StreamsDefault { get; set; } = new() { InitialRebalanceDelayMs = 0, AssignmentIntervalMs = 0 };
+
+    StreamsGroupSettings IGroupConfiguration.Streams(string groupId) => StreamsDefault;
 }

@@ -48,27 +48,27 @@ internal static class GroupConfigs
             .Doc("Let members extend the lock of a record."),
         Int("share.session.timeout.ms", Medium, ClusterWide).Default(45_000).AtLeast(1).From("group.share.session.timeout.ms").ActedOn()
             .Doc("Time without a heartbeat after which a member is removed."),
-        Long("streams.acceptable.recovery.lag", Medium, ClusterWide).Default(10_000).AtLeast(0).From("group.streams.acceptable.recovery.lag").Internal()
+        Long("streams.acceptable.recovery.lag", Medium, ClusterWide).Default(10_000).AtLeast(0).From("group.streams.acceptable.recovery.lag").Internal().ActedOn()
             .Doc("Lag, in records, up to which a copy of a task counts as caught up."),
-        Int("streams.assignment.interval.ms", Medium, ClusterWide).Default(1000).AtLeast(0).From("group.streams.assignment.interval.ms")
+        Int("streams.assignment.interval.ms", Medium, ClusterWide).Default(1000).AtLeast(0).From("group.streams.assignment.interval.ms").ActedOn()
             .Doc("Shortest time between two assignments of the group."),
         String("streams.assignor.name", Medium, ClusterWide)
             .Doc("The group's assignor, out of group.streams.assignors."),
         Boolean("streams.assignor.offload.enable", Medium, ClusterWide).Default(true).From("group.streams.assignor.offload.enable").Internal()
             .Doc("Compute assignments on a background thread."),
-        Int("streams.heartbeat.interval.ms", Medium, ClusterWide).Default(5000).AtLeast(1).From("group.streams.heartbeat.interval.ms")
+        Int("streams.heartbeat.interval.ms", Medium, ClusterWide).Default(5000).AtLeast(1).From("group.streams.heartbeat.interval.ms").ActedOn()
             .Doc("Heartbeat interval given to the members."),
-        Int("streams.initial.rebalance.delay.ms", Medium, ClusterWide).Default(3000).AtLeast(0).From("group.streams.initial.rebalance.delay.ms")
+        Int("streams.initial.rebalance.delay.ms", Medium, ClusterWide).Default(3000).AtLeast(0).From("group.streams.initial.rebalance.delay.ms").ActedOn()
             .Doc("How long to wait for more members before the first assignment."),
-        Int("streams.num.standby.replicas", Medium, ClusterWide).Default(0).AtLeast(0).From("group.streams.num.standby.replicas")
+        Int("streams.num.standby.replicas", Medium, ClusterWide).Default(0).AtLeast(0).From("group.streams.num.standby.replicas").ActedOn()
             .Doc("Standby copies of each stateful task."),
         Int("streams.num.warmup.replicas", Medium, ClusterWide).Default(2).AtLeast(0).From("group.streams.num.warmup.replicas").Internal()
             .Doc("Most copies of tasks that warm up at a time."),
         List("streams.rack.aware.assignment.tags", Low, ClusterWide).Default("").Distinct().From("group.streams.rack.aware.assignment.tags")
             .Doc("Client tags across whose values standby tasks are spread."),
-        Int("streams.session.timeout.ms", Medium, ClusterWide).Default(45_000).AtLeast(1).From("group.streams.session.timeout.ms")
+        Int("streams.session.timeout.ms", Medium, ClusterWide).Default(45_000).AtLeast(1).From("group.streams.session.timeout.ms").ActedOn()
             .Doc("Time without a heartbeat after which a member is removed."),
-        Int("streams.task.offset.interval.ms", Medium, ClusterWide).Default(60_000).AtLeast(1).From("group.streams.task.offset.interval.ms").Internal()
+        Int("streams.task.offset.interval.ms", Medium, ClusterWide).Default(60_000).AtLeast(1).From("group.streams.task.offset.interval.ms").Internal().ActedOn()
             .Doc("Interval at which members report the offsets of their tasks."),
     ];
 }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.Groups.Shares;
+using Barnabas.Coordination.Groups.Streams;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -20,6 +21,12 @@ public sealed class GroupAdministration(GroupTable groups, GroupOffsets offsets,
     public void List(Decision decision, ListGroupsRequest request, PendingReply<ListGroupsResponse> reply)
     {
         HashSet<string> states = new(request.StatesFilter.Select(state => state.Trim()), StringComparer.OrdinalIgnoreCase);
+        if (states.Contains("not_ready"))
+        {
+            // Kafka's filter spells this state of Streams groups differently from its responses.
+            states.Add(nameof(StreamsGroupState.NotReady));
+        }
+
         HashSet<string> types = new(request.TypesFilter, StringComparer.OrdinalIgnoreCase);
         decision.Reply(reply, new ListGroupsResponse
         {

@@ -243,7 +243,7 @@ public sealed class GroupOffsets
             var topicId = TopicId(topic, decision.Topics);
             foreach (var partition in topic.Partitions.Where(partition => !IsTooLarge(partition.CommittedMetadata)))
             {
-                var error = group.CheckPartitionCommit(request.MemberId, request.GenerationIdOrMemberEpoch, topicId, partition.PartitionIndex);
+                var error = group.CheckPartitionCommit(request.MemberId, request.GenerationIdOrMemberEpoch, topic.Name, topicId, partition.PartitionIndex);
                 if (error != ErrorCode.None)
                 {
                     return error;

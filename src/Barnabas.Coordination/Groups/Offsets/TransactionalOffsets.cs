@@ -88,7 +88,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics dele
             var topicId = topicIdOf(topic.Name);
             foreach (var partition in topic.Partitions.Where(partition => !IsTooLarge(partition.CommittedMetadata)))
             {
-                var error = group.CheckPartitionCommit(request.MemberId, request.GenerationId, topicId, partition.PartitionIndex);
+                var error = group.CheckPartitionCommit(request.MemberId, request.GenerationId, topic.Name, topicId, partition.PartitionIndex);
                 if (error != ErrorCode.None)
                 {
                     return error;
