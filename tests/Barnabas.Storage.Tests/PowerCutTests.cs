@@ -139,6 +139,29 @@ public sealed class PowerCutTests
         }
     }
 
+    [Fact]
+    public void Zeros_that_recovery_has_cut_from_an_empty_log_do_not_return_after_a_clean_stop()
+    {
+        for (int seed = 0; seed < 20; seed++)
+        {
+            // The last power loss has kept the length of the segment, but none of its pages.
+            var disk = new PowerCutDisk(TimeProvider.System);
+            disk.CreateDirectory("/topic-0");
+            using (var segment = disk.Open("/topic-0/00000000000000000000.log", create: true))
+            {
+                segment.SetLength(400);
+                segment.Flush();
+            }
+
+            disk.Open("/topic-0/00000000000000000000.index", create: true).Dispose();
+            disk.SyncDirectory("/topic-0");
+            disk.SyncDirectory("/");
+            Open(disk).Close();
+
+            Assert.Equal(0, disk.AfterPowerCut(new Random(seed)).FileLength("/topic-0/00000000000000000000.log"));
+        }
+    }
+
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 0)]

@@ -251,6 +251,12 @@ internal sealed class LogLoader
             return false;
         }
 
+        if (valid == 0 && fileSize > 0)
+        {
+            // A clean shutdown does not flush a log without records. If a power loss brought the zeros back, new records would be appended after them.
+            segment.Sync(indexes: false);
+        }
+
         if (index + 1 < _segments.Count)
         {
             UnlessDiskFull(segment.BecomeInactive);
