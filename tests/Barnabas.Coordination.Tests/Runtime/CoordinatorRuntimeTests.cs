@@ -289,6 +289,29 @@ public sealed class CoordinatorRuntimeTests
         Assert.False(goesOn);
     }
 
+    [Theory]
+    [InlineData(false, false, "result")]
+    [InlineData(true, false, "failure")]
+    [InlineData(false, true, null)]
+    public async Task An_awaited_call_continues_on_the_loop_while_the_shard_is_there(bool throws, bool unloads, string? expected)
+    {
+        var bench = Loaded();
+        TaskCompletionSource<string> call = new();
+        string? outcome = null;
+        bench.Decide(decision => decision.Await(() => call.Task, (_, result) => outcome = result, _ => outcome = "failure"));
+        if (unloads)
+        {
+            bench.Runtime.Unload(Partition, null);
+        }
+
+        // Without the test's synchronization context, continuations run inline.
+        await Task.Run(() => throws ? call.TrySetException(new IOException()) : call.TrySetResult("result"), TestContext.Current.CancellationToken);
+        Assert.Null(outcome);
+        bench.RunElsewhere();
+
+        Assert.Equal(expected, outcome);
+    }
+
     [Fact]
     public void Continuations_of_a_commit_are_decisions_of_their_own()
     {

@@ -34,11 +34,11 @@ internal static class ShareRows
         new("ShareAcknowledge", ApiKey.ShareAcknowledge, async cell =>
         {
             await cell.Peer.PrepareAsync(Fetch(cell), cell.Version);
-            ShareAcknowledgeRequest.AcknowledgePartition settled = new() { AcknowledgementBatches = [new() { AcknowledgeTypes = [1] }] };
+            ShareAcknowledgeRequest.AcknowledgePartition settled = new() { PartitionIndex = PartitionOf(cell), AcknowledgementBatches = [new() { AcknowledgeTypes = [1] }] };
             await cell.Peer.AskAsync(
                 new ShareAcknowledgeRequest
                 {
-                    GroupId = Idle, MemberId = cell.Account.Name, ShareSessionEpoch = 1, Topics = [new() { TopicId = cell.TopicId, Partitions = [settled] }],
+                    GroupId = Idle, MemberId = cell.Account.Name, ShareSessionEpoch = 1, Topics = [new() { TopicId = KnownId(cell), Partitions = [settled] }],
                 },
                 cell.Version);
         }),
@@ -56,9 +56,15 @@ internal static class ShareRows
     private static void WithoutLeaderEpoch(DescribeShareGroupOffsetsResponse response) =>
         response.Groups.ForEach(group => group.Topics.ForEach(topic => topic.Partitions.ForEach(partition => partition.LeaderEpoch = 0)));
 
+    /// <summary>With an authorizer, Kafka fails the whole request if a topic id is unknown. So the missing resource is a partition.</summary>
+    private static Guid KnownId(Cell cell) => cell.Node.Admin.IdOf(Known.Topic);
+
+    private static int PartitionOf(Cell cell) => cell.Exists ? 0 : Absent;
+
     private static ShareFetchRequest Fetch(Cell cell) => new()
     {
-        GroupId = Idle, MemberId = cell.Account.Name, MaxRecords = 1, BatchSize = 1, Topics = [new() { TopicId = cell.TopicId, Partitions = [new()] }],
+        GroupId = Idle, MemberId = cell.Account.Name, MaxRecords = 1, BatchSize = 1,
+        Topics = [new() { TopicId = KnownId(cell), Partitions = [new() { PartitionIndex = PartitionOf(cell) }] }],
     };
 
     /// <summary>Creates the three groups, unless an earlier row has. So it uses a connection whose requests are not recorded.</summary>

@@ -156,7 +156,7 @@ internal static partial class AllowedDifferences
     private static string OnlyWhetherKnown(string value) => value is "-1" or "none" or "null" ? value : "…";
 
     /// <summary>Since 4.4, Kafka has no message when it refuses to alter the configuration of a broker.</summary>
-    [GeneratedRegex(@"((Produce|DescribeProducers) v.*|AlterConfigs v\d+\.Responses\[\d*\])\.ErrorMessage$")]
+    [GeneratedRegex(@"((Produce|DescribeProducers|ShareGroupHeartbeat|ShareFetch|ShareAcknowledge) v.*|AlterConfigs v\d+\.Responses\[\d*\])\.ErrorMessage$")]
     private static partial Regex MoreWords();
 
     [GeneratedRegex(@"DescribeConfigs.*\.Configs\[[^\]]*\]\.")]

@@ -11,6 +11,8 @@ namespace Barnabas.Differential.Tests.Scenarios;
 /// <summary>Share groups in the group coordinator: their members, their offsets, their records, and other requests under their ids.</summary>
 internal static class ShareGroupScenarios
 {
+    private const string NoState = "000001010100";
+
     public static Scenario[] All { get; } =
     [
         OnGroup("Share members join, change their topics and leave", ApiKey.ShareGroupHeartbeat, async (peer, group, topic, _) =>
@@ -147,10 +149,16 @@ internal static class ShareGroupScenarios
             using var batch = BatchRecords.Open(rest, 1 << 20);
             foreach (var record in batch)
             {
-                // In both of these records a tagged field of eight bytes may follow the version and the epoch.
+                // In these two records the hash or the time follows the version and the epoch.
                 bool endsByChance = record.KeySpan[1] == ShareGroupMetadataKey.RecordType || record.KeySpan[1] == ShareGroupTargetAssignmentMetadataKey.RecordType;
-                string value = Convert.ToHexString(endsByChance && record.ValueSpan.Length > 8 ? record.ValueSpan[..^8] : record.ValueSpan);
-                records.Add((Convert.ToHexString(record.KeySpan), value.Replace(topicId, "(id)", StringComparison.Ordinal)));
+                string value = Convert.ToHexString(record.ValueSpan).Replace(topicId, "(id)", StringComparison.Ordinal);
+                value = endsByChance && value.Length > 0 ? $"{value[..12]}… ({record.ValueSpan.Length} bytes)" : value;
+
+                // Kafka keeps a topic without partitions in a target. We also record that all share state has been deleted.
+                if (value != NoState)
+                {
+                    records.Add((Convert.ToHexString(record.KeySpan), value == "000002(id)010000" ? "00000100" : value));
+                }
             }
         }
 

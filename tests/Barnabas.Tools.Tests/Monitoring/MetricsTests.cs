@@ -67,6 +67,22 @@ public sealed partial class MetricsTests
     }
 
     [Fact]
+    public async Task A_share_group_without_members_shows_its_lag()
+    {
+        const string Labels = """{sharegroup="mailers",topic="mail",partition="0"}""";
+        await using var cluster = await KafkaCluster.StartAsync();
+        using var scraper = new Scraper(cluster.Broker);
+        await cluster.CreateTopicAsync("mail");
+        await RunAsync(cluster, "console-producer", "--topic mail", "a\nb\nc\n");
+        await RunAsync(cluster, "share-groups", "--reset-offsets --group mailers --topic mail --to-offset 1 --execute");
+
+        var seen = await scraper.ScrapeAsync();
+
+        Assert.Equal((1, 2, 0), (seen["kafka_sharegroup_start_offset" + Labels], seen["kafka_sharegroup_lag" + Labels], seen["barnabas_sharegroup_unknown_lags"]));
+        Assert.Equal(1, seen["""barnabas_groups{protocol="share",state="Empty"}"""]);
+    }
+
+    [Fact]
     public async Task Series_are_limited_and_names_stay_text()
     {
         await using var cluster = await KafkaCluster.StartAsync(("barnabas.metrics.max.series", "1"));

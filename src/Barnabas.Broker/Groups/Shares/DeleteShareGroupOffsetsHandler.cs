@@ -10,7 +10,7 @@ internal sealed class DeleteShareGroupOffsetsHandler(GroupCoordinator groups) : 
 {
     /// <summary>Also needs READ on each topic, which is checked with the topic.</summary>
     private protected override DeleteShareGroupOffsetsResponse? Authorize(RequestContext context, DeleteShareGroupOffsetsRequest request) =>
-        context.May(Right.DeleteGroup, request.GroupId) ? null : new() { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+        context.May(Right.DeleteGroup, request.GroupId) ? null : Refused(ErrorCode.GroupAuthorizationFailed);
 
     protected override async Task<DeleteShareGroupOffsetsResponse> AnswerAsync(RequestContext context, DeleteShareGroupOffsetsRequest request)
     {
@@ -21,20 +21,24 @@ internal sealed class DeleteShareGroupOffsetsHandler(GroupCoordinator groups) : 
 
         if (request.GroupId.Length == 0)
         {
-            return new() { ErrorCode = ErrorCode.InvalidGroupId };
+            return Refused(ErrorCode.InvalidGroupId);
         }
 
         var allowed = request.Topics.ToLookup(topic => context.May(Right.ReadTopic, topic.TopicName));
         request.Topics = [.. allowed[true]];
         var answer = await groups.AskAsync<DeleteShareGroupOffsetsResponse>(
             request.GroupId, (shard, decision, reply) => shard.Shares.Offsets.Delete(decision, request, reply)).ConfigureAwait(false);
-        var response = answer.Response ?? new() { ErrorCode = answer.Error };
+        var response = answer.Response ?? Refused(answer.Error);
         if (response.ErrorCode == ErrorCode.None)
         {
-            response.Responses.InsertRange(
-                0, allowed[false].Select(static topic => new DeletedTopic { TopicName = topic.TopicName, ErrorCode = ErrorCode.TopicAuthorizationFailed }));
+            response.Responses.InsertRange(0, allowed[false].Select(static topic => Denied(topic.TopicName)));
         }
 
         return response;
     }
+
+    private static DeleteShareGroupOffsetsResponse Refused(ErrorCode error) => new() { ErrorCode = error, ErrorMessage = error.Facts.Message };
+
+    private static DeletedTopic Denied(string topic) =>
+        new() { TopicName = topic, ErrorCode = ErrorCode.TopicAuthorizationFailed, ErrorMessage = ErrorCode.TopicAuthorizationFailed.Facts.Message };
 }

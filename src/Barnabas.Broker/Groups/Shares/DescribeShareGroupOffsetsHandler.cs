@@ -93,5 +93,5 @@ internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator groups, 
     };
 
     private static DescribedPartition WithoutState(int partition, ErrorCode error, string? message = null) =>
-        new() { PartitionIndex = partition, StartOffset = -1, ErrorCode = error, ErrorMessage = message };
+        new() { PartitionIndex = partition, StartOffset = -1, ErrorCode = error, ErrorMessage = error == ErrorCode.None ? null : message ?? error.Facts.Message };
 }
