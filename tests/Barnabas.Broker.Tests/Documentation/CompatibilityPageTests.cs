@@ -14,7 +14,11 @@ public sealed class CompatibilityPageTests
     {
         // Only a broker that exports metrics has the APIs of client telemetry.
         await using var broker = await EmbeddedBroker.StartAsync(("barnabas.http.listener", "auto"));
-        CheckSection("apis", ApiMarkdown.Render(broker.Broker.Apis, broker.Broker.ControllerApis));
+        string table = ApiMarkdown.Render(broker.Broker.Apis, broker.Broker.ControllerApis);
+        CheckSection("apis", table);
+
+        // Every API is served, or its row says when it is.
+        Assert.DoesNotContain("|  |  |", table);
     }
 
     private static void CheckSection(string section, string content)

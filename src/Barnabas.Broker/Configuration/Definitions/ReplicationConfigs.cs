@@ -57,7 +57,7 @@ internal static class ReplicationConfigs
             .Doc("Completed produce requests that may stay in purgatory before it is purged."),
         Int("delete.records.purgatory.purge.interval.requests", Medium).Default(1).NotNeeded("a completed request leaves its wait list at once")
             .Doc("Completed DeleteRecords requests that may stay in purgatory before it is purged."),
-        Int("share.fetch.purgatory.purge.interval.requests", Medium).Default(1000)
+        Int("share.fetch.purgatory.purge.interval.requests", Medium).Default(1000).NotNeeded("a completed request leaves its wait list at once")
             .Doc("Completed share fetches that may stay in purgatory before it is purged."),
     ];
 }

@@ -125,7 +125,7 @@ internal sealed class ShareOffsets(GroupTable groups, ShareStateChanges state)
 
     private Refusal? FindIdle(string groupId, bool creates, out ShareGroup? group) =>
         ShareGroupLookup.Find(groups, groupId, creates, out group)
-        ?? (!group!.IsEmpty ? new Refusal(ErrorCode.NonEmptyGroup, $"The share group has {group.Members.Count} members. Stop them first.")
+        ?? (!group!.IsEmpty ? new Refusal(ErrorCode.NonEmptyGroup, "The share group is not empty. Stop its consumers first.")
             : state.IsBusy(groupId) ? new Refusal(ErrorCode.CoordinatorLoadInProgress, "Another change of the group's share state is in progress. Try again.")
             : null);
 }
