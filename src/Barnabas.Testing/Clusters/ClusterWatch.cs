@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
+using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
 
 namespace Barnabas.Testing.Clusters;
 
@@ -118,6 +120,47 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
         Show,
         bound,
         $"group {group} has committed offset {offset} of {partition}");
+
+    public Task QueueDrainedAsync(string group, string topic, TimeSpan? bound) => UntilAsync(
+        async cancellation =>
+        {
+            var described = (await admin().DescribeTopicsAsync([topic], cancellation: cancellation).ConfigureAwait(false))[topic].EnsureSuccess();
+            TopicPartition[] partitions = [.. described.Partitions.Select(partition => new TopicPartition(topic, partition.Partition))];
+            var starts = await ListAsync(partitions, OffsetSpec.Earliest, cancellation).ConfigureAwait(false);
+            var ends = await ListAsync(partitions, OffsetSpec.Latest, cancellation).ConfigureAwait(false);
+            var offsets = await admin().ListShareGroupOffsetsAsync(group, partitions, cancellation: cancellation).ConfigureAwait(false);
+            string[] behind =
+            [
+                .. from partition in partitions
+                   let lag = offsets.TryGetValue(partition, out var found) && found.IsSuccess ? found.Value?.Lag : null
+                   where lag != 0 && starts[partition] != ends[partition]
+                   select lag is null ? $"{partition} has not been read" : $"{partition} has a lag of {lag}",
+            ];
+            return (behind.Length == 0, behind);
+        },
+        static behind => string.Join(", ", behind),
+        bound,
+        $"share group {group} has settled all of topic {topic}");
+
+    /// <summary>The leaders of the partitions apply these settings, and they may learn of them after the broker that responds.</summary>
+    public async Task ConfigureGroupAsync(string group, (string Key, string Value)[] configuration, Func<IReadOnlyDictionary<int, MetadataImage>> views)
+    {
+        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> alterations =
+            new() { [ConfigResource.Group(group)] = [.. configuration.Select(static pair => ConfigAlteration.Set(pair.Key, pair.Value))] };
+        (await admin().IncrementalAlterConfigsAsync(alterations).ConfigureAwait(false)).EnsureSuccess();
+        bool Knows(MetadataImage image) =>
+            image.Configurations.Of(new(Metadata.Images.ConfigResourceType.Group, group)) is var known
+            && configuration.All(pair => known.GetValueOrDefault(pair.Key) == pair.Value);
+        await UntilAsync(
+            _ =>
+            {
+                int[] behind = [.. views().Where(view => !Knows(view.Value)).Select(static view => view.Key)];
+                return Task.FromResult((behind.Length == 0, behind));
+            },
+            static behind => $"brokers {string.Join(", ", behind)} do not",
+            bound: null,
+            $"all brokers know the settings of group {group}").ConfigureAwait(false);
+    }
 
     private static string Show(ConsumerGroupMember member) => $"{member.ClientId} [{string.Join(' ', member.Assignment)}]";
 

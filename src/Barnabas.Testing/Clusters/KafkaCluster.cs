@@ -10,6 +10,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Sharing;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Wire;
@@ -194,6 +195,13 @@ public sealed class KafkaCluster : IAsyncDisposable
         (await Admin.CreateTopicsAsync([topic]).ConfigureAwait(false)).EnsureSuccess();
     }
 
+    /// <summary>
+    /// Changes the settings of a group, which need not exist yet. Every running broker knows them once this completes. A share group skips the records that
+    /// precede its first fetch, unless it has <c>("share.auto.offset.reset", "earliest")</c>.
+    /// </summary>
+    /// <exception cref="Barnabas.Client.Errors.KafkaException">The broker refuses a setting.</exception>
+    public Task ConfigureGroupAsync(string group, params (string Key, string Value)[] configuration) => _watch.ConfigureGroupAsync(group, configuration, Views);
+
     /// <summary>Returns options with the address of this secure cluster, its CA certificate and the credentials of a user.</summary>
     /// <exception cref="ArgumentException">The cluster has no such user.</exception>
     /// <exception cref="InvalidOperationException">The cluster is not secure.</exception>
@@ -230,6 +238,14 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// <summary>Creates a consumer in a group. It starts at the beginning unless the group has committed offsets. The caller disposes it.</summary>
     public KafkaConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(string groupId) =>
         CreateConsumer<TKey, TValue>(new ConsumerOptions { GroupId = groupId, AutoOffsetReset = AutoOffsetReset.Earliest });
+
+    /// <summary>Creates a member of a share group. The caller disposes it. <see cref="ConfigureGroupAsync"/> sets where the group starts.</summary>
+    /// <param name="options">The consumer's options. Addresses, time and logging are replaced by the cluster's.</param>
+    public KafkaShareConsumer<TKey, TValue> CreateShareConsumer<TKey, TValue>(ShareConsumerOptions options) => new(ForThis(options));
+
+    /// <summary>Creates a member of a share group. The caller disposes it. <see cref="ConfigureGroupAsync"/> sets where the group starts.</summary>
+    public KafkaShareConsumer<TKey, TValue> CreateShareConsumer<TKey, TValue>(string groupId) =>
+        CreateShareConsumer<TKey, TValue>(new ShareConsumerOptions { GroupId = groupId });
 
     /// <summary>Creates a separate admin client. In most cases <see cref="Admin"/> is enough.</summary>
     /// <param name="options">The client's options. Addresses, time and logging are replaced by the cluster's.</param>
@@ -282,6 +298,13 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// <inheritdoc cref="ConsumedAsync(string, string, TimeSpan?)"/>
     public Task<ImmutableDictionary<TopicPartition, long>> ConsumedAsync(string group, TopicPartition partition, long offset, TimeSpan? bound = null) =>
         _watch.ConsumedAsync(group, partition, offset, bound);
+
+    /// <summary>Completes when a share group has finished with every record of a topic: each is accepted, rejected or out of deliveries.</summary>
+    /// <param name="group">A share group, which may be created in the meantime.</param>
+    /// <param name="topic">An existing topic.</param>
+    /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
+    /// <exception cref="TimeoutException">The group did not get that far. The message contains its last lag.</exception>
+    public Task QueueDrainedAsync(string group, string topic, TimeSpan? bound = null) => _watch.QueueDrainedAsync(group, topic, bound);
 
     /// <summary>Completes when a condition holds. It is checked whenever a group has made progress, and a few times a second.</summary>
     /// <param name="condition">The condition to wait for.</param>

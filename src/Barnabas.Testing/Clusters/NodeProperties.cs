@@ -38,6 +38,7 @@ internal static class NodeProperties
             ["share.coordinator.state.topic.replication.factor"] = "1",
             ["share.coordinator.state.topic.min.isr"] = "1",
             ["group.initial.rebalance.delay.ms"] = "0",
+            ["group.share.assignment.interval.ms"] = "0",
             ["log.retention.ms"] = "-1",
         };
         if (options.Brokers > 1)

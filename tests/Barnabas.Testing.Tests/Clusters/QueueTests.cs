@@ -1,0 +1,88 @@
+using Barnabas.Client.Errors;
+using Barnabas.Client.Sharing;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Testing.Tests.Clusters;
+
+public sealed class QueueTests
+{
+    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
+
+    [Fact]
+    public async Task The_clock_expires_a_lock_and_a_queue_is_drained_only_when_all_is_settled()
+    {
+        // Neither the membership nor an idle connection ends first, which would release the record too.
+        await using var kafka = await KafkaCluster.StartAsync(
+            ("group.share.record.lock.duration.ms", "300000"),
+            ("group.share.max.record.lock.duration.ms", "300000"),
+            ("group.share.session.timeout.ms", "3600000"),
+            ("group.share.max.session.timeout.ms", "3600000"));
+        await FillAsync(kafka, partitions: 1);
+        await using var worker = kafka.CreateShareConsumer<string?, string>("workers");
+        worker.Subscribe(["jobs"]);
+        var first = Assert.Single(await worker.PollAsync(Bound));
+
+        kafka.Time.Advance(TimeSpan.FromMinutes(6));
+
+        var second = Assert.Single(await worker.PollAsync(Bound));
+        Assert.Equal((true, 2), (first.LockLost.IsCancellationRequested, second.DeliveryCount));
+        var timeout = await Assert.ThrowsAsync<TimeoutException>(() => kafka.QueueDrainedAsync("workers", "jobs", TimeSpan.Zero));
+        Assert.Contains("jobs-0 has a lag of 1", timeout.Message);
+        second.Accept();
+        await kafka.QueueDrainedAsync("workers", "jobs", Bound);
+    }
+
+    [Fact]
+    public async Task A_queue_on_three_brokers_is_drained_although_a_leader_stops()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(brokers: 3);
+        await FillAsync(kafka, partitions: 3);
+        await using var worker = kafka.CreateShareConsumer<string?, string>(
+            new ShareConsumerOptions { GroupId = "workers", ShareAcquireMode = ShareAcquireMode.RecordLimit, MaxPollRecords = 1 });
+        worker.Subscribe(["jobs"]);
+        var held = Assert.Single(await worker.PollAsync(Bound));
+
+        await (await kafka.LeaderAsync(held.Record.TopicPartition)).StopAsync();
+
+        HashSet<string> seen = [];
+        async Task WorkAsync()
+        {
+            await foreach (var delivery in worker.ReadAllAsync())
+            {
+                seen.Add(delivery.Value);
+                delivery.Accept();
+            }
+        }
+
+        Task working = WorkAsync();
+        await kafka.QueueDrainedAsync("workers", "jobs", 2 * Bound);
+        await worker.CloseAsync();
+        await working;
+        Assert.Equal(["job 0", "job 1", "job 2"], seen.Order(StringComparer.Ordinal));
+        Assert.True(held.LockLost.IsCancellationRequested);
+    }
+
+    [Fact]
+    public async Task Over_TLS_and_SASL_only_a_user_with_rights_gets_the_records()
+    {
+        await using var kafka = await KafkaCluster.StartSecureAsync(new TestUser("alice").Reads("jobs", "workers"), new TestUser("bob"));
+        await FillAsync(kafka, partitions: 1);
+        await using var bob = kafka.CreateShareConsumer<string?, string>(kafka.As("bob", new ShareConsumerOptions { GroupId = "workers" }));
+        await using var alice = kafka.CreateShareConsumer<string?, string>(kafka.As("alice", new ShareConsumerOptions { GroupId = "workers" }));
+        bob.Subscribe(["jobs"]);
+        alice.Subscribe(["jobs"]);
+
+        var refusal = await Assert.ThrowsAsync<KafkaException>(() => bob.PollAsync(Bound));
+
+        Assert.Contains(refusal.Code, (ErrorCode[])[ErrorCode.GroupAuthorizationFailed, ErrorCode.TopicAuthorizationFailed]);
+        await Assert.Single(await alice.PollAsync(Bound)).AcceptAsync();
+    }
+
+    private static async Task FillAsync(KafkaCluster kafka, int partitions)
+    {
+        await kafka.CreateTopicAsync("jobs", partitions);
+        await kafka.ConfigureGroupAsync("workers", ("share.auto.offset.reset", "earliest"));
+        await using var producer = kafka.CreateProducer<string?, string>();
+        await Task.WhenAll(Enumerable.Range(0, partitions).Select(partition => producer.SendAsync(new("jobs", partition, null, null, $"job {partition}"))));
+    }
+}
