@@ -4,6 +4,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Integration.Tests.Targets;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Sharing;
 
 namespace Barnabas.Client.Integration.Tests;
 
@@ -83,6 +84,9 @@ public abstract class ClusterSuite(TargetCluster target) : IAsyncLifetime
     /// <summary>Reads from the beginning, unless options say otherwise, and commits nothing by itself.</summary>
     protected KafkaConsumer<TKey, TValue> Consumer<TKey, TValue>(ConsumerOptions? options = null) =>
         new((options ?? new() { AutoOffsetReset = AutoOffsetReset.Earliest, EnableAutoCommit = false }) with { BootstrapServers = target.BootstrapServers, Logging = _log });
+
+    protected KafkaShareConsumer<TKey, TValue> ShareConsumer<TKey, TValue>(ShareConsumerOptions options) =>
+        new(options with { BootstrapServers = target.BootstrapServers, Logging = _log });
 
     protected ConsumerOptions Member(string group, GroupProtocol protocol) => new()
     {

@@ -2,6 +2,7 @@ using Barnabas.Client.Integration.Tests;
 using Barnabas.Client.Integration.Tests.Administration;
 using Barnabas.Client.Integration.Tests.Consuming;
 using Barnabas.Client.Integration.Tests.Producing;
+using Barnabas.Client.Integration.Tests.Sharing;
 
 namespace Barnabas.Apache.Tests.Clients;
 
@@ -18,6 +19,8 @@ public static class OnApacheKafka
     public sealed class Groups(ApacheTarget target) : GroupSuite(target);
 
     public sealed class Members(ApacheTarget target) : MemberSuite(target);
+
+    public sealed class Queues(ApacheTarget target) : ShareConsumerSuite(target);
 
     public sealed class Administration(ApacheTarget target) : AdminSuite(target);
 

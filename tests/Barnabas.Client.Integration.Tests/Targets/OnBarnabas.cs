@@ -1,6 +1,7 @@
 using Barnabas.Client.Integration.Tests.Administration;
 using Barnabas.Client.Integration.Tests.Consuming;
 using Barnabas.Client.Integration.Tests.Producing;
+using Barnabas.Client.Integration.Tests.Sharing;
 
 namespace Barnabas.Client.Integration.Tests.Targets;
 
@@ -17,6 +18,8 @@ public static class OnBarnabas
     public sealed class Groups(BarnabasTarget target) : GroupSuite(target);
 
     public sealed class Members(BarnabasTarget target) : MemberSuite(target);
+
+    public sealed class Queues(BarnabasTarget target) : ShareConsumerSuite(target);
 
     public sealed class Administration(BarnabasTarget target) : AdminSuite(target);
 

@@ -30,6 +30,11 @@ public abstract class TargetCluster : IAsyncLifetime
         ("group.consumer.heartbeat.interval.ms", "100"),
         ("group.consumer.min.assignment.interval.ms", "0"),
         ("group.consumer.assignment.interval.ms", "0"),
+        ("group.share.assignment.interval.ms", "0"),
+        ("group.share.min.record.lock.duration.ms", "1000"),
+        ("share.coordinator.state.topic.num.partitions", "2"),
+        ("share.coordinator.state.topic.replication.factor", "1"),
+        ("share.coordinator.state.topic.min.isr", "1"),
     ];
 
     /// <summary>Fails or skips the test if the start did.</summary>
