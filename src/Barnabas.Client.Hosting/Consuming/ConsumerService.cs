@@ -5,14 +5,13 @@ using Microsoft.Extensions.Hosting;
 
 namespace Barnabas.Client.Hosting.Consuming;
 
-/// <summary>Ties a consumer's poll loop to the lifetime of the host.</summary>
+/// <summary>Ties the loop of a hosted consumer or a queue service to the lifetime of the host.</summary>
 /// <param name="name">Names the consumer in health checks.</param>
 /// <param name="create">Checks the options and creates the loop. Its token is cancelled when the host's shutdown timeout expires.</param>
-internal sealed class ConsumerService<TKey, TValue>(string name, Func<CancellationToken, PollLoop<TKey, TValue>> create)
-    : BackgroundService, IConsumerServiceHealth
+internal sealed class ConsumerService(string name, Func<CancellationToken, IServiceLoop> create) : BackgroundService, IConsumerServiceHealth
 {
     private readonly CancellationTokenSource _abort = new();
-    private PollLoop<TKey, TValue>? _loop;
+    private IServiceLoop? _loop;
 
     public string Name => name;
 
@@ -39,7 +38,7 @@ internal sealed class ConsumerService<TKey, TValue>(string name, Func<Cancellati
         {
             // The shutdown timeout has expired. Without a moment to commit and leave, the group would wait for this member's session to end.
             Abort();
-            await running.WaitAsync(2 * ServiceContext.LastRequestTime, TimeProvider.System, CancellationToken.None)
+            await running.WaitAsync(2 * HandlingContext.LastRequestTime, TimeProvider.System, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

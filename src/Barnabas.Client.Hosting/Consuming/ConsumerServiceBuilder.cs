@@ -7,8 +7,8 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 namespace Barnabas.Client.Hosting.Consuming;
 
 /// <summary>
-/// Adds the handlers of a hosted consumer. A record goes to the first handler whose type its value has, as an exception goes to the first matching
-/// <c>catch</c>. A record without a handler is a failure.
+/// Adds the handlers of a hosted consumer or a queue service. A record goes to the first handler whose type its value has, as an exception goes to the first
+/// matching <c>catch</c>. A record without a handler is a failure.
 /// </summary>
 public sealed class ConsumerServiceBuilder<TKey, TValue>
 {

@@ -18,7 +18,7 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         where THandler : class, IRecordHandler<TKey, TValue>
     {
         string name = service.Name ?? typeof(THandler).Name;
-        return new ConsumerService<TKey, TValue>($"{name} of {service.Subscription}", abort =>
+        return new ConsumerService($"{name} of {service.Subscription}", abort =>
         {
             ConsumerOptions options = Resolve();
             ConsumerServiceRules.CheckForBatches(service);
@@ -41,11 +41,11 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
 
         if (service.TransactionalProducer is null)
         {
-            return new ConsumerService<byte[]?, byte[]?>($"{name} of {service.Subscription}", abort => RecordLoop(Prepare(abort), handlers));
+            return new ConsumerService($"{name} of {service.Subscription}", abort => RecordLoop(Prepare(abort), handlers));
         }
 
         // A transaction for each record would be slow, so the records of a batch share one.
-        return new ConsumerService<TKey, TValue>($"{name} of {service.Subscription}", abort =>
+        return new ConsumerService($"{name} of {service.Subscription}", abort =>
         {
             ServiceContext context = Prepare(abort);
             var handler = new RecordByRecordHandler<TKey, TValue>(handlers, context);
@@ -72,7 +72,8 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         var consumer = new KafkaConsumer<byte[]?, byte[]?>(
             context.Consumer with { KeyDeserializer = null, ValueDeserializer = null, EarliestTopics = topics.Read });
         var commits = new ServiceCommits<byte[]?, byte[]?>(consumer, transactions: null, context);
-        var processor = new RecordProcessor<TKey, TValue>(handlers, deserializer, topics, service.DeadLetters ? new(topics, context) : null, context);
+        var processor = new RecordProcessor<TKey, TValue>(
+            new(handlers, deserializer, context), topics, service.DeadLetters ? new(topics, context) : null, context);
         return new(consumer, new RecordDispatcher(processor, topics, context), commits, topics.Read, listener, context);
     }
 

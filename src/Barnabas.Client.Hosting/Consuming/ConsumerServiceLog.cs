@@ -63,4 +63,13 @@ internal static partial class ConsumerServiceLog
 
     [LoggerMessage(20, LogLevel.Warning, "The topic {Topic} cannot be replicated like its source topic, so it gets the broker's defaults: {Reason}")]
     public static partial void ReplicationRefused(ILogger logger, string topic, string reason);
+
+    [LoggerMessage(21, LogLevel.Warning, "Attempt {Attempt} to handle {Partition}@{Offset} failed. It is released in {Pause}.")]
+    public static partial void RecordReleased(ILogger logger, Exception failure, int attempt, TopicPartition partition, long offset, TimeSpan pause);
+
+    [LoggerMessage(22, LogLevel.Error, "Attempt {Attempt} to handle {Partition}@{Offset} failed. The record is rejected.")]
+    public static partial void RecordRejected(ILogger logger, Exception failure, int attempt, TopicPartition partition, long offset);
+
+    [LoggerMessage(23, LogLevel.Warning, "The queue service of {Topics} cannot read, and keeps trying.")]
+    public static partial void CannotRead(ILogger logger, Exception failure, string topics);
 }

@@ -29,7 +29,7 @@ public static class KafkaHealthCheckExtensions
             return builder.Add(new(name, provider => new ClusterHealthCheck(provider.GetRequiredKeyedService<IAdminClient>(serviceKey)), failureStatus, tags, timeout ?? DefaultTimeout));
         }
 
-        /// <summary>Checks the hosted consumers: degraded while one of them makes no progress, unhealthy if one is not running.</summary>
+        /// <summary>Checks the hosted consumers and queue services: degraded while one of them makes no progress, unhealthy if one is not running.</summary>
         /// <param name="name">Name of the check.</param>
         /// <param name="failureStatus">Status to report if a consumer is not running; unhealthy if null.</param>
         /// <param name="tags">Tags for selecting checks.</param>

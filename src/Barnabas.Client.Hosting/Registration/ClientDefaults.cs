@@ -2,6 +2,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Sharing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -24,6 +25,14 @@ internal static class ClientDefaults
     /// </summary>
     public static ConsumerOptions HostedConsumer(IServiceProvider services, IConfiguration? section) =>
         WithTime(ConsumerOptions.FromProperties([.. Properties(ClientKind.Consumer, services, section), new("enable.auto.commit", "false")], Logging(services)), services);
+
+    public static ShareConsumerOptions ShareConsumer(IServiceProvider services, IConfiguration? section)
+    {
+        // The application's defaults may have keys for its ordinary consumers, such as auto.offset.reset. Only the service's own are worth a warning.
+        var own = KafkaProperties.Of(ClientKind.Consumer, [], section);
+        var properties = Properties(ClientKind.Consumer, services, section).Where(pair => own.Contains(pair) || !ShareConsumerTable.IsOnlyForOthers(pair.Key));
+        return WithTime(ShareConsumerOptions.FromProperties(properties, Logging(services)), services);
+    }
 
     public static AdminOptions Admin(IServiceProvider services, IConfiguration? section, object? serviceKey = null) =>
         WithTime(AdminOptions.FromProperties(Properties(ClientKind.Admin, services, section, serviceKey), Logging(services)), services);

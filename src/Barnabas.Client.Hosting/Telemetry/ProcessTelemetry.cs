@@ -16,11 +16,12 @@ internal sealed class ProcessTelemetry : IDisposable
     private readonly ActivitySource _source = new(HostingTelemetry.ActivitySourceName);
     private readonly Meter _meter = new(HostingTelemetry.MeterName);
     private readonly Histogram<double> _duration;
-    private readonly ConsumerOptions _options;
+    private readonly ClientOptions _options;
+    private readonly string _group;
 
-    public ProcessTelemetry(ConsumerOptions options)
+    public ProcessTelemetry(ClientOptions options, string group)
     {
-        _options = options;
+        (_options, _group) = (options, group);
         _duration = _meter.CreateHistogram<double>("messaging.process.duration", "s", "How long handlers take to process a batch.");
     }
 
@@ -77,7 +78,7 @@ internal sealed class ProcessTelemetry : IDisposable
 
     private TagList TagsOf<TKey, TValue>(ConsumerRecords<TKey, TValue> records, out string name)
     {
-        var tags = new TagList { { "messaging.system", "kafka" }, { "messaging.operation.name", Process }, { "messaging.consumer.group.name", _options.GroupId } };
+        var tags = new TagList { { "messaging.system", "kafka" }, { "messaging.operation.name", Process }, { "messaging.consumer.group.name", _group } };
         string[] topics = [.. records.Select(static record => record.Topic).Distinct(StringComparer.Ordinal)];
         name = Process;
         if (topics is [string only])

@@ -63,7 +63,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
     public IReadOnlySet<string> Subscription => _subscription;
 
     /// <summary>Why the consumer is not in touch with its group's coordinator; null if it is, or has not tried yet. For health checks.</summary>
-    internal KafkaException? MembershipFailure => _heartbeats.Failure;
+    internal string? MembershipFailure => _heartbeats.Failure?.Message ?? _cluster.LastMetadataError;
 
     /// <summary>Replaces the subscription, and joins the group in the background. With no topics, the consumer leaves the group.</summary>
     /// <exception cref="ArgumentException">A topic name is empty.</exception>
@@ -109,7 +109,13 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
 
     /// <summary>Returns deliveries one by one, until the consumer is closed. After an exception, call it again to continue.</summary>
     /// <inheritdoc cref="PollAsync" path="/exception[position() &lt; 4]"/>
-    public IAsyncEnumerable<Delivery<TKey, TValue>> ReadAllAsync(CancellationToken cancellation = default) => ReadAsync(_options.MaxPollRecords, cancellation);
+    public async IAsyncEnumerable<Delivery<TKey, TValue>> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellation = default)
+    {
+        while (await ReceiveAsync(_options.MaxPollRecords, cancellation).ConfigureAwait(false) is { } delivery)
+        {
+            yield return delivery;
+        }
+    }
 
     /// <summary>Sends the settlements made so far at once, and completes when the brokers have responded to all of them.</summary>
     /// <exception cref="KafkaException">
@@ -133,15 +139,16 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
     /// <summary>Closes the consumer, as <see cref="CloseAsync"/> does.</summary>
     public ValueTask DisposeAsync() => new(CloseAsync());
 
-    /// <summary>Like <see cref="ReadAllAsync"/>, but acquires only <paramref name="wanted"/> records for this reader at a time.</summary>
-    internal async IAsyncEnumerable<Delivery<TKey, TValue>> ReadAsync(int wanted, [EnumeratorCancellation] CancellationToken cancellation = default)
-    {
-        // Records stay with the consumer until their turn, so that it can skip those whose lock is lost, and give them to other readers.
-        while (await _loop.TakeAsync(wanted, most: 1, Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false) is { } locks)
-        {
-            yield return (await ReadAsync(locks).ConfigureAwait(false))[0];
-        }
-    }
+    /// <summary>
+    /// Returns the next delivery; null if the consumer is closed. The other acquired records stay with the consumer, so that it can skip those whose lock is
+    /// lost, and give them to other readers.
+    /// </summary>
+    /// <param name="wanted">How many records to acquire if there are none.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    internal async ValueTask<Delivery<TKey, TValue>?> ReceiveAsync(int wanted, CancellationToken cancellation) =>
+        await _loop.TakeAsync(wanted, most: 1, Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false) is { } locks
+            ? (await ReadAsync(locks).ConfigureAwait(false))[0]
+            : null;
 
     /// <summary>Stops at a record that cannot be read. If it is not the first, the next call meets it again, and throws.</summary>
     private async ValueTask<List<Delivery<TKey, TValue>>> ReadAsync(List<RecordLock> locks)

@@ -1,4 +1,5 @@
 using Barnabas.Client.Configuration;
+using Barnabas.Client.Consuming;
 using Binding = Barnabas.Client.Configuration.Bind<Barnabas.Client.Sharing.ShareConsumerOptions>;
 
 namespace Barnabas.Client.Sharing;
@@ -23,4 +24,8 @@ internal static class ShareConsumerTable
         .. SchemaRegistryBindings.Of<ShareConsumerOptions>(
             ClientKind.Consumer, static o => o.SchemaRegistry, static (o, value) => o with { SchemaRegistry = value }),
     ]);
+
+    /// <summary>Whether a key, in any spelling, affects ordinary consumers but not share consumers.</summary>
+    public static bool IsOnlyForOthers(string key) =>
+        KeyNames.Find(ClientKind.Consumer, key) is { } name && ConsumerTable.Table.Keys.Contains(name) && !Table.Keys.Contains(name);
 }

@@ -101,6 +101,7 @@ internal sealed class FailureTopics
             Key = record.Key,
             Value = record.Value,
             Headers = record.Headers,
+            DeliveryCount = record.DeliveryCount,
         };
     }
 

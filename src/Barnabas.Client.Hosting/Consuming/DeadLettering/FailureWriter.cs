@@ -10,7 +10,7 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 
 /// <summary>Creates the retry and dead-letter topics and writes to them, with the consumer's connection settings. Thread-safe.</summary>
-internal sealed class FailureWriter(FailureTopics topics, ServiceContext context) : IAsyncDisposable
+internal sealed class FailureWriter(FailureTopics topics, HandlingContext context) : IAsyncDisposable
 {
     /// <summary>The topic's <c>max.message.bytes</c> should decide what is too large, not the producer.</summary>
     private const int LargestRecord = 100 * 1024 * 1024;
@@ -21,11 +21,11 @@ internal sealed class FailureWriter(FailureTopics topics, ServiceContext context
     // The original may have fitted into its topic only because it was compressed.
     private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(Connect(
         new ProducerOptions { LingerMs = 0, CompressionType = CompressionCodec.Lz4, MaxRequestSize = LargestRecord, BufferMemory = LargestRecord },
-        context.Consumer));
+        context.Client));
 
     public async Task CreateTopicsAsync(CancellationToken cancellation)
     {
-        var admin = new AdminClient(Connect(new AdminOptions(), context.Consumer));
+        var admin = new AdminClient(Connect(new AdminOptions(), context.Client));
         await using (admin.ConfigureAwait(false))
         {
             FailureTopicCreator creator = new(admin, topics, context.Logger);
@@ -40,7 +40,7 @@ internal sealed class FailureWriter(FailureTopics topics, ServiceContext context
         string topic, ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts, CancellationToken leaving, CancellationToken cancellation)
     {
         Headers headers = FailureHeaders.Of(
-            original, failure, attempts, context.Time.GetUtcNow(), context.Consumer.GroupId!, topics.RedriveTopicOf(original.Topic));
+            original, failure, attempts, context.Time.GetUtcNow(), context.Group, topics.RedriveTopicOf(original.Topic));
         // The timestamp is new, because retention would soon delete a record with an old one.
         var record = new ProducerRecord<byte[]?, byte[]?>(topic, null, null, original.Key, original.Value, headers);
         try

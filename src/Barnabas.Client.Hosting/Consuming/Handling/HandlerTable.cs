@@ -21,11 +21,11 @@ internal sealed class HandlerTable<TKey, TValue>
     }
 
     /// <exception cref="ClientConfigurationException">There is no handler, or one that can never be called.</exception>
-    public void Check()
+    public void Check(string registration = "AddKafkaConsumerService")
     {
         if (_rows.Count == 0)
         {
-            throw new ClientConfigurationException("The hosted consumer has no handler. Call Handle on the result of AddKafkaConsumerService.");
+            throw new ClientConfigurationException($"The hosted consumer has no handler. Call Handle on the result of {registration}.");
         }
 
         foreach (var (index, row) in _rows.Index())

@@ -11,8 +11,7 @@ namespace Barnabas.Client.Hosting.Consuming.Handling;
 /// Takes one record through deserialization, its handler and its retries in place. If it still fails, it moves to the next retry topic or to the dead letters.
 /// Thread-safe.
 /// </summary>
-internal sealed class RecordProcessor<TKey, TValue>(
-    HandlerTable<TKey, TValue> handlers, RecordDeserializer<TKey, TValue> deserializer, FailureTopics topics, FailureWriter? writer, ServiceContext context)
+internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue> handler, FailureTopics topics, FailureWriter? writer, ServiceContext context)
     : IRecordProcessor
 {
     public Task StartAsync(CancellationToken stopping) => writer?.CreateTopicsAsync(stopping) ?? Task.CompletedTask;
@@ -20,9 +19,10 @@ internal sealed class RecordProcessor<TKey, TValue>(
     public async Task<bool> ProcessAsync(Delivery delivery)
     {
         ConsumerRecord<byte[]?, byte[]?> original = topics.Original(delivery.Record);
+        Task<RecordFailure?> AttemptAsync() => handler.AttemptAsync(original, delivery.Leaving, delivery.Cancellation);
         try
         {
-            for (int attempt = 1; await AttemptAsync(original, delivery).ConfigureAwait(false) is { } failure; attempt++)
+            for (int attempt = 1; await AttemptAsync().ConfigureAwait(false) is { } failure; attempt++)
             {
                 bool isWorthRetrying = context.Service.IsWorthRetrying(failure.Exception);
                 int attempts = topics.EarlierAttempts(delivery.Record) + attempt;
@@ -49,42 +49,6 @@ internal sealed class RecordProcessor<TKey, TValue>(
     }
 
     public ValueTask DisposeAsync() => writer?.DisposeAsync() ?? ValueTask.CompletedTask;
-
-    /// <summary>Returns null on success. The exception of a cancelled handler is passed on, because the record is not to blame for it.</summary>
-    private async Task<RecordFailure?> AttemptAsync(ConsumerRecord<byte[]?, byte[]?> original, Delivery delivery)
-    {
-        CancellationToken cancellation = delivery.Cancellation;
-        ConsumerRecord<TKey, TValue>? record = null;
-        try
-        {
-            var reading = deserializer.DeserializeAsync(original);
-            record =
-                reading.IsCompletedSuccessfully ? reading.Result : await AwaitRecordAsync(reading.AsTask(), original, delivery.Leaving).ConfigureAwait(false);
-            await (context.Telemetry.IsEnabled ? HandleInSpanAsync(record, cancellation) : handlers.HandleAsync(record, context.Scopes, cancellation))
-                .ConfigureAwait(false);
-            return null;
-        }
-        catch (Exception failure) when (!cancellation.IsCancellationRequested && (record is not null || failure is RecordDeserializationException))
-        {
-            return new(failure, IsUnreadable: record is null);
-        }
-    }
-
-    /// <summary>An outage of the schema registry does not count as an attempt, or it would move every record to the dead letters.</summary>
-    private async Task<ConsumerRecord<TKey, TValue>> AwaitRecordAsync(
-        Task<ConsumerRecord<TKey, TValue>> first, ConsumerRecord<byte[]?, byte[]?> original, CancellationToken leaving)
-    {
-        Task<ConsumerRecord<TKey, TValue>>? reading = null;
-        await context.RetryAsync(
-            "fetch a schema",
-            () => (reading = reading is null ? first : deserializer.DeserializeAsync(original).AsTask()).WaitAsync(leaving),
-            leaving,
-            static failure => failure is SchemaRegistryUnavailableException).ConfigureAwait(false);
-        return await reading!.ConfigureAwait(false);
-    }
-
-    private Task HandleInSpanAsync(ConsumerRecord<TKey, TValue> record, CancellationToken cancellation) =>
-        context.Telemetry.RunAsync<TKey, TValue>(new([record]), () => handlers.HandleAsync(record, context.Scopes, cancellation));
 
     private async Task MoveAsync(Delivery delivery, ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts, bool isWorthRetrying)
     {

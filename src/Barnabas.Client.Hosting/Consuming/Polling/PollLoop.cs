@@ -17,7 +17,7 @@ internal sealed class PollLoop<TKey, TValue>(
     ServiceCommits<TKey, TValue> commits,
     IReadOnlyCollection<string> retryTopics,
     IConsumerRebalanceListener? listener,
-    ServiceContext context) : IConsumerRebalanceListener
+    ServiceContext context) : IServiceLoop, IConsumerRebalanceListener
 {
     /// <summary>A refused client gets empty polls between its failures, so an empty poll shows recovery only after this time.</summary>
     private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(3);

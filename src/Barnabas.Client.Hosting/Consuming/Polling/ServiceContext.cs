@@ -1,7 +1,5 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
-using Barnabas.Client.Hosting.Health;
-using Barnabas.Client.Hosting.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -15,76 +13,13 @@ internal sealed class ServiceContext(
     IServiceScopeFactory scopes,
     ILogger logger,
     CancellationToken abort)
-    : IDisposable
+    : HandlingContext(service, consumer, consumer.GroupId!, scopes, logger, abort)
 {
-    /// <summary>How long each of the last requests (abort, commit, leave) may take once the host's shutdown timeout has expired.</summary>
-    public static readonly TimeSpan LastRequestTime = TimeSpan.FromSeconds(1);
-
-    private readonly Lock _gate = new();
-    private readonly List<Trouble> _retries = [];
-
-    public ConsumerServiceOptions Service => service;
-
-    public ConsumerOptions Consumer => consumer;
+    public ConsumerOptions Consumer { get; } = consumer;
 
     public ConsumerServiceControl Control => control;
 
-    public IServiceScopeFactory Scopes => scopes;
-
-    public ILogger Logger => logger;
-
-    /// <summary>Cancelled when the host's shutdown timeout expires.</summary>
-    public CancellationToken Abort => abort;
-
-    public TimeProvider Time => consumer.Time;
-
-    public TimeSpan MaxPollInterval => TimeSpan.FromMilliseconds(consumer.MaxPollIntervalMs);
-
-    public ProcessTelemetry Telemetry { get; } = new(consumer);
-
-    /// <summary>The failure of a call that <see cref="RetryAsync"/> is still repeating; null if there is none.</summary>
-    public Trouble? Retrying
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _retries.FirstOrDefault();
-            }
-        }
-    }
-
-    /// <summary>Repeats a call for as long as its failures are transient.</summary>
-    /// <param name="action">Continues "The consumer cannot".</param>
-    /// <param name="call">The call.</param>
-    /// <param name="cancellation">Ends the pause between two calls.</param>
-    /// <param name="isTransient">Replaces <see cref="TransientFailures.Includes"/>.</param>
-    public async Task RetryAsync(string action, Func<Task> call, CancellationToken cancellation, Func<KafkaException, bool>? isTransient = null)
-    {
-        Trouble? trouble = null;
-        try
-        {
-            for (int attempt = 1; ; attempt++)
-            {
-                try
-                {
-                    await call().ConfigureAwait(false);
-                    return;
-                }
-                catch (KafkaException failure) when (isTransient?.Invoke(failure) ?? TransientFailures.Includes(failure))
-                {
-                    ConsumerServiceLog.WillRetry(logger, failure, action, attempt);
-                    trouble = Replace(trouble, new($"cannot {action}", failure));
-                }
-
-                await Task.Delay(service.PauseAfter(attempt), Time, cancellation).ConfigureAwait(false);
-            }
-        }
-        finally
-        {
-            Replace(trouble, null);
-        }
-    }
+    public TimeSpan MaxPollInterval => TimeSpan.FromMilliseconds(Consumer.MaxPollIntervalMs);
 
     /// <summary>The failure that stops the service at a record that cannot be read. It tells the operator how to get past the record.</summary>
     /// <param name="unreadable">Names the record.</param>
@@ -95,27 +30,7 @@ internal sealed class ServiceContext(
         string message = $"{unreadable.Message} The hosted consumer stops here, and will stop here again at every start. To skip the record, "
             + $"{(remedy is null ? "" : $"{remedy}, or ")}change the group's offset while no member is running: "
             + "kafka-consumer-groups.sh --bootstrap-server ... --reset-offsets "
-            + $"--group {consumer.GroupId} --topic {partition.Topic}:{partition.Partition} --to-offset {unreadable.Offset + 1} --execute";
+            + $"--group {Group} --topic {partition.Topic}:{partition.Partition} --to-offset {unreadable.Offset + 1} --execute";
         return new(unreadable.Code, message, unreadable);
-    }
-
-    public void Dispose() => Telemetry.Dispose();
-
-    private Trouble? Replace(Trouble? old, Trouble? current)
-    {
-        lock (_gate)
-        {
-            if (old is not null)
-            {
-                _retries.Remove(old);
-            }
-
-            if (current is not null)
-            {
-                _retries.Add(current);
-            }
-        }
-
-        return current;
     }
 }

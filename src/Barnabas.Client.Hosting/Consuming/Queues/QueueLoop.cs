@@ -1,0 +1,118 @@
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Hosting.Health;
+using Barnabas.Client.Sharing;
+
+namespace Barnabas.Client.Hosting.Consuming.Queues;
+
+/// <summary>
+/// Runs a queue service: as many workers as its concurrency, each of which asks the consumer for one record whenever it is free. So the consumer acquires
+/// exactly what can be handled at once. Owns the consumer, the processor and the context.
+/// </summary>
+internal sealed class QueueLoop<TKey, TValue>(
+    KafkaShareConsumer<byte[]?, byte[]?> consumer, string[] topics, int concurrency, DeliveryProcessor<TKey, TValue> processor, HandlingContext context)
+    : IServiceLoop
+{
+    /// <summary>The consumer repeats a refusal for as long as it lasts, and says nothing when it is over. This is how long one counts without a repeat.</summary>
+    private readonly TimeSpan _refusalLifetime = TimeSpan.FromMilliseconds(2000 + (2.0 * context.Client.RetryBackoffMaxMs));
+
+    private Refusal? _refusal;
+
+    public Trouble? Trouble =>
+        context.Retrying
+        ?? (Volatile.Read(ref _refusal) is { } refusal && IsRecent(refusal) ? new($"cannot read: {refusal.Failure.Message.TrimEnd('.')}", refusal.Failure)
+            : consumer.MembershipFailure is { } reason ? new($"cannot reach its group: {reason.TrimEnd('.')}")
+            : null);
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        Task workers = Task.CompletedTask;
+        try
+        {
+            await processor.StartAsync(stopping).ConfigureAwait(false);
+            consumer.Subscribe(topics);
+            workers = Task.WhenAll(Enumerable.Range(0, concurrency).Select(_ => Task.Run(() => WorkAsync(ending), CancellationToken.None)));
+            await Task.Delay(Timeout.InfiniteTimeSpan, context.Time, ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            ConsumerServiceLog.Stopping(context.Logger, context.Service.Subscription);
+            await workers.WaitAsync(context.Abort).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (stopping.IsCancellationRequested && !workers.IsFaulted)
+        {
+            if (!workers.IsCompleted)
+            {
+                ConsumerServiceLog.OutOfTime(context.Logger, e, context.Service.Subscription);
+            }
+        }
+        finally
+        {
+            await CloseAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task WorkAsync(CancellationTokenSource ending)
+    {
+        CancellationToken stopping = ending.Token;
+        try
+        {
+            while (!stopping.IsCancellationRequested)
+            {
+                if (await ReceiveAsync(stopping).ConfigureAwait(false) is { } delivery)
+                {
+                    await processor.ProcessAsync(delivery, stopping).ConfigureAwait(false);
+                }
+            }
+        }
+        catch when (!stopping.IsCancellationRequested)
+        {
+            // The other workers finish their records, and then the failure stops the service.
+            await ending.CancelAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Returns null if the service stops, or after a failure that may pass. There is no pause, because the consumer backs off by itself.</summary>
+    private async Task<Delivery<byte[]?, byte[]?>?> ReceiveAsync(CancellationToken stopping)
+    {
+        try
+        {
+            return await consumer.ReceiveAsync(wanted: 1, stopping).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            return null;
+        }
+        catch (RecordDeserializationException)
+        {
+            // A corrupt batch, which the consumer has logged and settled.
+            return null;
+        }
+        catch (KafkaException failure) when (TransientFailures.Includes(failure))
+        {
+            if (Interlocked.Exchange(ref _refusal, new(failure, context.Time.GetTimestamp())) is not { } earlier || !IsRecent(earlier))
+            {
+                ConsumerServiceLog.CannotRead(context.Logger, failure, context.Service.Subscription);
+            }
+
+            return null;
+        }
+    }
+
+    private bool IsRecent(Refusal refusal) => context.Time.GetElapsedTime(refusal.Timestamp) < _refusalLifetime;
+
+    private async Task CloseAsync()
+    {
+        using (context)
+        {
+            using var limit = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Time);
+            using (context.Abort.Register(() => limit.CancelAfter(HandlingContext.LastRequestTime)))
+            {
+                await consumer.CloseAsync(limit.Token).ConfigureAwait(false);
+            }
+
+            await processor.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private sealed record Refusal(KafkaException Failure, long Timestamp);
+}

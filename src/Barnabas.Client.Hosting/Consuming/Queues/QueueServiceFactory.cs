@@ -1,0 +1,67 @@
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
+using Barnabas.Client.Hosting.Consuming.Handling;
+using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Sharing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Client.Hosting.Consuming.Queues;
+
+/// <summary>Puts a queue service together. The options are resolved and checked when the host starts it. Stateless.</summary>
+internal static class QueueServiceFactory
+{
+    public static IHostedService Create<TKey, TValue>(
+        IServiceProvider services, QueueServiceOptions queue, HandlerTable<TKey, TValue> handlers, Func<ShareConsumerOptions> consumerOptions)
+    {
+        string name = queue.Name ?? "Queue";
+        var service = new ConsumerServiceOptions
+        {
+            Topics = queue.Topics,
+            RetryPause = queue.RetryPause,
+            RetryPauseMax = queue.RetryPauseMax,
+            RetryIf = queue.RetryIf,
+            DeadLetters = queue.DeadLetters,
+        };
+        return new ConsumerService($"{name} of {service.Subscription}", abort =>
+        {
+            ShareConsumerOptions options = consumerOptions();
+            Check(queue, options);
+            handlers.Check("AddKafkaQueueService");
+            var topics = new FailureTopics(service, options.GroupId!);
+            var deserializer = new RecordDeserializer<TKey, TValue>(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options.Time);
+            // Dead letters need the original bytes, so the handlers deserialize.
+            var consumer = new KafkaShareConsumer<byte[]?, byte[]?>(options with
+            {
+                KeyDeserializer = null,
+                ValueDeserializer = null,
+                ShareAcquireMode = ShareAcquireMode.RecordLimit,
+                AutoRenewMs = queue.MaxLockRenewal == Timeout.InfiniteTimeSpan ? long.MaxValue / 2 : (long)queue.MaxLockRenewal.TotalMilliseconds,
+            });
+            ILogger logger = services.GetRequiredService<ILoggerFactory>().CreateLogger($"Barnabas.Client.Hosting.Consuming.{name}");
+            var context = new HandlingContext(service, options, options.GroupId!, services.GetRequiredService<IServiceScopeFactory>(), logger, abort);
+            var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, context);
+            return new QueueLoop<TKey, TValue>(consumer, [.. queue.Topics, .. topics.Read], queue.Concurrency, processor, context);
+        });
+    }
+
+    private static void Check(QueueServiceOptions queue, ShareConsumerOptions consumer)
+    {
+        string? fault = queue switch
+        {
+            _ when queue.Topics.Count == 0 || queue.Topics.Any(string.IsNullOrWhiteSpace) => "A queue service needs Topics to subscribe to, each with a name.",
+            _ when string.IsNullOrWhiteSpace(consumer.GroupId) => "group.id is not set. A queue service needs the name of its share group.",
+            { Concurrency: < 1 } => $"Concurrency is {queue.Concurrency}, but must be 1 or more.",
+            { DeadLetterAfter: < 1 } => $"DeadLetterAfter is {queue.DeadLetterAfter}, but must be 1 or more.",
+            { RetryPause.Ticks: < 0 } or { RetryPauseMax.Ticks: < 0 } => "RetryPause and RetryPauseMax must not be negative.",
+            { MaxLockRenewal.Ticks: < 0 } when queue.MaxLockRenewal != Timeout.InfiniteTimeSpan => "MaxLockRenewal must not be negative.",
+            _ => null,
+        };
+        if (fault is not null)
+        {
+            throw new ClientConfigurationException(fault);
+        }
+    }
+}

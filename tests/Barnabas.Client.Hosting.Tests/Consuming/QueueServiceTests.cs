@@ -1,0 +1,280 @@
+using System.Collections.Concurrent;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming;
+using Barnabas.Client.Records;
+using Barnabas.Client.Redriving;
+using Barnabas.Client.Sharing;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing;
+using Barnabas.Testing.Fakes;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+
+namespace Barnabas.Client.Hosting.Tests.Consuming;
+
+public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
+{
+    private readonly string _group = cluster.NewName("workers");
+    private readonly ConcurrentQueue<(int Number, int Count)> _attempts = [];
+    private KafkaCluster _kafka = cluster.Kafka;
+    private string _topic = "";
+    private IHost? _host;
+
+    private Task Ended => _host!.Services.GetServices<IHostedService>().OfType<BackgroundService>().Single().ExecuteTask!.WaitAsync(Cluster.Bound);
+
+    [Fact]
+    public async Task Returning_accepts_throwing_releases_and_a_failure_not_worth_retrying_rejects()
+    {
+        await FillAsync(3);
+
+        await StartAsync(
+            new() { RetryIf = static failure => failure is IOException },
+            static (record, _) => (record.Number(), record.DeliveryCount) switch
+            {
+                (1, < 3) => throw new IOException("down"),
+                (2, _) => throw new FormatException("never"),
+                _ => Task.CompletedTask,
+            });
+
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        Assert.Equal([(0, 1), (1, 1), (1, 2), (1, 3), (2, 1)], _attempts.Order());
+        Assert.Equal(HealthStatus.Healthy, (await HealthAsync()).Status);
+    }
+
+    [Fact]
+    public async Task Busy_handlers_leave_the_other_records_to_other_members()
+    {
+        await FillAsync(10);
+        TaskCompletionSource proceed = new();
+        await StartAsync(new() { Concurrency = 4 }, (_, _) => proceed.Task);
+        await AttemptsAsync(4);
+
+        await using (var other = _kafka.CreateShareConsumer<string, string>(_group))
+        {
+            other.Subscribe([_topic]);
+            using var bound = new CancellationTokenSource(Cluster.Bound);
+            var rest = await other.ReadAllAsync(bound.Token).Take(6).ToListAsync(bound.Token);
+            Assert.All(rest, static delivery => Assert.Equal(1, delivery.DeliveryCount));
+            rest.ForEach(static delivery => delivery.Accept());
+        }
+
+        proceed.SetResult();
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        Assert.Equal([(0, 1), (1, 1), (2, 1), (3, 1)], _attempts.Order());
+    }
+
+    [Fact]
+    public async Task A_stop_lets_the_running_handler_finish_and_leaves_the_group()
+    {
+        await FillAsync(2);
+        TaskCompletionSource proceed = new();
+        await StartAsync(new(), (_, cancellation) => proceed.Task.WaitAsync(cancellation));
+        await AttemptsAsync(1);
+
+        Task stopped = _host!.StopAsync();
+        await Poll.UntilAsync(
+            "the host stops", Cluster.Bound, () => _host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested);
+        proceed.SetResult();
+        await stopped.WaitAsync(Cluster.Bound);
+
+        Assert.Equal(2 - _attempts.Count, (await _kafka.Admin.ListShareGroupOffsetsAsync(_group)).EnsureSuccess().Single().Value!.Lag);
+        Assert.Empty((await _kafka.Admin.DescribeShareGroupsAsync([_group]))[_group].EnsureSuccess().Members);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_stop_releases_a_record_that_waits_for_its_retry_or_whose_handler_outlasts_the_timeout(bool hasFailed)
+    {
+        await FillAsync(1);
+        await StartAsync(
+            new() { RetryPause = TimeSpan.FromHours(1), RetryPauseMax = TimeSpan.FromHours(1) },
+            (_, _) => hasFailed ? throw new IOException("down") : new TaskCompletionSource().Task);
+        await AttemptsAsync(1);
+
+        await _host!.StopAsync(new CancellationToken(canceled: !hasFailed)).WaitAsync(Cluster.Bound);
+        await Ended;
+
+        await using var next = _kafka.CreateShareConsumer<string, string>(_group);
+        next.Subscribe([_topic]);
+        Assert.Equal(2, Assert.Single(await next.PollAsync(TimeSpan.FromSeconds(25))).DeliveryCount);
+    }
+
+    [Fact]
+    public async Task A_lock_renews_itself_up_to_the_maximum_and_then_the_handler_is_cancelled()
+    {
+        await using KafkaCluster kafka = _kafka = await KafkaCluster.StartAsync(
+            ("group.share.record.lock.duration.ms", "600000"),
+            ("group.share.max.record.lock.duration.ms", "600000"),
+            ("group.share.session.timeout.ms", "36000000"),
+            ("group.share.max.session.timeout.ms", "36000000"),
+            ("connections.max.idle.ms", "36000000"));
+        int renewals = 0;
+        kafka.Replies.On<ShareAcknowledgeRequest>(request =>
+            FakeReply.Change<ShareAcknowledgeResponse>(_ => Interlocked.Add(ref renewals, request.IsRenewAck ? 1 : 0)));
+        await FillAsync(1);
+        await StartAsync(
+            new() { MaxLockRenewal = TimeSpan.FromMinutes(15) },
+            static (record, cancellation) => record.DeliveryCount == 1 ? new TaskCompletionSource().Task.WaitAsync(cancellation) : Task.CompletedTask,
+            options => options with { Time = kafka.Time, RequestTimeoutMs = int.MaxValue / 2, ConnectionsMaxIdleMs = -1 });
+        await AttemptsAsync(1);
+
+        for (int expected = 1; expected <= 2; expected++)
+        {
+            kafka.Time.Advance(TimeSpan.FromMinutes(6));
+            await Poll.UntilAsync("the lock is renewed", Cluster.Bound, () => Volatile.Read(ref renewals) == expected);
+        }
+
+        Assert.Single(_attempts);
+        kafka.Time.Advance(TimeSpan.FromMinutes(11));
+        await kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        Assert.Equal([(0, 1), (0, 2)], _attempts);
+        await _host!.StopAsync();
+    }
+
+    [Fact]
+    public async Task Dead_letters_have_the_headers_of_a_hosted_consumer_and_can_be_put_back()
+    {
+        await FillAsync(2);
+        TaskCompletionSource repaired = new();
+        await StartAsync(
+            new() { DeadLetters = true, DeadLetterAfter = 2 },
+            (record, _) => record.Offset == 1 && !repaired.Task.IsCompleted ? throw new IOException("down") : Task.CompletedTask);
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+
+        string letters = $"{_topic}.{_group}.dead-letter";
+        var letter = Assert.Single(await _kafka.ReadAsync<string>(letters, 1));
+        string[] headers = ["barnabas-original-offset", "barnabas-attempts", "barnabas-exception-message", "barnabas-group"];
+        Assert.Equal(["1", "2", "down", _group], headers.Select(name => letter.Headers.GetText(name)));
+
+        repaired.SetResult();
+        Redrive redrive = new(_kafka.Admin, new AdminOptions { BootstrapServers = _kafka.BootstrapServers }, letters);
+        RedrivePlan plan = await redrive.PlanAsync(CancellationToken.None);
+        await redrive.RunAsync(plan.Ends, plan.DefaultTarget!, CancellationToken.None);
+        await _kafka.QueueDrainedAsync(_group, plan.DefaultTarget!, Cluster.Bound);
+        Assert.Equal([(0, 1), (1, 1), (1, 2), (1, 1)], _attempts);
+    }
+
+    [Fact]
+    public async Task A_handler_class_and_all_options_can_come_from_the_configuration_and_an_unreadable_record_becomes_a_dead_letter()
+    {
+        await FillAsync(1);
+        await using (var producer = _kafka.CreateProducer<string, int>())
+        {
+            await producer.SendAsync(new(_topic, "key", 42));
+        }
+
+        HostApplicationBuilder builder = cluster.NewHost(
+            ("Kafka:AutoOffsetReset", "earliest"),
+            ("Jobs:Topics:0", _topic),
+            ("Jobs:DeadLetters", "true"),
+            ("Jobs:DeadLetterAfter", "1"),
+            ("Jobs:Consumer:GroupId", _group));
+        IConfigurationSection jobs = builder.Configuration.GetSection("Jobs");
+        builder.Services.AddSingleton(_attempts).AddKafkaDefaults(builder.Configuration.GetSection("Kafka"))
+            .AddKafkaQueueService<NumberHandler, string, int>(jobs.Get<QueueServiceOptions>()!, jobs.GetSection("Consumer"));
+        await (_host = builder.Build()).StartAsync();
+
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        Assert.Equal([(42, 1)], _attempts);
+        Assert.Equal("deserialization", Assert.Single(await _kafka.ReadAsync<string>($"{_topic}.{_group}.dead-letter", 1)).Headers.GetText("barnabas-reason"));
+    }
+
+    [Fact]
+    public async Task Missing_rights_degrade_the_service_until_they_are_granted()
+    {
+        await using KafkaCluster kafka = _kafka = await KafkaCluster.StartAsync();
+        kafka.Replies.On<ShareFetchRequest>(static _ => new ShareFetchResponse { ErrorCode = Protocol.Errors.ErrorCode.GroupAuthorizationFailed });
+        await FillAsync(1);
+        await StartAsync(new(), static (_, _) => Task.CompletedTask, static options => options with { RetryBackoffMaxMs = 100 });
+
+        await Poll.UntilAsync(
+            "the service is degraded",
+            Cluster.Bound,
+            async () => await HealthAsync() is { Status: HealthStatus.Degraded, Description: { } text } && text.Contains("cannot read: Not authorized"));
+        kafka.Replies.Reset(Protocol.Apis.ApiKey.ShareFetch);
+
+        await kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        await Poll.UntilAsync("the service is healthy", Cluster.Bound, async () => (await HealthAsync()).Status == HealthStatus.Healthy);
+        await _host!.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("Topics")]
+    [InlineData("Concurrency")]
+    [InlineData("DeadLetterAfter")]
+    [InlineData("MaxLockRenewal")]
+    [InlineData("RetryPause")]
+    [InlineData("group.id")]
+    [InlineData("AddKafkaQueueService")]
+    public async Task Options_that_cannot_work_keep_the_host_from_starting(string named)
+    {
+        QueueServiceOptions service = new()
+        {
+            Topics = named == "Topics" ? [] : ["jobs"],
+            Concurrency = named == "Concurrency" ? 0 : 1,
+            DeadLetterAfter = named == "DeadLetterAfter" ? 0 : 1,
+            MaxLockRenewal = TimeSpan.FromSeconds(named == "MaxLockRenewal" ? -1 : 0),
+            RetryPause = TimeSpan.FromSeconds(named == "RetryPause" ? -1 : 0),
+        };
+        HostApplicationBuilder builder = cluster.NewHost();
+        builder.Services.AddKafkaQueueService<string, string>(service, options => options with { GroupId = named == "group.id" ? null : _group });
+        using IHost host = builder.Build();
+
+        Assert.Contains(named, (await Assert.ThrowsAsync<ClientConfigurationException>(() => host.StartAsync())).Message);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_host is not null)
+        {
+            await _host.StopAsync().WaitAsync(Cluster.Bound);
+            _host.Dispose();
+        }
+    }
+
+    private async Task FillAsync(int records)
+    {
+        await _kafka.CreateTopicAsync(_topic = cluster.NewName("jobs"));
+        await _kafka.ConfigureGroupAsync(_group, ("share.auto.offset.reset", "earliest"));
+        await _kafka.FillAsync(_topic, records);
+    }
+
+    private async Task StartAsync(
+        QueueServiceOptions service,
+        Func<ConsumerRecord<string, string>, CancellationToken, Task> handle,
+        Func<ShareConsumerOptions, ShareConsumerOptions>? configure = null)
+    {
+        HostApplicationBuilder builder = cluster.NewHost();
+        builder.Services.AddHealthChecks().AddKafkaConsumers();
+        configure ??= static options => options;
+        builder.Services
+            .AddKafkaQueueService<string, string>(
+                service with { Topics = [_topic], RetryPause = service.RetryPause > TimeSpan.FromMinutes(1) ? service.RetryPause : TimeSpan.Zero },
+                options => configure(options with { BootstrapServers = _kafka.BootstrapServers, GroupId = _group, FetchMaxWaitMs = 100 }))
+            .Handle((record, _, cancellation) =>
+            {
+                _attempts.Enqueue((record.Number(), record.DeliveryCount));
+                return handle(record, cancellation);
+            });
+        await (_host = builder.Build()).StartAsync();
+    }
+
+    private Task AttemptsAsync(int count) => Poll.UntilAsync($"{count} records are handled", Cluster.Bound, () => _attempts.Count >= count);
+
+    private async Task<HealthReportEntry> HealthAsync() =>
+        (await _host!.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["kafka-consumers"];
+
+    private sealed class NumberHandler(ConcurrentQueue<(int Number, int Count)> attempts) : ISingleRecordHandler<string, int>
+    {
+        public Task HandleAsync(ConsumerRecord<string, int> record, CancellationToken cancellation)
+        {
+            attempts.Enqueue((record.Value, record.DeliveryCount));
+            return Task.CompletedTask;
+        }
+    }
+}
