@@ -15,4 +15,18 @@ public sealed class ConsumerSampleTests(SampleCluster cluster)
         Assert.Equal(["chosen-0@0: a", "chosen-0@1: c", "chosen-1@0: b"], lines[..^1].Order(StringComparer.Ordinal));
         Assert.Equal("Read to the end of 2 partitions.", lines[^1]);
     }
+
+    [Fact]
+    public async Task WorkQueue_settles_every_job()
+    {
+        string[] lines = await SampleRun.OfAsync("WorkQueue", cluster.Servers, "jobs", "workers");
+
+        Assert.Equal(
+            [
+                "job 1: accepted in delivery 1", "job 2: accepted in delivery 2", "job 2: released", "job 3: accepted in delivery 1",
+                "job 4: rejected in delivery 1", "job 5: accepted in delivery 1",
+            ],
+            lines.Order(StringComparer.Ordinal));
+        await cluster.Kafka.QueueDrainedAsync("workers", "jobs", SampleCluster.Bound);
+    }
 }

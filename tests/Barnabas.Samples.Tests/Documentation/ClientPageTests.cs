@@ -15,7 +15,7 @@ public sealed class ClientPageTests
 
     public static TheoryData<string> Pages() =>
     [
-        "README.md", Guide, Testing, "docs/hosted-services.md", "docs/serializers.md", "src/Barnabas.Client.Schemas/README.md",
+        "README.md", Guide, Testing, "docs/hosted-services.md", "docs/queues.md", "docs/serializers.md", "src/Barnabas.Client.Schemas/README.md",
         "src/Barnabas.Client/README.md", "src/Barnabas.Client.Hosting/README.md", "src/Barnabas.Testing/README.md",
     ];
 
@@ -42,6 +42,7 @@ public sealed class ClientPageTests
     [InlineData("README.md", 1)]
     [InlineData(Guide, 5)]
     [InlineData(Testing, 5)]
+    [InlineData("docs/queues.md", 1)]
     public async Task Code_of_the_guide_prints_what_stands_under_it(string page, int fewestOutputs)
     {
         await using KafkaCluster cluster = await KafkaCluster.StartAsync();

@@ -15,6 +15,7 @@ internal static class PageContext
         global using Barnabas.Client.Producing;
         global using Barnabas.Client.Records;
         global using Barnabas.Client.Serialization;
+        global using Barnabas.Client.Sharing;
         global using Barnabas.Testing;
 
         """;
