@@ -33,7 +33,8 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
             {
                 // A client retries at once.
                 using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.ConnectionClosed, stopping);
-                await sharing.Threads.Delay(TimeSpan.FromMilliseconds(request.MaxWaitMs), sharing.Time, ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await sharing.Threads.Delay(TimeSpan.FromMilliseconds(request.MaxWaitMs), sharing.Time, ended.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             return new() { ErrorCode = error.Code, ErrorMessage = error.Message };

@@ -1,6 +1,6 @@
 using System.Globalization;
-using System.Xml;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Constraints;
 using Barnabas.Coordination.Sharing;
 using Barnabas.Metadata.Images;
 
@@ -9,8 +9,6 @@ namespace Barnabas.Broker.Sharing;
 /// <summary>What the leaders of a share group's partitions need from the configurations of the group and the broker. Immutable.</summary>
 internal sealed class ShareGroupSettings
 {
-    private const string ByDuration = "by_duration:";
-
     private readonly IReadOnlyDictionary<string, string> _own;
 
     /// <summary>The values have been validated before they entered the metadata, but perhaps against other bounds than this broker's.</summary>
@@ -33,9 +31,7 @@ internal sealed class ShareGroupSettings
         };
         IsReadCommitted = Text("share.isolation.level") == "read_committed";
         string reset = Text("share.auto.offset.reset");
-        ResetAge = reset == "earliest" ? TimeSpan.MaxValue
-            : reset.StartsWith(ByDuration, StringComparison.OrdinalIgnoreCase) ? XmlConvert.ToTimeSpan(reset[ByDuration.Length..].ToUpperInvariant())
-            : null;
+        ResetAge = reset == "earliest" ? TimeSpan.MaxValue : ShareOffsetResetConstraint.DurationOf(reset);
 
         int Bounded(string key) => int.TryParse(own.GetValueOrDefault($"share.{key}"), CultureInfo.InvariantCulture, out int value)
             ? Math.Min(Math.Max(value, (int)broker.Value($"group.share.min.{key}")!), (int)broker.Value($"group.share.max.{key}")!)

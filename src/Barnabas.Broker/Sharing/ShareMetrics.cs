@@ -40,7 +40,7 @@ internal sealed class ShareMetrics
         instruments.Total("kafka.server.sharepartitionmetrics.acquisitionlocktimeout", "Records whose lock has expired.", () => Interlocked.Read(ref _expired));
         instruments.Gauges("barnabas.share.records.acquired", "Records that share consumers hold.", () => Observe(static queue => queue.Acquired));
         instruments.Gauges(
-            "barnabas.share.partition.full", "1 while a share partition is at its limit of records in flight.", () => Observe(static queue => queue.IsFull ? 1 : 0));
+            "barnabas.share.partition.full", "1 while the limit of records in flight is reached.", () => Observe(static queue => queue.IsFull ? 1 : 0));
         instruments.Gauges(
             "barnabas.share.dead_letters.stuck",
             "Records that wait because a dead letter cannot be written.",

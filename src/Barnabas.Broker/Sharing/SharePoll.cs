@@ -226,7 +226,8 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
                 end = batch.First <= deliveries[^1].Last ? batch.EndPosition : end;
             }
 
-            (partition.Deliveries, partition.Records) = (deliveries, records.Narrow(start, end - start));
+            // Other members may have left only offsets that compaction has removed.
+            (partition.Deliveries, partition.Records) = (deliveries, end > start ? records.Narrow(start, end - start) : null);
             _bytes += end - start;
             _records += deliveries.Sum(static delivery => delivery.Last - delivery.First + 1);
             return false;

@@ -197,7 +197,7 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
         attached.ForEach(leader => leader.Detach(Holder));
     }
 
-    /// <summary>The connection closes only when all its requests have been answered, and a consumer that has gone must not acquire anything until then.</summary>
+    /// <summary>The connection closes only when its requests have been answered, and a consumer that has gone must acquire nothing meanwhile.</summary>
     private void OnPeerFinished()
     {
         lock (_gate)

@@ -8,8 +8,9 @@ namespace Barnabas.Broker.Sharing;
 /// <summary>Reads the stored state of a share partition, and chooses the start offset of one that has none. Stateless.</summary>
 internal static class ShareStateLoading
 {
-    /// <summary>Returns the state, and whether its start offset has just been chosen. That is stored at once, or the next leader would choose a later one.</summary>
-    public static async Task<(ShareStateResult State, bool IsNew)> LoadAsync(SharePartitionKey key, Partition partition, int leaderEpoch, SharingContext context)
+    /// <summary>Also returns whether the start offset has just been chosen. It is stored at once, or the next leader would choose a later one.</summary>
+    public static async Task<(ShareStateResult State, bool IsNew)> LoadAsync(
+        SharePartitionKey key, Partition partition, int leaderEpoch, SharingContext context)
     {
         // Records that arrive while the state is read come after the group's first fetch.
         long latest = partition.HighWatermark;

@@ -7,7 +7,8 @@ namespace Barnabas.Broker.Sharing;
 internal static partial class SharingLog
 {
     [LoggerMessage(Message = "The state of share group {Group} for {Partition} could not be loaded: {Error} {Reason}. The next fetch tries again")]
-    public static partial void ShareStateNotLoaded(this ILogger logger, LogLevel level, string group, TopicPartition partition, ErrorCode error, string? reason);
+    public static partial void ShareStateNotLoaded(
+        this ILogger logger, LogLevel level, string group, TopicPartition partition, ErrorCode error, string? reason);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -22,7 +22,8 @@ internal sealed class SharingPart : NodePart
     private readonly ShareSessions _sessions;
     private readonly CancellationTokenSource _stopping = new();
 
-    public SharingPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, DiskThreads disk, IShareStateStore store, IDeadLetterWriter deadLetters)
+    public SharingPart(
+        NodeContext node, MetadataPart metadata, PartitionTable partitions, DiskThreads disk, IShareStateStore store, IDeadLetterWriter deadLetters)
     {
         var logger = node.Logging.CreateLogger<SharingPart>();
         _context = new(partitions, store, deadLetters, metadata.Image, node.Configuration, node.Threads, disk, node.Time, logger);
@@ -36,7 +37,9 @@ internal sealed class SharingPart : NodePart
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site)
     {
         var hints = new LeaderHints(_context.Image);
-        return site.IsOfController || !IsOn ? [] : [new ShareFetchHandler(_sessions, _context, hints, _stopping.Token), new ShareAcknowledgeHandler(_sessions, _context, hints)];
+        return site.IsOfController || !IsOn
+            ? []
+            : [new ShareFetchHandler(_sessions, _context, hints, _stopping.Token), new ShareAcknowledgeHandler(_sessions, _context, hints)];
     }
 
     public override void DeclareMetrics(Instruments instruments)

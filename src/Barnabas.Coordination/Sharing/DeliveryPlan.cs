@@ -46,5 +46,6 @@ internal readonly record struct DeliveryPlan(long First, long Last, short? Throt
     public bool Takes(in RecordRange range, SharePartitionSettings settings) =>
         ThrottledCount is { } count ? range.DeliveryCount == count : !IsThrottled(range, settings);
 
-    private static bool IsThrottled(in RecordRange range, SharePartitionSettings settings) => range.DeliveryCount >= Math.Max(2, (settings.DeliveryLimit + 1) / 2);
+    private static bool IsThrottled(in RecordRange range, SharePartitionSettings settings) =>
+        range.DeliveryCount >= Math.Max(2, (settings.DeliveryLimit + 1) / 2);
 }

@@ -23,7 +23,8 @@ internal sealed class RecordRanges(long start)
     public Span<RecordRange> All => CollectionsMarshal.AsSpan(_ranges);
 
     /// <summary>Returns the ranges that have an offset between two offsets, both included.</summary>
-    public Span<RecordRange> Overlapping(long first, long last) => first > last ? [] : All[IndexOf(first)..Math.Min(IndexOf(last) + 1, last < Start ? 0 : _ranges.Count)];
+    public Span<RecordRange> Overlapping(long first, long last) =>
+        first > last ? [] : All[IndexOf(first)..Math.Min(IndexOf(last) + 1, last < Start ? 0 : _ranges.Count)];
 
     /// <summary>Adds a range, unless it is empty. It must begin at <see cref="End"/>.</summary>
     public void Append(in RecordRange range)

@@ -57,7 +57,8 @@ public sealed class ShareBrokerTests
         await using var broker = await WireProducer.StartBrokerAsync(OneStatePartition);
         await InitializeAsync(broker.Broker);
         IncrementalAlterConfigsRequest.AlterableConfig isolation = new() { Name = "share.isolation.level", Value = "read_committed" };
-        await broker.CallAsync(new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = 32, ResourceName = Group, Configs = [isolation] }] }, 1);
+        await broker.CallAsync(
+            new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = 32, ResourceName = Group, Configs = [isolation] }] }, 1);
         var producer = await WireProducer.StartAsync(broker);
         await broker.ProduceAsync(Topic, "before");
         await producer.AddAsync(3);
@@ -84,17 +85,20 @@ public sealed class ShareBrokerTests
         await broker.ProduceAsync(Topic, new string('x', 100_000));
         await broker.ProduceAsync(Topic, "next");
         AlterClientQuotasRequest.OpData limit = new() { Key = "consumer_byte_rate", Value = 100 };
-        await broker.CallAsync(new AlterClientQuotasRequest { Entries = [new() { Entity = [new() { EntityType = "client-id", EntityName = "greedy" }], Ops = [limit] }] }, 1);
+        await broker.CallAsync(
+            new AlterClientQuotasRequest { Entries = [new() { Entity = [new() { EntityType = "client-id", EntityName = "greedy" }], Ops = [limit] }] }, 1);
         await using KafkaConnection first = await broker.ConnectAsync(), second = await broker.ConnectAsync(), third = await broker.ConnectAsync();
         var over = await Member(broker.Broker, first, "a", "greedy").SendAsync(static request => request.MaxWaitMs = ShareMember.LongPollMs);
         var refused = await Member(broker.Broker, second, "b", "greedy").SendAsync();
-        Assert.Equal(("0-0#1", true, "", true), (ShareMember.Describe(over), over.ThrottleTimeMs > 0, ShareMember.Describe(refused), refused.ThrottleTimeMs > 0));
+        Assert.Equal(
+            ("0-0#1", true, "", true), (ShareMember.Describe(over), over.ThrottleTimeMs > 0, ShareMember.Describe(refused), refused.ThrottleTimeMs > 0));
 
         var member = Member(broker.Broker, third, "c");
         Assert.Equal("1-1#1", await member.PollAsync());
         foreach (var (type, name, error) in new[] { (2, Topic, ErrorCode.TopicAuthorizationFailed), (3, Group, ErrorCode.GroupAuthorizationFailed) })
         {
-            CreateAclsRequest.AclCreation acl = new() { ResourceType = (sbyte)type, ResourceName = name, Principal = "User:alice", Host = "*", Operation = 3, PermissionType = 3 };
+            CreateAclsRequest.AclCreation acl =
+                new() { ResourceType = (sbyte)type, ResourceName = name, Principal = "User:alice", Host = "*", Operation = 3, PermissionType = 3 };
             await broker.CallAsync(new CreateAclsRequest { Creations = [acl] }, 1);
             Assert.Equal(error.ToString(), await member.PollAsync());
             Assert.Equal(error, await member.AcknowledgeAsync(1, 1, Accept));
@@ -131,8 +135,10 @@ public sealed class ShareBrokerTests
         await using var connection = await KafkaConnection.ConnectAsync("127.0.0.1", broker.Listeners[0].Port, new(), TimeProvider.System);
         await Wait.UntilAsync(async () =>
         {
-            await EmbeddedBroker.CallAsync(connection, new FindCoordinatorRequest { KeyType = 2, CoordinatorKeys = [$"{Group}:{KafkaUuid.ToText(topicId)}:0"] }, 6);
-            var request = new InitializeShareGroupStateRequest { GroupId = Group, Topics = [new() { TopicId = topicId, Partitions = [new() { StateEpoch = 1 }] }] };
+            await EmbeddedBroker.CallAsync(
+                connection, new FindCoordinatorRequest { KeyType = 2, CoordinatorKeys = [$"{Group}:{KafkaUuid.ToText(topicId)}:0"] }, 6);
+            var request =
+                new InitializeShareGroupStateRequest { GroupId = Group, Topics = [new() { TopicId = topicId, Partitions = [new() { StateEpoch = 1 }] }] };
             return (await EmbeddedBroker.CallAsync(connection, request, 0)).Results[0].Partitions[0].ErrorCode == ErrorCode.None;
         });
     }

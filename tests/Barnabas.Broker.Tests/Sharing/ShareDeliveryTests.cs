@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
@@ -24,7 +25,8 @@ public sealed class ShareDeliveryTests : IDisposable
     [InlineData(1, 1, int.MaxValue, "0-0#1", 0L)]
     [InlineData(0, 500, 1, "0-9#1", 0L)]
     [InlineData(0, 500, 500, "0-19#1", 0L, 10L)]
-    public async Task Only_whole_batches_with_acquired_records_are_sent_from_the_file(sbyte mode, int maxRecords, int maxBytes, string acquired, params long[] batches)
+    public async Task Only_whole_batches_with_acquired_records_are_sent_from_the_file(
+        sbyte mode, int maxRecords, int maxBytes, string acquired, params long[] batches)
     {
         _bench.Append(10);
         _bench.Append(10);
@@ -145,7 +147,9 @@ public sealed class ShareDeliveryTests : IDisposable
     [InlineData("latest", 6)]
     [InlineData("earliest", 1)]
     [InlineData("by_duration:PT90M", 2)]
+    [InlineData("by_duration:+pt2h-1800,0s", 2)]
     [InlineData("by_duration:PT1M", 6)]
+    [InlineData("by_duration:P99999999999D", 1)]
     [InlineData("by_duration:P36500D", 1)]
     public async Task The_start_offset_is_chosen_by_the_group_and_stored_before_anything_is_delivered(string reset, long start)
     {
@@ -181,7 +185,8 @@ public sealed class ShareDeliveryTests : IDisposable
 
         _bench.DeadLetterProblem = null;
         await Wait.UntilAsync(() => Task.FromResult(_bench.Leaders.Describe(null).Count == 0), () => _bench.AdvanceMs(10_000));
-        Assert.All(_bench.DeadLetterAttempts, static range => Assert.Equal((0L, 1L, DeadLetterReason.Rejected), (range.FirstOffset, range.LastOffset, range.Reason)));
+        Assert.All(
+            _bench.DeadLetterAttempts, static range => Assert.Equal((0L, 1L, DeadLetterReason.Rejected), (range.FirstOffset, range.LastOffset, range.Reason)));
         Assert.Equal([new(0, 1, 4, 1)], _bench.Writes.Last().Batches);
     }
 
@@ -194,6 +199,57 @@ public sealed class ShareDeliveryTests : IDisposable
         Assert.Equal("1-1#1 3-3#1", await _a.FetchAsync());
         await Wait.UntilAsync(() => Task.FromResult(_bench.Status is { StartOffset: 1, DeadLetters: 1 }));
         Assert.Equal(DeadLetterReason.DeliveryLimitReached, _bench.DeadLetterAttempts.Single().Reason);
+    }
+
+    [Fact]
+    public async Task A_large_hole_in_the_log_is_archived_and_a_small_one_is_acquired_like_records()
+    {
+        _bench.Partition.Log.Follow(1);
+        foreach (long offset in (long[])[0, 5, 1_000_000])
+        {
+            using var batch = new RecordBatchBuilder(new() { BaseOffset = offset, PartitionLeaderEpoch = 1 });
+            batch.Append(1, null, new byte[5]);
+            Assert.Equal(ErrorCode.None, _bench.Partition.Log.AppendAsFollower(batch.ToArray(), 1).ErrorCode);
+        }
+
+        _bench.Partition.Lead(2, 1);
+        Assert.Equal("0-5#1", await _a.PollAsync());
+        await _a.AcknowledgeAsync(0, 5, Accept, Gap, Gap, Gap, Gap, Accept);
+        Assert.Equal("1000000-1000000#1", await _a.PollAsync());
+        Assert.Equal([new(6, 999_999, 4, 0)], _bench.Writes.Last().Batches);
+    }
+
+    [Fact]
+    public async Task Metrics_count_records()
+    {
+        using var meter = new Meter("test");
+        _bench.Metrics.Declare(new(meter, 100), _bench.Sessions, _bench.Leaders);
+        _bench.Append(10);
+        await _a.FetchAsync();
+        await _a.AcknowledgeAsync(0, 2, Accept, Accept, Reject);
+        _bench.AdvanceMs(30_000);
+        await _b.PollAsync(4);
+
+        List<string> series = [];
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == meter)
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>(
+            (instrument, value, tags, _) =>
+                series.Add($"{instrument.Name.Split('.')[^1]}[{string.Join(',', tags.ToArray().Select(static tag => tag.Value))}] {value}"));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        Assert.Equal(
+            [
+                "acquired[mailers,mail,0] 4", "acquisitionlocktimeout[] 7", "full[mailers,mail,0] 0", "recordacknowledgements[Accept] 2",
+                "recordacknowledgements[Reject] 1", "sharesessionscount[] 2", "stuck[mailers,mail,0] 0",
+            ],
+            series.Order());
     }
 
     [Fact]

@@ -7,7 +7,11 @@ namespace Barnabas.Broker.Tests.Sharing;
 
 /// <summary>The requests of one share consumer, with its session's epochs.</summary>
 internal sealed class ShareMember(
-    string group, string id, Guid topicId, Func<ShareFetchRequest, Task<ShareFetchResponse>> fetch, Func<ShareAcknowledgeRequest, Task<ShareAcknowledgeResponse>> acknowledge)
+    string group,
+    string id,
+    Guid topicId,
+    Func<ShareFetchRequest, Task<ShareFetchResponse>> fetch,
+    Func<ShareAcknowledgeRequest, Task<ShareAcknowledgeResponse>> acknowledge)
 {
     public const int LongPollMs = 3_600_000;
 
@@ -57,10 +61,11 @@ internal sealed class ShareMember(
 
     public Task<ShareAcknowledgeResponse> SendAsync(long first, long last, List<sbyte> types, Action<ShareAcknowledgeRequest>? change = null)
     {
+        ShareAcknowledgeRequest.AcknowledgementBatch batch = new() { FirstOffset = first, LastOffset = last, AcknowledgeTypes = types };
         var request = new ShareAcknowledgeRequest
         {
             GroupId = group, MemberId = id, ShareSessionEpoch = Epoch++, IsRenewAck = types.Contains((sbyte)AcknowledgeType.Renew),
-            Topics = [new() { TopicId = topicId, Partitions = [new() { AcknowledgementBatches = [new() { FirstOffset = first, LastOffset = last, AcknowledgeTypes = types }] }] }],
+            Topics = [new() { TopicId = topicId, Partitions = [new() { AcknowledgementBatches = [batch] }] }],
         };
         change?.Invoke(request);
         return acknowledge(request).WaitAsync(Bound);

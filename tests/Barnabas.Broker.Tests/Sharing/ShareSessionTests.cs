@@ -91,7 +91,8 @@ public sealed class ShareSessionTests : IDisposable
             static request => request.IsRenewAck = true,
             static request => request.ShareAcquireMode = 2,
             request => request.Topics = Acknowledging(0, 0),
-            static request => request.Topics[0].Partitions = [.. Enumerable.Range(0, 1002).Select(static i => new ShareFetchRequest.FetchPartition { PartitionIndex = i })],
+            static request => request.Topics[0].Partitions =
+                [.. Enumerable.Range(0, 1002).Select(static i => new ShareFetchRequest.FetchPartition { PartitionIndex = i })],
         ];
         foreach (var fault in faults)
         {
@@ -198,6 +199,10 @@ public sealed class ShareSessionTests : IDisposable
 
     private List<ShareFetchRequest.FetchTopic> Acknowledging(long first, long last, sbyte type = (sbyte)Accept) =>
     [
-        new() { TopicId = _bench.Partition.TopicId, Partitions = [new() { AcknowledgementBatches = [new() { FirstOffset = first, LastOffset = last, AcknowledgeTypes = [type] }] }] },
+        new()
+        {
+            TopicId = _bench.Partition.TopicId,
+            Partitions = [new() { AcknowledgementBatches = [new() { FirstOffset = first, LastOffset = last, AcknowledgeTypes = [type] }] }],
+        },
     ];
 }

@@ -36,7 +36,7 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
         Partition = Disk.Add("mail");
         var configuration = BrokerConfiguration.Unchecked(broker.ToDictionary(static pair => pair.Key, static pair => pair.Value));
         var context = new SharingContext(Disk.Partitions, this, this, () => Image, configuration, Threads.System, _diskThreads, Disk.Time, NullLogger.Instance);
-        Leaders = new(context);
+        (Leaders, Metrics) = (new(context), context.Metrics);
         Sessions = new(Leaders, context);
         (_fetch, _acknowledge) = (new(Sessions, context, new(() => Image), default), new(Sessions, context, new(() => Image)));
     }
@@ -48,6 +48,8 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
     public SharePartitions Leaders { get; }
 
     public ShareSessions Sessions { get; }
+
+    public ShareMetrics Metrics { get; }
 
     public MetadataImage Image { get; set; } =
         MetadataImage.Empty with { Features = FeaturesImage.Empty with { Levels = FeaturesImage.Empty.Levels.Add(FeatureName.ShareVersion, 2) } };
@@ -79,10 +81,11 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
     public void Configure(params (string Key, string Value)[] values) => Image = Image with
     {
         Configurations = new(ConfigurationsImage.Empty.Resources.Add(
-            new(ConfigResourceType.Group, Group), ConfigurationsImage.NoValues.AddRange(values.ToDictionary(static pair => pair.Key, static pair => pair.Value)))),
+            new(ConfigResourceType.Group, Group),
+            ConfigurationsImage.NoValues.AddRange(values.ToDictionary(static pair => pair.Key, static pair => pair.Value)))),
     };
 
-    /// <summary>Makes the writes wait until the test gives them their outcome.</summary>
+    /// <summary>Makes the next write wait until the test gives it its outcome.</summary>
     public TaskCompletionSource<ErrorCode> HoldNextWrite()
     {
         TaskCompletionSource<ErrorCode> held = new();
@@ -115,7 +118,8 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
     public ShareMember Member(string id, string group = Group, short version = 2)
     {
         var connection = new ClientConnection("PLAINTEXT", null);
-        return new(group, id, Partition.TopicId, request => AskAsync<ShareFetchResponse>(_fetch, request), request => AskAsync<ShareAcknowledgeResponse>(_acknowledge, request));
+        return new(
+            group, id, Partition.TopicId, request => AskAsync<ShareFetchResponse>(_fetch, request), request => AskAsync<ShareAcknowledgeResponse>(_acknowledge, request));
 
         async Task<TResponse> AskAsync<TResponse>(IApiHandler handler, IRequest request)
         {
@@ -135,7 +139,8 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
         var state = _stored.GetValueOrDefault(key, Initial);
         if (error == ErrorCode.None && write.StateEpoch == state.StateEpoch)
         {
-            _stored[key] = state with { StartOffset = write.StartOffset, Batches = StateBatches.Merge([.. state.Batches], [.. write.Batches], write.StartOffset) };
+            _stored[key] =
+                state with { StartOffset = write.StartOffset, Batches = StateBatches.Merge([.. state.Batches], [.. write.Batches], write.StartOffset) };
         }
 
         return new(write.StateEpoch == state.StateEpoch ? error : ErrorCode.FencedStateEpoch);

@@ -163,7 +163,8 @@ public sealed class SharePartitionModelTests
             {
                 _write = _real.NeedsWrite ? _real.BeginWrite(1, 1) : null;
                 Assert.Equal(_model.BeginWrite(), _write is null ? [] : RecordsOf(_write));
-                int complete = _model.InFlight.Count(offset => _model[offset].IsSettled || _model[offset].Next is RecordState.Acknowledged or RecordState.Archived);
+                int complete = _model.InFlight.Count(
+                    offset => _model[offset].IsSettled || _model[offset].Next is RecordState.Acknowledged or RecordState.Archived);
                 Assert.True(_write is null || (_write.StartOffset, _write.DeliveryCompleteCount) == (_model.Start, complete));
                 return;
             }
@@ -184,7 +185,8 @@ public sealed class SharePartitionModelTests
         }
 
         private static List<(long Offset, sbyte State, short Count)> RecordsOf(ShareStateWrite write) =>
-            [.. write.Batches.SelectMany(static one => Offsets(one.FirstOffset, one.LastOffset).Select(offset => (offset, one.DeliveryState, one.DeliveryCount)))];
+            [.. write.Batches.SelectMany(
+                static one => Offsets(one.FirstOffset, one.LastOffset).Select(offset => (offset, one.DeliveryState, one.DeliveryCount)))];
 
         private void Advance(int ms)
         {
@@ -238,7 +240,8 @@ public sealed class SharePartitionModelTests
             RecordRange? previous = null;
             foreach (var range in _real.Ranges)
             {
-                Assert.True(range.First == next && range.Length > 0 && previous?.IsLike(range) != true, "The ranges must be contiguous, and as few as possible.");
+                Assert.True(
+                    range.First == next && range.Length > 0 && previous?.IsLike(range) != true, "The ranges must be contiguous, and as few as possible.");
                 for (previous = range; next <= range.Last; next++)
                 {
                     var record = _model[next];
