@@ -24,7 +24,8 @@ internal static class HistoryText
                 return printable.Append('…').ToString();
             }
 
-            bool isCode = Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
+            bool isCode = Rune.GetUnicodeCategory(rune)
+                is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
             printable.Append(isCode ? $"\\u{rune.Value:x4}" : rune.ToString());
         }
 

@@ -95,7 +95,8 @@ internal abstract class PrintingTool : Tool
         string[] groups = [.. new[] { run.Get(Group), fromFile, given.GetValueOrDefault("group.id") }.OfType<string>().Distinct()];
         if (groups.Length > 1)
         {
-            throw new UsageException($"The group ids provided in different places do not match: {string.Join(", ", groups.Select(static group => $"'{group}'"))}.");
+            throw new UsageException(
+                $"The group ids provided in different places do not match: {string.Join(", ", groups.Select(static group => $"'{group}'"))}.");
         }
 
         foreach (var (key, value) in given)
@@ -152,7 +153,8 @@ internal abstract class PrintingTool : Tool
             _ when SchemaProperties.TypeOfClass(simple, "MessageFormatter") is not null => new RecordFormatter(properties),
             _ => CoordinatorRecordFormatter.Find(simple)
                 ?? throw new UsageException(
-                    $"--formatter is '{formatter}': Java classes cannot be loaded here; use one of DefaultMessageFormatter, LoggingMessageFormatter, NoOpMessageFormatter, and for internal topics" +
+                    $"--formatter is '{formatter}': Java classes cannot be loaded here; use one of DefaultMessageFormatter, LoggingMessageFormatter," +
+                    " NoOpMessageFormatter, and for internal topics" +
                     " OffsetsMessageFormatter, GroupMetadataMessageFormatter, TransactionLogMessageFormatter and ShareGroupStateMessageFormatter."),
         };
     }

@@ -13,7 +13,7 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Explaining;
 
-/// <summary><c>barnabas why</c>: shows the latest events of a topic, partition, group or producer, as recorded by the brokers, and what its queues wait for.</summary>
+/// <summary><c>barnabas why</c>: shows the latest events of a topic, partition, group or producer, and what its queues wait for.</summary>
 internal sealed class WhyTool : Tool
 {
     private const string Kinds = "topic, partition, group, producer or transaction";

@@ -30,9 +30,11 @@ internal sealed class ConsumerGroupsTool : GroupAdminTool
         DryRun, Execute, Export, .. Scenarios, Timeout, .. Connection.All,
     ];
 
-    private Option<string?> ValidateRegex { get; } = Flags.Text("--validate-regex", "regex", "Checks that a regular expression is valid in RE2, the syntax that brokers use.");
+    private Option<string?> ValidateRegex { get; } =
+        Flags.Text("--validate-regex", "regex", "Checks that a regular expression is valid in RE2, the syntax that brokers use.");
 
-    private Option<string?> Type { get; } = Flags.TextOrNothing("--type", "types", "Lists types, or only groups of these types (with commas): classic, consumer.");
+    private Option<string?> Type { get; } =
+        Flags.TextOrNothing("--type", "types", "Lists types, or only groups of these types (with commas): classic, consumer.");
 
     internal override string Kind => "consumer";
 

@@ -168,9 +168,11 @@ internal abstract class GroupAdminTool : Tool
     {
         foreach (string name in (run.Get(option) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
-            yield return Enum.TryParse(name, ignoreCase: true, out T value) && !name.Equals("Unknown", StringComparison.OrdinalIgnoreCase) && !char.IsAsciiDigit(name[0])
+            yield return Enum.TryParse(name, ignoreCase: true, out T value)
+                && !name.Equals("Unknown", StringComparison.OrdinalIgnoreCase) && !char.IsAsciiDigit(name[0])
                 ? value
-                : throw new UsageException($"{option.Name} has '{name}'; use one of {string.Join(", ", Enum.GetNames<T>().Where(static known => known != "Unknown"))}.");
+                : throw new UsageException(
+                    $"{option.Name} has '{name}'; use one of {string.Join(", ", Enum.GetNames<T>().Where(static known => known != "Unknown"))}.");
         }
     }
 

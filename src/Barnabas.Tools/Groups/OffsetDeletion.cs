@@ -28,7 +28,8 @@ internal sealed class OffsetDeletion(GroupAdminTool flags, Invocation run, IAdmi
             foreach (var (partition, outcome) in outcomes)
             {
                 failure ??= outcome.Error;
-                results[string.Create(CultureInfo.InvariantCulture, $"{partition.Topic}{partition.Partition}")] = (partition.Topic, partition.Partition, outcome.Error);
+                results[string.Create(CultureInfo.InvariantCulture, $"{partition.Topic}{partition.Partition}")] =
+                    (partition.Topic, partition.Partition, outcome.Error);
             }
         }
 
@@ -56,7 +57,8 @@ internal sealed class OffsetDeletion(GroupAdminTool flags, Invocation run, IAdmi
 
     private static string Sentence(KafkaException failure) => failure.Code switch
     {
-        ErrorCode.GroupSubscribedToTopic or ErrorCode.TopicAuthorizationFailed or ErrorCode.UnknownTopicOrPartition => "Encountered some partition-level error, see the follow-up details.",
+        ErrorCode.GroupSubscribedToTopic or ErrorCode.TopicAuthorizationFailed or ErrorCode.UnknownTopicOrPartition =>
+            "Encountered some partition-level error, see the follow-up details.",
         _ => failure.Message,
     };
 
@@ -67,7 +69,8 @@ internal sealed class OffsetDeletion(GroupAdminTool flags, Invocation run, IAdmi
         List<TopicPartition> partitions = [.. arguments.Except(topics).SelectMany(PartitionArguments.Parse)];
         if (topics.Length > 0)
         {
-            var described = await admin.DescribeTopicsAsync(topics, new DescribeTopicsOptions { Timeout = _call.Timeout }, run.Cancellation).ConfigureAwait(false);
+            var described = await admin.DescribeTopicsAsync(topics, new DescribeTopicsOptions { Timeout = _call.Timeout }, run.Cancellation)
+                .ConfigureAwait(false);
             foreach (var (topic, outcome) in described)
             {
                 if (outcome.IsSuccess)

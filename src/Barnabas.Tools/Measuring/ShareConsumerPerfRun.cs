@@ -141,7 +141,8 @@ internal sealed class ShareConsumerPerfRun(Invocation run, ConsumePlan plan)
 
         var (megabytes, records) = Rates(default, total);
         var listing = new Listing("Records read", "Start time", "End time", "MB", "MB per second", "Records", "Records per second", "Fetch ms");
-        listing.Add(Date(default), Date(total), Math.Round(total.Bytes / Megabyte, 4), Math.Round(megabytes, 4), total.Records, Math.Round(records, 1), total.AtMs);
+        listing.Add(
+            Date(default), Date(total), Math.Round(total.Bytes / Megabyte, 4), Math.Round(megabytes, 4), total.Records, Math.Round(records, 1), total.AtMs);
         run.Results.Show(listing, static _ => { });
     }
 

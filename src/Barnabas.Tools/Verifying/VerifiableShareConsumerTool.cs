@@ -29,7 +29,8 @@ internal sealed class VerifiableShareConsumerTool : Tool
 
     private Option<string?> Group { get; } = Flags.Text("--group-id", "group", "The share group.");
 
-    private Option<int?> MaxMessages { get; } = Flags.Number("--max-messages", "n", "Stops once this many acknowledgements are confirmed (default: -1, never).");
+    private Option<int?> MaxMessages { get; } =
+        Flags.Number("--max-messages", "n", "Stops once this many acknowledgements are confirmed (default: -1, never).");
 
     private Option<string?> Mode { get; } =
         Flags.Text("--acknowledgement-mode", "mode", "sync waits for the acknowledgements before the next poll; auto (default) and async do not.");

@@ -21,7 +21,8 @@ public sealed class QueueCluster : IAsyncLifetime
         await Tools.CreateTopicAsync(topic, partitions);
         await using var producer = new KafkaProducer<string?, string>(new ProducerOptions { BootstrapServers = Tools.BootstrapServers, LingerMs = 60_000 });
         await producer.PartitionsForAsync(topic);
-        Task[] sent = [.. Enumerable.Range(0, records).Select(i => producer.SendAsync(new(topic, 0, ToolsCluster.FirstTimestamp + (i * 1000), null, $"job{i}")))];
+        Task[] sent =
+            [.. Enumerable.Range(0, records).Select(i => producer.SendAsync(new(topic, 0, ToolsCluster.FirstTimestamp + (i * 1000), null, $"job{i}")))];
         await producer.FlushAsync();
         await Task.WhenAll(sent);
     }
@@ -31,7 +32,8 @@ public sealed class QueueCluster : IAsyncLifetime
     {
         foreach (string by in Recording.IsOn && group.Contains("{by}") ? ["ours", "them"] : (string[])["ours"])
         {
-            (await Tools.Admin.AlterShareGroupOffsetsAsync(group.Replace("{by}", by), new Dictionary<TopicPartition, long> { [new(topic, 0)] = 0 })).EnsureSuccess();
+            (await Tools.Admin.AlterShareGroupOffsetsAsync(group.Replace("{by}", by), new Dictionary<TopicPartition, long> { [new(topic, 0)] = 0 }))
+                .EnsureSuccess();
         }
     }
 

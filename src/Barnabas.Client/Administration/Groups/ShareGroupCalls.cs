@@ -133,8 +133,9 @@ internal sealed class ShareGroupCalls(CallRunner runner)
     private static DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup RequestFor(string group, IEnumerable<TopicPartition>? wanted) => new()
     {
         GroupId = group,
-        Topics = wanted?.Distinct().GroupBy(static key => key.Topic).ToList().ConvertAll<DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic>(
-            static topic => new() { TopicName = topic.Key, Partitions = [.. topic.Select(static key => key.Partition)] }),
+        Topics = wanted?.Distinct().GroupBy(static key => key.Topic).ToList()
+            .ConvertAll<DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic>(
+                static topic => new() { TopicName = topic.Key, Partitions = [.. topic.Select(static key => key.Partition)] }),
     };
 
     private static Outcomes<TopicPartition, SharePartitionOffset?> OffsetsOf(DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup found) =>

@@ -43,7 +43,8 @@ internal sealed class ShareGroupReport(GroupAdminTool flags, Invocation run, IAd
         int code = 0;
         foreach (string group in groups)
         {
-            foreach (var (partition, outcome) in found[group].Value.OrderBy(static pair => pair.Key.Topic, StringComparer.Ordinal).ThenBy(static pair => pair.Key.Partition))
+            var sorted = found[group].Value.OrderBy(static pair => pair.Key.Topic, StringComparer.Ordinal).ThenBy(static pair => pair.Key.Partition);
+            foreach (var (partition, outcome) in sorted)
             {
                 if (!outcome.IsSuccess)
                 {
@@ -67,7 +68,8 @@ internal sealed class ShareGroupReport(GroupAdminTool flags, Invocation run, IAd
                     continue;
                 }
 
-                Write(writer, [("GROUP", Names), ("TOPIC", Names), ("PARTITION", 10), Verbose("LEADER-EPOCH", 13), ("START-OFFSET", 13), ("LAG", 0)], rows[group]);
+                Write(
+                    writer, [("GROUP", Names), ("TOPIC", Names), ("PARTITION", 10), Verbose("LEADER-EPOCH", 13), ("START-OFFSET", 13), ("LAG", 0)], rows[group]);
             }
         });
         return code;
@@ -90,12 +92,14 @@ internal sealed class ShareGroupReport(GroupAdminTool flags, Invocation run, IAd
             {
                 Write(
                     writer,
-                    [("GROUP", Names), ("CONSUMER-ID", Names), ("HOST", Names), ("CLIENT-ID", Names), ("#PARTITIONS", 12), Verbose("MEMBER-EPOCH", 13), ("ASSIGNMENT", 0)],
+                    [("GROUP", Names), ("CONSUMER-ID", Names), ("HOST", Names), ("CLIENT-ID", Names),
+                     ("#PARTITIONS", 12), Verbose("MEMBER-EPOCH", 13), ("ASSIGNMENT", 0)],
                     Sorted(group).Select(member => Row(group, member, member.Assignment.IsEmpty ? "" : MembersReport.Assignment(member.Assignment))));
             }
         });
 
-        static IEnumerable<ConsumerGroupMember> Sorted(ConsumerGroupDescription group) => group.Members.OrderBy(static member => member.MemberId, StringComparer.Ordinal);
+        static IEnumerable<ConsumerGroupMember> Sorted(ConsumerGroupDescription group) =>
+            group.Members.OrderBy(static member => member.MemberId, StringComparer.Ordinal);
 
         static object?[] Row(ConsumerGroupDescription group, ConsumerGroupMember member, object assignment) =>
             [group.GroupId, member.MemberId, member.Host, member.ClientId, member.Assignment.Length, member.MemberEpoch, assignment];
@@ -107,13 +111,15 @@ internal sealed class ShareGroupReport(GroupAdminTool flags, Invocation run, IAd
         foreach (var group in groups)
         {
             listing.Add(
-                group.GroupId, AddressOf(group), group.Coordinator.Id, group.State.ToString(), group.GroupEpoch, group.TargetAssignmentEpoch, group.Members.Length);
+                group.GroupId, AddressOf(group), group.Coordinator.Id, group.State.ToString(),
+                group.GroupEpoch, group.TargetAssignmentEpoch, group.Members.Length);
         }
 
         run.Results.Show(listing, writer => groups.ForEach(group => Write(
             writer,
             [("GROUP", Names), ("COORDINATOR (ID)", 25), ("STATE", 15), Verbose("GROUP-EPOCH", 12), Verbose("ASSIGNMENT-EPOCH", 17), ("#MEMBERS", 0)],
-            [[group.GroupId, $"{AddressOf(group)}  ({group.Coordinator.Id})", group.State, group.GroupEpoch, group.TargetAssignmentEpoch, group.Members.Length]])));
+            [[group.GroupId, $"{AddressOf(group)}  ({group.Coordinator.Id})", group.State,
+              group.GroupEpoch, group.TargetAssignmentEpoch, group.Members.Length]])));
 
         static string AddressOf(ConsumerGroupDescription group) => $"{group.Coordinator.Host}:{group.Coordinator.Port}";
     }

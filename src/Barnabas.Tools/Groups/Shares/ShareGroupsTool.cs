@@ -120,7 +120,8 @@ internal sealed class ShareGroupsTool : GroupAdminTool
         run.Results.Show(listing, writer =>
         {
             var lines = run.Has(State)
-                ? PaddedColumns.Lines([("GROUP", PaddedColumns.Names), ("STATE", 0)], groups.Select(static group => new object?[] { group.GroupId, group.State }))
+                ? PaddedColumns.Lines(
+                    [("GROUP", PaddedColumns.Names), ("STATE", 0)], groups.Select(static group => new object?[] { group.GroupId, group.State }))
                 : groups.Select(static group => group.GroupId);
             foreach (string line in lines)
             {
