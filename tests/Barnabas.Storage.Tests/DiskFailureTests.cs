@@ -51,6 +51,69 @@ public sealed class DiskFailureTests
     }
 
     [Fact]
+    public void Log_that_has_lost_all_records_after_its_start_opens_on_a_full_disk()
+    {
+        var disk = new FaultyDisk();
+        using var fixture = new LogFixture(disk: disk);
+        fixture.Add(3);
+        fixture.Log.CloseHandles();
+        disk.Free = 0;
+
+        fixture.Open(clean: false, logStartOffset: 7).CloseHandles();
+        PartitionLog log = fixture.Open(clean: false, logStartOffset: 7);
+
+        Assert.Equal((7, 7, 7), (log.LogStartOffset, log.LogEndOffset, log.StartToCheckpoint));
+        Assert.Equal(ErrorCode.KafkaStorageError, log.AppendAsLeader(Batch.Of(2), leaderEpoch: 0).ErrorCode);
+        disk.Free = long.MaxValue;
+        Assert.Equal(7, log.AppendAsLeader(Batch.Of(2), leaderEpoch: 0).BaseOffset);
+        Assert.Equal(ErrorCode.None, log.Close());
+        Assert.Empty(fixture.FailedDirectories);
+        PartitionLog reopened = fixture.Open(clean: true, logStartOffset: 7);
+        Assert.Equal([7, 8], LogFixture.ReadAll(reopened).Select(static record => record.Offset));
+        reopened.CloseHandles();
+    }
+
+    [Theory]
+    [InlineData(".index", false)]
+    [InlineData(".index", true)]
+    [InlineData(".txnindex", false)]
+    [InlineData(".txnindex", true)]
+    public void Indexes_that_are_rebuilt_on_a_full_disk_are_complete_after_the_next_start(string damaged, bool stopsCleanly)
+    {
+        var disk = new FaultyDisk();
+        using var fixture = new LogFixture(disk: disk);
+        fixture.Append(Batch.Of(2, producerId: 1, epoch: 0, sequence: 0, transactional: true));
+        fixture.Append(Batch.Marker(commit: false, 1, 0), origin: AppendOrigin.Coordinator);
+        fixture.Log.Roll();
+        fixture.Add();
+        Assert.Equal(ErrorCode.None, fixture.Log.Close());
+        string path = Path.Combine(fixture.Path, "00000000000000000000" + damaged);
+        File.Delete(path);
+        if (damaged == ".txnindex")
+        {
+            File.WriteAllBytes(path, [0]);
+        }
+
+        disk.Free = 0;
+        PartitionLog log = fixture.Open(clean: true, recoveryPoint: 4);
+        AssertIndexed(log);
+        disk.Free = long.MaxValue;
+        Assert.Equal(ErrorCode.None, stopsCleanly ? log.Close() : ErrorCode.None);
+        log.CloseHandles();
+
+        log = fixture.Open(stopsCleanly, recoveryPoint: 4);
+        AssertIndexed(log);
+        log.CloseHandles();
+
+        static void AssertIndexed(PartitionLog log)
+        {
+            using var records = log.Read(0, 1 << 20, true, long.MaxValue).Records!;
+            Assert.Equal(0, Assert.Single(log.AbortedTransactions(0, records)!).FirstOffset);
+            Assert.Equal(0, log.FetchOffsetByTimestamp(Batch.Time).Offset);
+        }
+    }
+
+    [Fact]
     public void Aborted_transaction_is_found_although_its_index_cannot_be_created()
     {
         var disk = new FaultyDisk();

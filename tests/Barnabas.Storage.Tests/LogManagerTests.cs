@@ -363,11 +363,15 @@ public sealed class LogManagerTests : IDisposable
         LogManager manager = Open("a", "b");
         Fill(manager, partition, 3);
         string directory = Path.GetDirectoryName(manager.Get(partition)!.DirectoryPath)!;
-        // After a crash, a log without a segment is taken for an empty one, which loads on a full disk.
         manager.Shutdown(1);
-        File.Delete(Path.Combine(directory, "t-0", "00000000000000000000.log"));
 
-        _disk.Free = 0;
+        _disk.Using = static path =>
+        {
+            if (path.EndsWith(".log", StringComparison.Ordinal))
+            {
+                throw FaultyDisk.Full();
+            }
+        };
         using LogManager again = Open("a", "b");
 
         Assert.Equal([directory], _failed);

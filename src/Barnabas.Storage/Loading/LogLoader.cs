@@ -169,12 +169,27 @@ internal sealed class LogLoader
                 StorageLog.MissingIndex(_context.Logger, segment.Log.Path, fault);
                 RestoreProducersAt(i);
                 RecoverSegment(i, deleteLater: false);
-
-                // Sync now, because a later start does not check segments below the recovery point.
-                segment.Sync(indexes: true);
-                SaveEpochs(long.MaxValue);
+                SaveRebuilt(segment);
             }
         }
+    }
+
+    /// <summary>Syncs at once, because a later start checks a segment below the recovery point only if its offset index is missing.</summary>
+    private void SaveRebuilt(LogSegment segment)
+    {
+        try
+        {
+            segment.WriteIndexes();
+            segment.Sync(indexes: true);
+        }
+        catch (IOException exception) when (exception.IsTransient())
+        {
+            _context.Report(new LogEvent.DiskFull(_options.TopicPartition, exception.Message));
+            segment.KeepIndexesInMemory();
+            _disk.SyncDirectory(_options.Directory);
+        }
+
+        UnlessDiskFull(() => SaveEpochs(long.MaxValue));
     }
 
     private void SaveEpochs(long end)
@@ -408,20 +423,20 @@ internal sealed class LogLoader
 
         LogSegment first = NewSegment(_options.LogStartOffset);
         void Create() => first.Create(_options.Config.Preallocate ? _options.Config.SegmentBytes : 0);
-        if (_isNew || _options.HadCleanShutdown || _options.LogStartOffset > 0)
+        if (_isNew)
         {
             Create();
         }
         else
         {
-            // A power loss destroyed the files of an empty log. That must not take the whole log directory offline, and they are created on first use anyway.
+            // A power loss has left no records. That must not take the whole log directory offline, and the files are created on first use anyway.
             UnlessDiskFull(Create);
         }
 
         _segments.Add(first);
         if (_options.LogStartOffset > 0)
         {
-            // From here on, only the name of this segment records where the log starts.
+            // The deleted segments must not come back before this one.
             _disk.SyncDirectory(_options.Directory);
         }
 

@@ -193,7 +193,8 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         {
             ReadOnlySpan<byte> bytes = batches.Span;
             LogSegment active = state.Segments.Active;
-            if (active.Size == 0 && state.Segments.Count == 1)
+            bool isFirst = active.Size == 0 && state.Segments.Count == 1;
+            if (isFirst)
             {
                 state.Identity.SyncTopicId();
             }
@@ -204,6 +205,11 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             }
 
             int size = active.Append(bytes, config.IndexIntervalBytes);
+            if (isFirst)
+            {
+                // If the disk was full when the log started over, this write has created the file.
+                flusher.OnNamesChanged();
+            }
 
             // Assign the epochs only now, so that a failed write leaves no epochs without records.
             AssignEpochs(bytes);

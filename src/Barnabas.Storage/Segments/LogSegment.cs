@@ -22,6 +22,7 @@ internal sealed class LogSegment
     private long _firstBatchTimestamp = Unknown;
     private int _bytesSinceIndexEntry;
     private int _writtenBehind;
+    private bool _hasUnsavedIndexes;
 
     private const long Unknown = long.MinValue;
 
@@ -271,6 +272,17 @@ internal sealed class LogSegment
     /// </summary>
     public void SealIndexes()
     {
+        if (_hasUnsavedIndexes)
+        {
+            // Once the offset index exists, a start trusts the others.
+            TimeIndex.Seal();
+            TransactionIndex.WriteOut();
+            TimeIndex.Sync();
+            TransactionIndex.Sync();
+            _files.Disk.SyncDirectory(Path.GetDirectoryName(Log.Path)!);
+            _hasUnsavedIndexes = false;
+        }
+
         OffsetIndex.Seal();
         TimeIndex.Seal();
         TransactionIndex.WriteOut();
@@ -313,6 +325,13 @@ internal sealed class LogSegment
         OffsetIndex.WriteOut();
         TimeIndex.WriteOut();
         TransactionIndex.WriteOut();
+    }
+
+    /// <summary>Called if rebuilt indexes find no space. Deletes the file of the offset index, so that a start rebuilds them again until they are sealed.</summary>
+    public void KeepIndexesInMemory()
+    {
+        OffsetIndex.DeleteFile();
+        _hasUnsavedIndexes = true;
     }
 
     /// <summary>Closes the files as a clean shutdown does: adds the last time index entry and trims the files first.</summary>

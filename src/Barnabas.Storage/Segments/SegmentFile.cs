@@ -201,6 +201,17 @@ internal sealed class SegmentFile
         }
     }
 
+    /// <summary>Deletes a file that nobody uses. Its next user creates it again.</summary>
+    public void Discard()
+    {
+        CloseIfIdle();
+        lock (_changing)
+        {
+            _files.Disk.DeleteFile(_path);
+            _isThere = false;
+        }
+    }
+
     /// <summary>
     /// Hands over the open file, which the caller must close. Returns false if it is in use or has been used since the last call, and
     /// true without a file if it is not open at all.

@@ -122,6 +122,14 @@ internal abstract class SparseIndex
         }
     }
 
+    /// <summary>Keeps the entries only in memory, until the next write creates the file again. Only while the log is being loaded.</summary>
+    public void DeleteFile()
+    {
+        MakeWritable();
+        _written = 0;
+        _file.Discard();
+    }
+
     public void Close() => _file.Close();
 
     protected void TruncateToEntries(int entries)
