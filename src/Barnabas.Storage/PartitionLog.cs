@@ -289,6 +289,15 @@ public sealed class PartitionLog
     /// <summary>Finishes the recovery of a future log whose original is available to refill it.</summary>
     internal ErrorCode CutAtAnyGap() => _truncation.HasAnyGap ? Relocation.WhileQuiesced(() => _state.Change(_truncation.CutAtAnyGap)) : ErrorCode.None;
 
+    /// <summary>Called if a checkpoint has an offset beyond the end of the log. The log takes no records until that is corrected.</summary>
+    internal void OnOffsetsLowered()
+    {
+        lock (_state.AppendLock)
+        {
+            _state.OnOffsetsLowered();
+        }
+    }
+
     /// <summary>Writes <c>partition.metadata</c> if the topic id is not known yet.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public void AssignTopicId(Guid topicId) => _state.Identity.Assign(topicId);

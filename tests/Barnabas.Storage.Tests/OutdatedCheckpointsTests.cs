@@ -101,6 +101,49 @@ public sealed class OutdatedCheckpointsTests : IDisposable
     }
 
     [Fact]
+    public void Log_that_starts_over_below_its_old_start_takes_no_records_until_the_checkpoint_says_so()
+    {
+        using (LogManager manager = Open())
+        {
+            PartitionLog log = FillAndDeleteMost(manager);
+            _disk.Using = RefuseCheckpoints;
+            log.TruncateFullyAndStartAt(0);
+            Assert.Equal(ErrorCode.KafkaStorageError, log.AppendAsFollower(Batch.Of()).ErrorCode);
+
+            _disk.Using = null;
+            manager.Tick(Batch.Time);
+            log.Fill(3);
+        }
+
+        using LogManager again = Open();
+        Assert.Equal(3, LogFixture.ReadAll(again.Get(Partition)!).Count);
+    }
+
+    [Fact]
+    public void Log_that_has_lost_committed_records_takes_no_others_until_the_checkpoint_says_so()
+    {
+        using (LogManager manager = Open())
+        {
+            Fill(manager, 5).UpdateHighWatermark(5);
+            manager.CheckpointHighWatermarks();
+        }
+
+        File.WriteAllBytes(_root.Combine("a", "t-0", "00000000000000000000.log"), []);
+        _disk.Using = RefuseCheckpoints;
+        using (LogManager recovered = Open())
+        {
+            Assert.Equal(ErrorCode.KafkaStorageError, recovered.Get(Partition)!.AppendAsFollower(Batch.Of()).ErrorCode);
+
+            _disk.Using = null;
+            recovered.Tick(Batch.Time);
+            recovered.Get(Partition)!.Fill(5);
+        }
+
+        using LogManager again = Open();
+        Assert.Equal((5, 0), (again.Get(Partition)!.LogEndOffset, again.HighWatermarks.GetValueOrDefault(Partition)));
+    }
+
+    [Fact]
     public void Log_that_moves_to_the_directory_of_a_deleted_namesake_keeps_its_records_after_a_kill()
     {
         using (LogManager manager = Open())
@@ -156,6 +199,14 @@ public sealed class OutdatedCheckpointsTests : IDisposable
 
         using LogManager again = Open();
         Assert.Equal((5, 0), (again.Get(Partition)!.LogEndOffset, again.HighWatermarks.GetValueOrDefault(Partition)));
+    }
+
+    private static void RefuseCheckpoints(string path)
+    {
+        if (path.EndsWith("-offset-checkpoint.tmp", StringComparison.Ordinal))
+        {
+            throw FaultyDisk.Full();
+        }
     }
 
     private static PartitionLog FillAndDeleteMost(LogManager manager)

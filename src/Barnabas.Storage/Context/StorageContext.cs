@@ -80,6 +80,9 @@ public sealed record StorageContext
     /// <summary>Called with a partition and its log directory when a truncation has lowered an offset that the checkpoints may have.</summary>
     internal Action<TopicPartition, string> OnOffsetsLowered { get; init; } = static (_, _) => { };
 
+    /// <summary>Whether the checkpoints in a log directory still have higher offsets for a partition, because they could not be rewritten.</summary>
+    internal Func<TopicPartition, string, bool> HasOutdatedCheckpoint { get; init; } = static (_, _) => false;
+
     /// <summary>Called when a log gets work that is due at a certain time: a file to delete, or a <c>flush.ms</c>.</summary>
     internal Action OnTimedWork { get; init; } = static () => { };
 

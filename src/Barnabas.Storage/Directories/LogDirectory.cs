@@ -160,6 +160,9 @@ public sealed class LogDirectory
     /// <summary>Whether a checkpoint on the disk has an entry for a partition.</summary>
     internal bool IsNamed(string name, TopicPartition partition) => _entries.GetValueOrDefault(name)?.ContainsKey(partition) == true;
 
+    /// <summary>Whether a checkpoint on the disk has an entry above an offset for a partition.</summary>
+    internal bool IsAbove(string name, TopicPartition partition, long offset) => _entries.GetValueOrDefault(name)?.GetValueOrDefault(partition) > offset;
+
     internal void WriteCleanShutdown(long brokerEpoch) => CleanShutdownFile.Write(_context.Disk, DirectoryPath, brokerEpoch);
 
     internal void CountLogs(int more) => Interlocked.Add(ref _logCount, more);

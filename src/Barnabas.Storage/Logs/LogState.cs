@@ -23,6 +23,7 @@ internal sealed class LogState
     private volatile string _directory;
     private volatile bool _failed;
     private volatile bool _closed;
+    private volatile bool _hadOutdatedCheckpoint;
     private long _logStartOffset;
     private long _logEndOffset;
     private long _recoveryPoint;
@@ -174,6 +175,21 @@ internal sealed class LogState
     public bool HasTimedWork => Config.FlushMs != long.MaxValue || !Deletions.IsEmpty;
 
     public bool IsWritable => !_failed && !IsClosed;
+
+    /// <summary>The last result of <see cref="HasOutdatedCheckpoint"/>. Never waits.</summary>
+    public bool HadOutdatedCheckpoint => _hadOutdatedCheckpoint;
+
+    /// <summary>Rewrites the checkpoints that have higher offsets than the log has now. Called under the append lock.</summary>
+    public void OnOffsetsLowered()
+    {
+        string parent = Path.GetDirectoryName(_directory)!;
+        Context.OnOffsetsLowered(TopicPartition, parent);
+        _hadOutdatedCheckpoint = Context.HasOutdatedCheckpoint(TopicPartition, parent);
+    }
+
+    /// <summary>Whether the next start would take new records for deleted, flushed, compacted or committed ones. Called under the append lock.</summary>
+    public bool HasOutdatedCheckpoint() =>
+        _hadOutdatedCheckpoint && (_hadOutdatedCheckpoint = Context.HasOutdatedCheckpoint(TopicPartition, Path.GetDirectoryName(_directory)!));
 
     /// <summary>Takes the log offline because its directory failed elsewhere, so that new records would never be flushed.</summary>
     public void GoOffline()

@@ -175,7 +175,7 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
             // The next start would take the records that come now for deleted, compacted or committed. A retry after a failure finds nothing left to lower.
             if (state.LogStartOffset < start || state.CleanedUpTo < cleanedUpTo || state.HighWatermark < committed)
             {
-                state.Context.OnOffsetsLowered(state.TopicPartition, Path.GetDirectoryName(state.Directory)!);
+                state.OnOffsetsLowered();
             }
         }
     }

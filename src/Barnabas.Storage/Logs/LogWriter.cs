@@ -34,7 +34,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
     public bool WritesToMemory(int bytes, long lastOffset, long maxTimestamp)
     {
         LogSegment active = state.Segments.Active;
-        return active == _warm && !active.ShouldRoll(bytes, maxTimestamp, lastOffset, state.Context.Now, state.Config);
+        return active == _warm && !state.HadOutdatedCheckpoint && !active.ShouldRoll(bytes, maxTimestamp, lastOffset, state.Context.Now, state.Config);
     }
 
     /// <summary>Assigns offsets, stamps them into the batches with the leader epoch and the append time (-1 for none), and writes the batches.</summary>
@@ -186,6 +186,12 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         if (!state.IsWritable)
         {
             return NotWritable();
+        }
+
+        if (state.HasOutdatedCheckpoint())
+        {
+            return AppendResult.Failed(
+                ErrorCode.KafkaStorageError, $"{state.TopicPartition} was truncated, and takes no records until there is space to update its checkpoints.");
         }
 
         LogConfig config = state.Config;

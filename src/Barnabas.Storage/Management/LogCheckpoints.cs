@@ -77,7 +77,24 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
         lock (_writing)
         {
             _outdated.Add((partition, directory));
-            RefreshOutdated();
+            TryRefresh(partition, directory);
+        }
+    }
+
+    public bool IsOutdated(TopicPartition partition, string directoryPath)
+    {
+        lock (_writing)
+        {
+            return _outdated.Any(entry => entry.Partition == partition && entry.Directory.DirectoryPath == directoryPath);
+        }
+    }
+
+    /// <summary>Whether any checkpoint of a directory has an offset beyond the end of one of its logs.</summary>
+    public bool IsBeyondEnd(PartitionLog log, LogDirectory directory)
+    {
+        lock (_writing)
+        {
+            return OfStart.Append(LogDirectory.HighWatermarkFile).Any(name => directory.IsAbove(name, log.TopicPartition, log.LogEndOffset));
         }
     }
 
@@ -88,11 +105,7 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
             _outdated.RemoveWhere(static entry => !entry.Directory.IsOnline);
             foreach (var (partition, directory) in _outdated.ToArray())
             {
-                guarded(directory, () =>
-                {
-                    Refresh(partition, directory);
-                    _outdated.Remove((partition, directory));
-                });
+                TryRefresh(partition, directory);
             }
         }
     }
@@ -107,6 +120,12 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
         LogDirectory.CheckedEpochsFile => log.Epochs.Fingerprint(log.LogEndOffset),
         _ => log.StartToCheckpoint,
     };
+
+    private void TryRefresh(TopicPartition partition, LogDirectory directory) => guarded(directory, () =>
+    {
+        Refresh(partition, directory);
+        _outdated.Remove((partition, directory));
+    });
 
     private void Write(LogDirectory directory, string name)
     {

@@ -33,7 +33,13 @@ public sealed class LogManager : IDisposable
     private LogManager(LogManagerOptions options)
     {
         _options = options;
-        _context = options.Context with { OnDirectoryFailure = OnFailure, OnOffsetsLowered = OnOffsetsLowered, OnTimedWork = () => _upkeep!.OnTimedWork() };
+        _context = options.Context with
+        {
+            OnDirectoryFailure = OnFailure,
+            OnOffsetsLowered = OnOffsetsLowered,
+            HasOutdatedCheckpoint = (partition, path) => _checkpoints!.IsOutdated(partition, path),
+            OnTimedWork = () => _upkeep!.OnTimedWork(),
+        };
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
         Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
@@ -296,6 +302,12 @@ public sealed class LogManager : IDisposable
             CheckpointRecoveryPoints();
             _checkpoints.Write(LogDirectory.CleanerOffsetFile);
             _checkpoints.LimitHighWatermarks(partition => Get(partition)?.LogEndOffset ?? long.MaxValue);
+
+            // On a full disk, those writes have failed.
+            foreach (PartitionLog log in _logs.Values.Where(log => _checkpoints.IsBeyondEnd(log, DirectoryOf(log))))
+            {
+                log.OnOffsetsLowered();
+            }
         }
         else if (_logs.Values.Any(log => log.CleanedUpTo == 0 && DirectoryOf(log).IsNamed(LogDirectory.CleanerOffsetFile, log.TopicPartition)))
         {
