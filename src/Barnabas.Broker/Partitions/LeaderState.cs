@@ -201,12 +201,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
 
                 return false;
             case ErrorCode.IneligibleReplica or ErrorCode.OperationNotAttempted:
-                // The ISR is definitely unchanged. A rejected follower may be shutting down, so nothing waits for it until it has fetched again.
-                foreach (var refused in _followers.Where(follower => _proposedIsr.Contains(follower.BrokerId) && !_isr.Contains(follower.BrokerId)))
-                {
-                    refused.OnLeft();
-                }
-
+                // The ISR is definitely unchanged.
                 Confirm(_isr);
                 return false;
             case ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.FencedLeaderEpoch or ErrorCode.InvalidUpdateVersion
@@ -264,11 +259,15 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         return null;
     }
 
+    /// <summary>
+    /// A follower that was proposed in vain may be shutting down or have lost its disk, so it is neither waited for nor proposed until it has fetched again. That
+    /// also holds if the partition epoch that comes with a refusal arrives before the response.
+    /// </summary>
     private void Confirm(ImmutableArray<int> isr)
     {
         foreach (var follower in _followers)
         {
-            if (_isr.Contains(follower.BrokerId) && !isr.Contains(follower.BrokerId))
+            if ((_isr.Contains(follower.BrokerId) || _proposedIsr.Contains(follower.BrokerId)) && !isr.Contains(follower.BrokerId))
             {
                 follower.OnLeft();
             }

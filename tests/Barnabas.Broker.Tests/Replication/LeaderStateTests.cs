@@ -136,6 +136,24 @@ public sealed class LeaderStateTests
         Assert.False(_leader.OnFetch(new(4, 40, 100, 0), 100, _now));
     }
 
+    [Fact]
+    public void Refused_follower_is_not_proposed_again_if_the_new_epoch_arrives_before_the_response()
+    {
+        _leader.Apply(Partition([1, 2], epoch: 2), _now);
+        Fetch(3, 100);
+        IsrChange change = Propose(100)!;
+
+        _leader.Apply(Partition([1, 2], epoch: 3), _now);
+        Assert.Null(Propose(100));
+        Assert.False(_leader.OnAnswer(change, ErrorCode.IneligibleReplica, [], 0));
+        _leader.OnAppended(110);
+        Fetch(2, 110);
+        Assert.Equal(110, Committed);
+
+        Fetch(3, 110);
+        Assert.NotNull(Propose(110));
+    }
+
     [Theory]
     [InlineData(ErrorCode.IneligibleReplica, false, true)]
     [InlineData(ErrorCode.OperationNotAttempted, false, true)]
