@@ -277,6 +277,20 @@ public sealed class DiskFailureTests
     }
 
     [Fact]
+    public void Unreadable_records_behind_a_readable_header_are_a_failed_disk()
+    {
+        var disk = new FaultyDisk();
+        using var fixture = new LogFixture(disk: disk);
+        fixture.Add(3);
+        using var records = fixture.Log.Read(0, 100, true, long.MaxValue).Records!;
+
+        disk.Unreadable = true;
+
+        Assert.Throws<IOException>(() => records.Read(0, new byte[records.Length]));
+        Assert.Equal([fixture.Root], fixture.FailedDirectories);
+    }
+
+    [Fact]
     public void Disk_that_is_full_only_at_the_fsync_has_failed()
     {
         var disk = new FaultyDisk();

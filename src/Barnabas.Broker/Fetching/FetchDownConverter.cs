@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
 using Microsoft.Extensions.Logging;
@@ -30,16 +31,22 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
         using (file)
         {
             byte[] batches = new byte[file.Length];
-            int length = file.Read(0, batches);
             sbyte magic = version >= FirstVersionWithMagic1 ? (sbyte)1 : (sbyte)0;
             try
             {
+                int length = file.Read(0, batches);
                 return result with { Records = new(LegacyConverter.DownConvert(batches.AsMemory(0, length), magic, asked.FetchOffset, MaxUnfoldedBytes)) };
             }
             catch (InvalidRecordsException invalid)
             {
                 LogRefusal(asked.Key.Topic, asked.Key.Partition, asked.FetchOffset, invalid.Message);
                 return FetchPartitionResult.Failed(invalid.ErrorCode);
+            }
+            catch (IOException failure)
+            {
+                // These versions are older than KAFKA_STORAGE_ERROR.
+                LogRefusal(asked.Key.Topic, asked.Key.Partition, asked.FetchOffset, failure.Message);
+                return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
             }
         }
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.ComponentModel;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Logs;
 using Barnabas.Storage.Segments;
 using Microsoft.Win32.SafeHandles;
 
@@ -22,15 +23,15 @@ public sealed class FileRecords : FileRegionSource
 
     private const int LoadBuffer = 64 * 1024;
 
-    private readonly DiskThreads _threads;
+    private readonly LogState _log;
     private readonly SegmentFile _segment;
     private readonly IDiskFile _file;
     private int _disposed;
 
     /// <summary>Takes over one reference to the segment file, which <see cref="Dispose"/> releases.</summary>
-    internal FileRecords(SegmentFile segment, IDiskFile file, long segmentBaseOffset, long position, int length, DiskThreads threads)
+    internal FileRecords(SegmentFile segment, IDiskFile file, long segmentBaseOffset, long position, int length, LogState log)
     {
-        _threads = threads;
+        _log = log;
         _segment = segment;
         _file = file;
         SegmentBaseOffset = segmentBaseOffset;
@@ -52,11 +53,22 @@ public sealed class FileRecords : FileRegionSource
     internal FileRecords Narrow(int offset, int length)
     {
         ObjectDisposedException.ThrowIf(Interlocked.Exchange(ref _disposed, 1) != 0, this);
-        return new(_segment, _file, SegmentBaseOffset, Position + offset, length, _threads);
+        return new(_segment, _file, SegmentBaseOffset, Position + offset, length, _log);
     }
 
-    public override int Read(int offset, Span<byte> destination) =>
-        _file.Read(destination[..Math.Min(destination.Length, Length - offset)], Position + offset);
+    public override int Read(int offset, Span<byte> destination)
+    {
+        try
+        {
+            return _file.Read(destination[..Math.Min(destination.Length, Length - offset)], Position + offset);
+        }
+        catch (IOException exception)
+        {
+            // Otherwise this broker would keep leading, and its readers would fail at the same place for ever.
+            _log.Fail(exception);
+            throw;
+        }
+    }
 
     public override bool TryRead(int offset, Span<byte> destination, out int read)
     {
@@ -78,7 +90,7 @@ public sealed class FileRecords : FileRegionSource
     public override ValueTask<int> PrepareAsync(int offset)
     {
         int count = Math.Min(Length - offset, PreparedAtOnce);
-        return _file.IsCached(Position + offset, count) ? new(count) : new(_threads.Run(() => Load(offset, count)));
+        return _file.IsCached(Position + offset, count) ? new(count) : new(_log.Context.Threads.Run(() => Load(offset, count)));
     }
 
     public override void Dispose()
@@ -98,7 +110,7 @@ public sealed class FileRecords : FileRegionSource
         {
             for (int done = 0, read; done < count; done += read)
             {
-                read = _file.Read(buffer.AsSpan(0, Math.Min(buffer.Length, count - done)), Position + offset + done);
+                read = Read(offset + done, buffer.AsSpan(0, Math.Min(buffer.Length, count - done)));
                 if (read == 0)
                 {
                     // The file ends within the range. The sender finds that out too and reports it.

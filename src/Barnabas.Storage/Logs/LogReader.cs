@@ -76,7 +76,7 @@ internal static class LogReader
                     keep = length > 0;
                     return new LogReadResult
                     {
-                        Records = keep ? new FileRecords(segment.Log, file, segment.BaseOffset, found.Position, length, log.Context.Threads) : null,
+                        Records = keep ? new FileRecords(segment.Log, file, segment.BaseOffset, found.Position, length, log) : null,
                         FirstEntryIncomplete = limit < found.Size,
                         LogStartOffset = log.LogStartOffset,
                         LogEndOffset = log.LogEndOffset,
