@@ -87,10 +87,12 @@ internal sealed class Ledger(World world, MetadataHome home, IReadOnlyList<Topic
     public void NoteMoves(MetadataChange change) => _movedAway.UnionWith(
         from topic in change.Delta.Topics?.ChangedTopics.Values ?? []
         from partition in topic.PartitionChanges
-        from broker in topic.Image?.Partition(partition.Key)?.Replicas.Except(partition.Value.Replicas) ?? []
+        let before = topic.Image?.Partition(partition.Key)
+        from broker in before?.Replicas ?? []
+        where !partition.Value.Replicas.Contains(broker) || IsStartedEmpty(before, partition.Value, broker)
         select ($"{topic.Name}-{partition.Key}", broker));
 
-    /// <summary>Whether a partition was ever moved away from a broker.</summary>
+    /// <summary>Whether a partition was ever moved away from a broker, or the operator has given up its log there.</summary>
     public bool HasLeft(string partition, int broker) => _movedAway.Contains((partition, broker));
 
     /// <summary>Returns the newest state of a partition that any node has published.</summary>
@@ -100,6 +102,11 @@ internal sealed class Ledger(World world, MetadataHome home, IReadOnlyList<Topic
     /// <summary>Returns an acknowledged topic that a node lacks or that has a replica out of sync; null if there is none.</summary>
     public string? FindUnsettled() => _acknowledged.Concat(topics.Select(static topic => topic.Name)).FirstOrDefault(name => _latest.Values.Any(
         image => image.Topics.Find(name)?.Partitions.All(static partition => partition.Leader >= 0 && partition.Isr.Length == partition.Replicas.Length) != true));
+
+    /// <summary>An unclean election changes the directory of a replica only if all replicas have lost theirs.</summary>
+    private static bool IsStartedEmpty(PartitionRegistration before, PartitionRegistration after, int broker) =>
+        after.LeaderRecoveryState == PartitionRegistration.Recovering && after.Leader == broker && before.Leader != broker
+        && after.DirectoryOf(broker) != before.DirectoryOf(broker);
 
     private ulong HashOf(MetadataImage image)
     {

@@ -375,8 +375,8 @@ internal sealed class Node
     }
 
     /// <summary>
-    /// A partition that was moved away and back while its directory was offline has a second log when the directory returns. Like Apache Kafka, the broker then
-    /// refuses to start until the old one is removed.
+    /// A partition that was moved away and back, or started empty by the operator, while its directory was offline has a second log when the directory returns.
+    /// Like Apache Kafka, the broker then refuses to start until the old one is removed.
     /// </summary>
     private string? FindOutdatedLog(string refusal) =>
         _hasHadFailedDisk && refusal.Split(" is in two log directories") is [var partition, _] && _ledger.HasLeft(partition, _id)
