@@ -16,6 +16,9 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
     private const short FirstVersionWithMagic1 = 2;
     private const short FirstVersionWithMagic2 = 4;
 
+    /// <summary>Older clients do not know KAFKA_STORAGE_ERROR, and would give up instead of looking for the new leader.</summary>
+    private const short FirstVersionWithStorageError = 6;
+
     /// <summary>The size limit of one batch's decompressed records.</summary>
     private const int MaxUnfoldedBytes = 100 * 1024 * 1024;
 
@@ -23,6 +26,11 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
 
     public FetchPartitionResult Convert(FetchPartitionResult result, FetchedPartition asked, short version)
     {
+        if (result.Error == ErrorCode.KafkaStorageError && version < FirstVersionWithStorageError)
+        {
+            return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
+        }
+
         if (!Converts(version) || result.Records.Source is not FileRegionSource file)
         {
             return result;
@@ -44,7 +52,6 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
             }
             catch (IOException failure)
             {
-                // These versions are older than KAFKA_STORAGE_ERROR.
                 LogRefusal(asked.Key.Topic, asked.Key.Partition, asked.FetchOffset, failure.Message);
                 return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
             }

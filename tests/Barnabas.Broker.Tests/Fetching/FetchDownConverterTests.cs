@@ -9,12 +9,19 @@ namespace Barnabas.Broker.Tests.Fetching;
 
 public sealed class FetchDownConverterTests
 {
+    private readonly FetchDownConverter _converter = new(NullLogger<FetchDownConverter>.Instance);
+    private readonly FetchedPartition _asked = new(FetchKey.ByName("t", 0));
+
+    [Theory]
+    [InlineData(5, ErrorCode.NotLeaderOrFollower)]
+    [InlineData(6, ErrorCode.KafkaStorageError)]
+    public void Storage_error_is_sent_only_to_clients_that_know_it(short version, ErrorCode expected) =>
+        Assert.Equal(expected, _converter.Convert(FetchPartitionResult.Failed(ErrorCode.KafkaStorageError), _asked, version).Error);
+
     [Fact]
     public void Records_that_cannot_be_read_fail_only_their_partition()
     {
-        var converter = new FetchDownConverter(NullLogger<FetchDownConverter>.Instance);
-
-        var result = converter.Convert(new FetchPartitionResult { Records = new(new UnreadableRegion()) }, default, version: 3);
+        var result = _converter.Convert(new FetchPartitionResult { Records = new(new UnreadableRegion()) }, _asked, version: 3);
 
         Assert.Equal(ErrorCode.NotLeaderOrFollower, result.Error);
     }
