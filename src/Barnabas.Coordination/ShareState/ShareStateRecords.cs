@@ -74,7 +74,7 @@ internal static class ShareStateRecords
             value.StartOffset),
     };
 
-    /// <summary>Kafka before 4.4 writes -1 for a start offset or leader epoch that stays the same.</summary>
+    /// <summary>In an update, -1 means that the start offset or the leader epoch stays the same.</summary>
     public static ShareSnapshot Apply(ShareSnapshot state, ShareUpdateValue update)
     {
         long startOffset = update.StartOffset == -1 ? state.StartOffset : update.StartOffset;

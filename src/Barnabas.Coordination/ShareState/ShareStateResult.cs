@@ -21,6 +21,6 @@ internal sealed record ShareStateResult(ErrorCode Error, string? Message = null)
     /// <summary>Only in a read: ascending and disjoint. Offsets between two batches were in flight, and must be delivered again.</summary>
     public IReadOnlyList<StateBatch> Batches { get; init; } = [];
 
-    /// <summary>A failure with Kafka's standard message.</summary>
+    /// <summary>A failure with the error code's standard message.</summary>
     public static ShareStateResult Of(ErrorCode error) => new(error, error.Facts.Message);
 }

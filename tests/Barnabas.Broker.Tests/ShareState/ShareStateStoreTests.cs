@@ -1,0 +1,83 @@
+using System.Diagnostics.Metrics;
+using Barnabas.Broker.ShareState;
+using Barnabas.Coordination.ShareState;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Testing.Time;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Barnabas.Broker.Tests.ShareState;
+
+public sealed class ShareStateStoreTests : IDisposable
+{
+    private static readonly SharePartitionKey Key = new("workers", Guid.NewGuid(), 0);
+
+    private readonly Meter _meter = new("test");
+    private readonly ManualTime _time = new();
+    private readonly ShareStateStore _store;
+    private Func<Task<ShareStateResult>> _attempt = static () => Task.FromResult(ShareStateResult.Of(ErrorCode.NotCoordinator));
+    private MetadataImage _image = MetadataImage.Empty;
+
+    public ShareStateStoreTests() => _store = new((_, _) => _attempt(), () => _image, new(new(_meter, 10)), Threads.System, _time, NullLogger.Instance);
+
+    public void Dispose()
+    {
+        _store.Dispose();
+        _meter.Dispose();
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.NotCoordinator, ErrorCode.None)]
+    [InlineData(ErrorCode.CoordinatorLoadInProgress, ErrorCode.None)]
+    [InlineData(ErrorCode.CoordinatorNotAvailable, ErrorCode.None)]
+    [InlineData(ErrorCode.NetworkException, ErrorCode.None)]
+    [InlineData(ErrorCode.FencedStateEpoch, ErrorCode.FencedStateEpoch)]
+    [InlineData(ErrorCode.ClusterAuthorizationFailed, ErrorCode.ClusterAuthorizationFailed)]
+    [InlineData(ErrorCode.UnknownTopicOrPartition, ErrorCode.UnknownTopicOrPartition)]
+    public async Task Only_transient_errors_are_retried(ErrorCode first, ErrorCode expected) => Assert.Equal(expected, await AfterAsync(first));
+
+    [Fact]
+    public async Task A_coordinator_that_is_behind_on_the_metadata_is_asked_again()
+    {
+        TopicImage topic = new("jobs", Key.TopicId, [new() { Replicas = [1], Directories = [Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = 0, PartitionEpoch = 0 }]);
+        _image = _image with { Topics = _image.Topics with { ById = _image.Topics.ById.Add(topic.Id, topic) } };
+        Assert.Equal(ErrorCode.None, await AfterAsync(ErrorCode.UnknownTopicOrPartition));
+    }
+
+    [Fact]
+    public async Task Retries_end_after_their_timeout()
+    {
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await _time.RunAsync(_store.DeleteAsync(Key))).Error);
+        Assert.InRange(_time.Elapsed, ShareStateStore.RetryTimeout - TimeSpan.FromSeconds(1), ShareStateStore.RetryTimeout);
+    }
+
+    [Fact]
+    public async Task Retries_end_when_the_broker_stops()
+    {
+        var call = _store.DeleteAsync(Key);
+        _store.Dispose();
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await call).Error);
+    }
+
+    [Fact]
+    public async Task Calls_beyond_the_limit_fail_at_once()
+    {
+        TaskCompletionSource<ShareStateResult> stuck = new();
+        _attempt = () => stuck.Task;
+        var waiting = Enumerable.Range(0, ShareStateStore.MaxPending).Select(_ => _store.DeleteAsync(Key)).ToList();
+
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await _store.DeleteAsync(Key)).Error);
+
+        stuck.SetResult(ShareStateResult.Success);
+        await Task.WhenAll(waiting);
+        Assert.Equal(ErrorCode.None, (await _store.DeleteAsync(Key)).Error);
+    }
+
+    private async Task<ErrorCode> AfterAsync(ErrorCode first)
+    {
+        Queue<ErrorCode> errors = new([first, ErrorCode.None]);
+        _attempt = () => Task.FromResult(new ShareStateResult(errors.Dequeue()));
+        return (await _time.RunAsync(_store.DeleteAsync(Key))).Error;
+    }
+}
