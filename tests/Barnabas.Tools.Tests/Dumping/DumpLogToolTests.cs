@@ -34,6 +34,24 @@ public sealed class DumpLogToolTests : IDisposable
     public async Task Dump_log_says_what_apaches_tool_says(string name, string arguments) => await Comparison.SameAsync(Segments, name, "dump-log", arguments);
 
     [Fact]
+    public async Task Share_state_is_decoded_like_apaches_tool_does()
+    {
+        string[][] records =
+        [
+            .. File.ReadLines(Path.Combine(Repository.Root, "tests/data/share-state/transcript.txt"))
+                .Select(static line => line.Split('|')[2].Split(' ', StringSplitOptions.RemoveEmptyEntries)).Where(static record => record.Length > 0),
+        ];
+        using var builder = new RecordBatchBuilder(new() { PartitionLeaderEpoch = 0 });
+        foreach (string[] record in records[..7].Append(records.First(static record => record[1] == "null")))
+        {
+            builder.Append(1_700_000_000_000, Convert.FromHexString(record[0]), record[1] == "null" ? null : Convert.FromHexString(record[1]));
+        }
+
+        await File.WriteAllBytesAsync(Path.Combine(_directory, $"{First}.log"), builder.ToArray(), TestContext.Current.CancellationToken);
+        await Comparison.SameAsync(_directory, "dump-log-share-state", "dump-log", $"--share-group-state-decoder --files {{directory}}/{First}.log");
+    }
+
+    [Fact]
     public async Task Remote_log_metadata_are_told_in_apaches_words()
     {
         var partition = new RemoteLogSegmentMetadataRecord.TopicIdPartitionEntry { Name = "orders", Id = new Guid("0d1bc9f5-21ca-4b2e-8d3b-0b5b6a2f1c11"), Partition = 3 };
