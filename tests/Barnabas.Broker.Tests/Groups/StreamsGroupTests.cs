@@ -29,7 +29,8 @@ public sealed class StreamsGroupTests
             new DescribeConfigsRequest { Resources = [new() { ResourceType = 2, ResourceName = "g-changelog", ConfigurationKeys = ["cleanup.policy"] }] }, 4);
         Assert.Equal("compact", configs.Results[0].Configs.Single().Value);
         var described = await broker.CallAsync(
-            new StreamsGroupDescribeRequest { GroupIds = ["g", "none", "", "g"], IncludeAuthorizedOperations = true, IncludeTopologyDescription = version > 0 }, version);
+            new StreamsGroupDescribeRequest { GroupIds = ["g", "none", "", "g"], IncludeAuthorizedOperations = true, IncludeTopologyDescription = version > 0 },
+            version);
         Assert.Equal([ErrorCode.None, ErrorCode.GroupIdNotFound, ErrorCode.InvalidGroupId], described.Groups.Select(static group => group.ErrorCode));
         Assert.Equal(("Stable", version), (described.Groups[0].GroupState, described.Groups[0].TopologyDescriptionStatus));
         Assert.Equal(3, described.Groups[0].Topology!.Subtopologies![0].StateChangelogTopics[0].Partitions);
@@ -77,7 +78,12 @@ public sealed class StreamsGroupTests
             {
                 Resources =
                 [
-                    new() { ResourceType = 32, ResourceName = "g", Configs = [.. configs.Select(static one => new IncrementalAlterConfigsRequest.AlterableConfig { Name = one.Name, Value = one.Value })] },
+                    new()
+                    {
+                        ResourceType = 32,
+                        ResourceName = "g",
+                        Configs = [.. configs.Select(static one => new IncrementalAlterConfigsRequest.AlterableConfig { Name = one.Name, Value = one.Value })],
+                    },
                 ],
             },
             1);
@@ -101,7 +107,10 @@ public sealed class StreamsGroupTests
                 {
                     SubtopologyId = "0",
                     SourceTopics = ["t"],
-                    StateChangelogTopics = [new() { Name = changelog, ReplicationFactor = replicas, TopicConfigs = [new() { Key = "cleanup.policy", Value = "compact" }] }],
+                    StateChangelogTopics =
+                    [
+                        new() { Name = changelog, ReplicationFactor = replicas, TopicConfigs = [new() { Key = "cleanup.policy", Value = "compact" }] },
+                    ],
                 },
             ],
         },

@@ -31,7 +31,10 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator groups, Func<
             id => context.May(Right.DescribeGroup, id),
             static (shard, decision, some, reply) => decision.Reply(
                 reply,
-                new() { Groups = [.. some.Select(id => id.Length == 0 ? Refused(id, ErrorCode.InvalidGroupId) : shard.Streams.Describe(id, decision.Topics))] }),
+                new()
+                {
+                    Groups = [.. some.Select(id => id.Length == 0 ? Refused(id, ErrorCode.InvalidGroupId) : shard.Streams.Describe(id, decision.Topics))],
+                }),
             static response => response.Groups,
             Refused).ConfigureAwait(false);
         foreach (var group in described.Where(static group => group.ErrorCode == ErrorCode.None))
@@ -58,7 +61,11 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator groups, Func<
             .Distinct(StringComparer.Ordinal)
             .All(topic => context.May(Right.DescribeTopic, topic))
             ? group
-            : new() { GroupId = group.GroupId, ErrorCode = ErrorCode.TopicAuthorizationFailed, ErrorMessage = "The group uses a topic that the client may not describe." };
+            : new()
+            {
+                GroupId = group.GroupId, ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                ErrorMessage = "The group uses a topic that the client may not describe.",
+            };
 
     private static DescribedGroup Refused(string id, ErrorCode error) => new() { GroupId = id, ErrorCode = error };
 }

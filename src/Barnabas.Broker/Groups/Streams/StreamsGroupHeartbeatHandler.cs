@@ -9,8 +9,8 @@ namespace Barnabas.Broker.Groups.Streams;
 
 /// <summary>
 /// StreamsGroupHeartbeat, with which the threads of a Kafka Streams application join their group and get their tasks (KIP-1071): v1 widens the acceptable
-/// recovery lag, and adds the status for missing client tags. Refused if the cluster's <c>streams.version</c> or this broker's configuration does not enable the
-/// protocol. Thread-safe.
+/// recovery lag, and adds the status for missing client tags. Refused if the cluster's <c>streams.version</c> or this broker's configuration does not enable
+/// the protocol. Thread-safe.
 /// </summary>
 internal sealed class StreamsGroupHeartbeatHandler(GroupCoordinator groups, Func<bool> isOffered, StreamsTopicCreation creation)
     : GroupApiHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>
@@ -43,7 +43,8 @@ internal sealed class StreamsGroupHeartbeatHandler(GroupCoordinator groups, Func
             return new() { ErrorCode = answer.Error };
         }
 
-        if (missing.Count > 0 && await creation.CreateAsync(context, request.GroupId, missing, response.HeartbeatIntervalMs).ConfigureAwait(false) is { } failure)
+        if (missing.Count > 0
+            && await creation.CreateAsync(context, request.GroupId, missing, response.HeartbeatIntervalMs).ConfigureAwait(false) is { } failure)
         {
             response.Status!.Single(static status => status.StatusCode == (sbyte)StreamsStatus.MissingInternalTopics).StatusDetail += $"; {failure}";
         }

@@ -10,8 +10,8 @@ using CreatableTopic = Barnabas.Protocol.Messages.CreateTopicsRequest.CreatableT
 namespace Barnabas.Broker.Groups.Streams;
 
 /// <summary>
-/// Creates the repartition and changelog topics of Streams groups, with the rights and the quota of the member whose heartbeat found them missing. A group makes
-/// at most one attempt in a heartbeat interval, however many members it has. Thread-safe.
+/// Creates the repartition and changelog topics of Streams groups, with the rights and the quota of the member whose heartbeat found them missing. A group
+/// makes at most one attempt in a heartbeat interval, however many members it has. Thread-safe.
 /// </summary>
 internal sealed class StreamsTopicCreation(IActiveController controller, TimeProvider time)
 {
@@ -32,7 +32,9 @@ internal sealed class StreamsTopicCreation(IActiveController controller, TimePro
     /// <summary>Returns what has gone wrong, for the member's status, or null if nothing has.</summary>
     public async Task<string?> CreateAsync(RequestContext client, string groupId, IReadOnlyList<CreatableTopic> missing, int intervalMs)
     {
-        string[] denied = client.Has(Right.CreateInCluster) ? [] : [.. missing.Select(static topic => topic.Name).Where(topic => !client.May(Right.CreateTopic, topic))];
+        string[] denied = client.Has(Right.CreateInCluster)
+            ? []
+            : [.. missing.Select(static topic => topic.Name).Where(topic => !client.May(Right.CreateTopic, topic))];
         if (denied.Length > 0)
         {
             return $"Unauthorized to CREATE on topics {Summarize(denied)}.";
@@ -71,7 +73,8 @@ internal sealed class StreamsTopicCreation(IActiveController controller, TimePro
         return [.. missing.TakeWhile((topic, index) => (partitions += topic.NumPartitions) <= TopicControl.MaxPartitionsPerRequest || index == 0)];
     }
 
-    private static string Summarize(string[] all) => string.Join(", ", all.Take(MostNamed)) + (all.Length > MostNamed ? $" and {all.Length - MostNamed} more" : "");
+    private static string Summarize(string[] all) =>
+        string.Join(", ", all.Take(MostNamed)) + (all.Length > MostNamed ? $" and {all.Length - MostNamed} more" : "");
 
     private bool TryBegin(string groupId, int intervalMs, out string? lastFailure)
     {

@@ -31,7 +31,9 @@ internal static class StreamsEndpoints
         return unchecked((int)sum);
     }
 
-    /// <summary>The group's endpoint epoch once <paramref name="member"/> has taken the place of <paramref name="recorded"/>. It is 0 without endpoints.</summary>
+    /// <summary>
+    /// The group's endpoint epoch once <paramref name="member"/> has taken the place of <paramref name="recorded"/>. It is 0 without endpoints.
+    /// </summary>
     public static int EpochWith(StreamsGroup group, StreamsMember? recorded, StreamsMember member, long metadataHash)
     {
         bool isSame = recorded?.Endpoint == member.Endpoint && recorded?.Assigned == member.Assigned;
@@ -42,7 +44,8 @@ internal static class StreamsEndpoints
     public static List<EndpointToPartitions> Map(IEnumerable<StreamsMember> members, StreamsTopology topology, ITopicCatalog topics)
     {
         ILookup<string, CatalogTopic> inputs = topology.Subtopologies
-            .SelectMany(part => StreamsTopology.InputsOf(part).Distinct().Select(topics.Find).OfType<CatalogTopic>().Select(topic => (part.SubtopologyId, topic)))
+            .SelectMany(
+                part => StreamsTopology.InputsOf(part).Distinct().Select(topics.Find).OfType<CatalogTopic>().Select(topic => (part.SubtopologyId, topic)))
             .ToLookup(static input => input.SubtopologyId, static input => input.topic, StringComparer.Ordinal);
         return
         [

@@ -16,9 +16,16 @@ internal static class StreamsGroupDescription
         AssignmentEpoch = group.AssignmentEpoch,
         AssignorName = StickyTaskAssignor.Name,
         Topology = group.Topology is { } topology
-            ? new() { Epoch = topology.Epoch, Subtopologies = [.. topology.Subtopologies.Select(part => Of(part, configured is { IsReady: true } ? configured : null))] }
+            ? new()
+            {
+                Epoch = topology.Epoch,
+                Subtopologies = [.. topology.Subtopologies.Select(part => Of(part, configured is { IsReady: true } ? configured : null))],
+            }
             : null,
-        Members = [.. group.Members.Values.Select(member => Of(member, group.TargetOf(member.Id), group.TaskOffsets.GetValueOrDefault(member.Id, TaskOffsets.None)))],
+        Members =
+        [
+            .. group.Members.Values.Select(member => Of(member, group.TargetOf(member.Id), group.TaskOffsets.GetValueOrDefault(member.Id, TaskOffsets.None))),
+        ],
     };
 
     private static Subtopology Of(StreamsGroupTopologyValue.Subtopology part, ConfiguredTopology? ready) => new()

@@ -5,7 +5,9 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Coordination.Groups.Streams;
 
-/// <summary>Checks a heartbeat on its own, without regard to the state of the group. Takes time in proportion to the request, so it runs before the shard.</summary>
+/// <summary>
+/// Checks a heartbeat on its own, without regard to the state of the group. Takes time in proportion to the request, so it runs before the shard.
+/// </summary>
 internal static class StreamsHeartbeatRules
 {
     public static Refusal? Check(StreamsGroupHeartbeatRequest request) =>
@@ -39,6 +41,11 @@ internal static class StreamsHeartbeatRules
             || Math.Max(request.TaskOffsets?.Count ?? 0, request.TaskEndOffsets?.Count ?? 0) > TopologyRules.MaxInputPartitions)
         {
             return $"The heartbeat names more tasks than the {TopologyRules.MaxInputPartitions} that a topology can have.";
+        }
+
+        if (roles.Any(static tasks => tasks?.Exists(static entry => entry.SubtopologyId.Length > TopologyRules.MaxIdLength) == true))
+        {
+            return $"The id of a subtopology has more than {TopologyRules.MaxIdLength} characters.";
         }
 
         if (request.ClientTags is { } tags && (tags.Count > TopologyRules.MaxEntries || tags.DistinctBy(static tag => tag.Key).Count() < tags.Count))

@@ -46,5 +46,6 @@ internal sealed record StreamsMember(string Id)
     /// <summary>Compares the fields of the member's metadata record.</summary>
     public bool HasMetadataOf(StreamsMember other) =>
         HasPlacementOf(other)
-        && (InstanceId, ClientId, ClientHost, RebalanceTimeoutMs, Endpoint) == (other.InstanceId, other.ClientId, other.ClientHost, other.RebalanceTimeoutMs, other.Endpoint);
+        && (InstanceId, ClientId, ClientHost, RebalanceTimeoutMs, Endpoint)
+            == (other.InstanceId, other.ClientId, other.ClientHost, other.RebalanceTimeoutMs, other.Endpoint);
 }

@@ -25,7 +25,9 @@ internal sealed class StreamsMembership(GroupTable groups, IGroupConfiguration c
     public void Heartbeat(Decision decision, ClientOrigin origin, StreamsGroupHeartbeatRequest request, PendingReply<StreamsHeartbeatResult> reply)
     {
         Refusal? refusal = GroupFor(request, out StreamsGroup? group)
-            ?? (request.MemberEpoch < HeartbeatRules.JoinEpoch ? Leave(decision, new(origin, request, group!), reply) : Report(decision, new(origin, request, group!), reply));
+            ?? (request.MemberEpoch < HeartbeatRules.JoinEpoch
+                ? Leave(decision, new(origin, request, group!), reply)
+                : Report(decision, new(origin, request, group!), reply));
         if (refusal is { } told)
         {
             events.Report(new ConsumerGroupEvent.Refused(request.GroupId, request.MemberId, told.Error, told.Message));

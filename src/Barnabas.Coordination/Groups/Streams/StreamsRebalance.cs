@@ -145,7 +145,9 @@ internal sealed class StreamsRebalance(
         Dictionary<string, TaskSet> targets = StickyTaskAssignor.Assign(
             MembersWith(member).Select(one => new TaskCandidate(
                 one.Id, one.ProcessId, one.Assigned, LastTargetOf(one.Id), _group.TaskOffsets.GetValueOrDefault(one.Id, TaskOffsets.None).Offsets)),
-            configured.IsReady ? [.. topology.Subtopologies.Select(part => (part.SubtopologyId, configured.Tasks[part.SubtopologyId], part.StateChangelogTopics.Count > 0))] : [],
+            configured.IsReady
+                ? [.. topology.Subtopologies.Select(part => (part.SubtopologyId, configured.Tasks[part.SubtopologyId], part.StateChangelogTopics.Count > 0))]
+                : [],
             settings.StandbyReplicas);
         foreach (var (id, target) in targets.Where(entry => !_group.Targets.TryGetValue(entry.Key, out TaskSet? last) || !last.HasTasksOf(entry.Value)))
         {

@@ -15,23 +15,27 @@ internal static class StreamsRecords
     [
         CoordinatorRecordType.Of<StreamsGroupMetadataKey, StreamsGroupMetadataValue>(StreamsGroupMetadataKey.RecordType),
         CoordinatorRecordType.Of<StreamsGroupMemberMetadataKey, StreamsGroupMemberMetadataValue>(StreamsGroupMemberMetadataKey.RecordType),
-        CoordinatorRecordType.Of<StreamsGroupTargetAssignmentMetadataKey, StreamsGroupTargetAssignmentMetadataValue>(StreamsGroupTargetAssignmentMetadataKey.RecordType),
-        CoordinatorRecordType.Of<StreamsGroupTargetAssignmentMemberKey, StreamsGroupTargetAssignmentMemberValue>(StreamsGroupTargetAssignmentMemberKey.RecordType),
-        CoordinatorRecordType.Of<StreamsGroupCurrentMemberAssignmentKey, StreamsGroupCurrentMemberAssignmentValue>(StreamsGroupCurrentMemberAssignmentKey.RecordType),
+        CoordinatorRecordType.Of<StreamsGroupTargetAssignmentMetadataKey, StreamsGroupTargetAssignmentMetadataValue>(
+            StreamsGroupTargetAssignmentMetadataKey.RecordType),
+        CoordinatorRecordType.Of<StreamsGroupTargetAssignmentMemberKey, StreamsGroupTargetAssignmentMemberValue>(
+            StreamsGroupTargetAssignmentMemberKey.RecordType),
+        CoordinatorRecordType.Of<StreamsGroupCurrentMemberAssignmentKey, StreamsGroupCurrentMemberAssignmentValue>(
+            StreamsGroupCurrentMemberAssignmentKey.RecordType),
         CoordinatorRecordType.Of<StreamsGroupTopologyKey, StreamsGroupTopologyValue>(StreamsGroupTopologyKey.RecordType),
     ];
 
     /// <summary>Starts the group's next epoch. The epochs of topology descriptions belong to a plug-in of Apache Kafka, and are only carried over.</summary>
     public static CoordinatorRecord NextEpoch(
-        StreamsGroup group, long metadataHash, int validatedTopologyEpoch, List<StreamsGroupMetadataValue.LastAssignmentConfig>? configs) => Epoch(group.Id, new()
-    {
-        Epoch = group.Epoch + 1,
-        MetadataHash = metadataHash,
-        ValidatedTopologyEpoch = validatedTopologyEpoch,
-        LastAssignmentConfigs = configs ?? [],
-        StoredDescriptionTopologyEpoch = group.Metadata.StoredDescriptionTopologyEpoch,
-        FailedDescriptionTopologyEpoch = group.Metadata.FailedDescriptionTopologyEpoch,
-    });
+        StreamsGroup group, long metadataHash, int validatedTopologyEpoch, List<StreamsGroupMetadataValue.LastAssignmentConfig>? configs) =>
+        Epoch(group.Id, new()
+        {
+            Epoch = group.Epoch + 1,
+            MetadataHash = metadataHash,
+            ValidatedTopologyEpoch = validatedTopologyEpoch,
+            LastAssignmentConfigs = configs ?? [],
+            StoredDescriptionTopologyEpoch = group.Metadata.StoredDescriptionTopologyEpoch,
+            FailedDescriptionTopologyEpoch = group.Metadata.FailedDescriptionTopologyEpoch,
+        });
 
     public static CoordinatorRecord Topology(string groupId, StreamsTopology? topology) =>
         new(StreamsGroupTopologyKey.RecordType, new StreamsGroupTopologyKey { GroupId = groupId }, topology?.Record, 0);

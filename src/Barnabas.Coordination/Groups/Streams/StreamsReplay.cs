@@ -7,7 +7,8 @@ namespace Barnabas.Coordination.Groups.Streams;
 
 /// <summary>
 /// Replays the records of Streams groups. Compaction may have removed records that others built on, so each must be understood by itself. It may also have
-/// removed the tombstone of a classic group, or left offsets before the group's records, so a record replaces a group of another type. Owned by the shard's loop.
+/// removed the tombstone of a classic group, or left offsets before the group's records, so a record replaces a group of another type. Owned by the shard's
+/// loop.
 /// </summary>
 internal sealed class StreamsReplay(GroupTable groups)
 {

@@ -30,11 +30,18 @@ internal sealed class StreamsReport(ClientOrigin origin, StreamsGroupHeartbeatRe
     public bool Replaces => Recorded is not null && Recorded.Id != request.MemberId;
 
     /// <summary>Checks that the sender is the member that it claims to be.</summary>
-    public Refusal? CheckIdentity() =>
-        Recorded is null || (request.InstanceId is not null && Recorded.InstanceId != request.InstanceId)
-            ? new(ErrorCode.UnknownMemberId, $"{(request.InstanceId is { } instance ? $"Instance {instance}" : $"Member {request.MemberId}")} is not in group {group.Id}.")
-            : Replaces ? new(ErrorCode.FencedInstanceId, $"Instance {request.InstanceId} of group {group.Id} is member {Recorded.Id} now, not {request.MemberId}.")
+    public Refusal? CheckIdentity()
+    {
+        if (Recorded is null || (request.InstanceId is not null && Recorded.InstanceId != request.InstanceId))
+        {
+            string sender = request.InstanceId is null ? $"Member {request.MemberId}" : $"Instance {request.InstanceId}";
+            return new(ErrorCode.UnknownMemberId, $"{sender} is not in group {group.Id}.");
+        }
+
+        return Replaces
+            ? new(ErrorCode.FencedInstanceId, $"Instance {request.InstanceId} of group {group.Id} is member {Recorded.Id} now, not {request.MemberId}.")
             : null;
+    }
 
     public Refusal? CheckMember(int largestGroup) => Joins ? CheckJoin(largestGroup) : CheckIdentity() ?? CheckEpoch(Recorded!);
 
@@ -50,7 +57,9 @@ internal sealed class StreamsReport(ClientOrigin origin, StreamsGroupHeartbeatRe
 
         return sent is null || sent == topology || sent.Epoch < topology.Epoch || sent.IsSameAs(topology)
             ? null
-            : new(ErrorCode.InvalidRequest, $"Group {group.Id} has another topology, and a Streams group cannot change it. Use a new application.id, or delete the group.");
+            : new(
+                ErrorCode.InvalidRequest,
+                $"Group {group.Id} has another topology, and a Streams group cannot change it. Use a new application.id, or delete the group.");
     }
 
     /// <summary>A member may still report a task that it was given before a source topic was recreated with fewer partitions.</summary>
@@ -93,7 +102,9 @@ internal sealed class StreamsReport(ClientOrigin origin, StreamsGroupHeartbeatRe
         };
     }
 
-    /// <summary>The member's task offsets after this request, or null if it has none. Only those of existing tasks are kept, which bounds their memory.</summary>
+    /// <summary>
+    /// The member's task offsets after this request, or null if it has none. Only those of existing tasks are kept, which bounds their memory.
+    /// </summary>
     public TaskOffsets? Offsets(ConfiguredTopology configured)
     {
         if (request is { TaskOffsets: null, TaskEndOffsets: null })

@@ -20,7 +20,10 @@ public sealed class RandomStreamsGroupTests
         {
             Random random = new(seed);
             StreamsBench streams = new(Partitions);
-            streams.Settings = new() { StandbyReplicas = random.Next(3), AssignmentIntervalMs = 1000 * random.Next(2), InitialRebalanceDelayMs = 3000 * random.Next(2) };
+            streams.Settings = new()
+            {
+                StandbyReplicas = random.Next(3), AssignmentIntervalMs = 1000 * random.Next(2), InitialRebalanceDelayMs = 3000 * random.Next(2),
+            };
             for (int step = 0; step < 300; step++)
             {
                 Step(streams, random, $"m{step}");
@@ -88,7 +91,8 @@ public sealed class RandomStreamsGroupTests
             .Where(thread => members?.ContainsKey(thread.Id) == true)
             .SelectMany(static thread => thread.Running.All.Select(task => (thread.Process, task.Task, task.Role)))
             .ToArray();
-        Assert.True(running.Where(static one => one.Role == TaskRole.Active).CountBy(static one => one.Task).All(static task => task.Value == 1), $"Seed {seed}: two owners");
+        Assert.True(running.Where(static one => one.Role == TaskRole.Active).CountBy(static one => one.Task)
+            .All(static task => task.Value == 1), $"Seed {seed}: two owners");
         Assert.True(running.CountBy(static one => (one.Process, one.Task)).All(static task => task.Value == 1), $"Seed {seed}: a process has a task twice");
     }
 
@@ -107,7 +111,10 @@ public sealed class RandomStreamsGroupTests
     private static void CheckCompacted(StreamsBench streams, Random random)
     {
         IReadOnlyList<CoordinatorRecord> log = streams.Bench.Log;
-        HashSet<int> kept = [.. log.Index().GroupBy(static entry => (entry.Item.Type, RecordAssert.Describe(entry.Item.Key))).Select(static key => key.Last().Index)];
+        HashSet<int> kept =
+        [
+            .. log.Index().GroupBy(static entry => (entry.Item.Type, RecordAssert.Describe(entry.Item.Key))).Select(static key => key.Last().Index),
+        ];
         foreach (int read in (int[])[0, random.Next(log.Count), log.Count])
         {
             GroupShard shard = new(streams.Bench.Configuration, random, NullLogger.Instance);

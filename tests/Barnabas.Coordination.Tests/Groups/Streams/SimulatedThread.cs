@@ -74,5 +74,6 @@ internal sealed class SimulatedThread(StreamsBench bench, string id, string proc
     }
 
     private List<StreamsGroupHeartbeatRequest.TaskIds> In(TaskRole role) =>
-        Running.ToList(role, static (subtopology, partitions) => new StreamsGroupHeartbeatRequest.TaskIds { SubtopologyId = subtopology, Partitions = partitions });
+        Running.ToList(
+            role, static (subtopology, partitions) => new StreamsGroupHeartbeatRequest.TaskIds { SubtopologyId = subtopology, Partitions = partitions });
 }

@@ -33,7 +33,10 @@ internal sealed class StreamsBench
         Subtopologies =
         [
             new() { SubtopologyId = "0", SourceTopics = ["in"], RepartitionSinkTopics = ["app-repartition"] },
-            new() { SubtopologyId = "1", RepartitionSourceTopics = [new() { Name = "app-repartition" }], StateChangelogTopics = [new() { Name = "app-changelog" }] },
+            new()
+            {
+                SubtopologyId = "1", RepartitionSourceTopics = [new() { Name = "app-repartition" }], StateChangelogTopics = [new() { Name = "app-changelog" }],
+            },
         ],
     };
 
@@ -46,7 +49,8 @@ internal sealed class StreamsBench
             .OrderBy(static member => member.Id, StringComparer.Ordinal)
             .SelectMany(member => new[]
             {
-                StreamsRecords.Member(Id, member), StreamsRecords.CurrentAssignment(Id, member), StreamsRecords.Target(Id, member.Id, group.TargetOf(member.Id)),
+                StreamsRecords.Member(Id, member), StreamsRecords.CurrentAssignment(Id, member),
+                StreamsRecords.Target(Id, member.Id, group.TargetOf(member.Id)),
             })
             .Append(StreamsRecords.Topology(Id, group.Topology))
             .Select(RecordAssert.Describe)
@@ -60,7 +64,8 @@ internal sealed class StreamsBench
             return new(StreamsHeartbeatResult.ResponseTo(refusal), []);
         }
 
-        var answer = Bench.Send<StreamsHeartbeatResult>((shard, decision, reply) => shard.Streams.Heartbeat(decision, new(version, "client", "/host"), request, reply)).Answer;
+        var answer = Bench.Send<StreamsHeartbeatResult>(
+            (shard, decision, reply) => shard.Streams.Heartbeat(decision, new(version, "client", "/host"), request, reply)).Answer;
         Assert.True(answer.IsCompletedSuccessfully);
         return answer.Result.Response ?? new(new() { ErrorCode = answer.Result.Error }, []);
     }

@@ -53,7 +53,8 @@ public sealed class StreamsHeartbeatTests
         a.Beat();
         Assert.Equal([StreamsStatus.MissingInternalTopics], a.Statuses);
         Assert.Equal(StreamsGroupState.NotReady, _streams.Group.State);
-        var listed = _streams.Bench.Ask<ListGroupsResponse>((shard, decision, reply) => shard.Administration.List(decision, new() { StatesFilter = ["not_ready"] }, reply));
+        var listed = _streams.Bench.Ask<ListGroupsResponse>(
+            (shard, decision, reply) => shard.Administration.List(decision, new() { StatesFilter = ["not_ready"] }, reply));
         Assert.Equal([("streams", "streams", "NotReady")], listed.Groups.Select(static group => (group.GroupType, group.ProtocolType, group.GroupState)));
 
         _streams.Bench.ChangeTopics(static topics => topics.With("app-changelog", 2));
@@ -73,7 +74,10 @@ public sealed class StreamsHeartbeatTests
         Assert.Equal(ErrorCode.InvalidRequest, _streams.TryJoin(static request => request.Topology = new() { Epoch = 1 }).ErrorCode);
         Assert.Equal(ErrorCode.InvalidRequest, _streams.TryJoin(static request => request.Topology!.Epoch = 2).ErrorCode);
         Assert.Equal([StreamsStatus.StaleTopology], _streams.Join("b", change: static request => request.Topology = new()).Statuses);
-        Assert.Empty(_streams.Join("c", change: static request => (request.Topology!.Epoch, request.Topology.Subtopologies) = (1, [.. request.Topology.Subtopologies.AsEnumerable().Reverse()])).Statuses);
+        var reordered = StreamsBench.WordCount();
+        reordered.Epoch = 1;
+        reordered.Subtopologies.Reverse();
+        Assert.Empty(_streams.Join("c", change: request => request.Topology = reordered).Statuses);
     }
 
     [Fact]
@@ -96,6 +100,7 @@ public sealed class StreamsHeartbeatTests
         Action<StreamsGroupHeartbeatRequest.TopologyData>[] invalidTopologies =
         [
             static topology => topology.Epoch = -1,
+            static topology => topology.Subtopologies[1].SubtopologyId = new('1', 256),
             static topology => topology.Subtopologies[1].SubtopologyId = "0",
             static topology => topology.Subtopologies[1].StateChangelogTopics[0].Partitions = 2,
             static topology => topology.Subtopologies[1].RepartitionSourceTopics[0].Partitions = -1,
@@ -106,7 +111,8 @@ public sealed class StreamsHeartbeatTests
         ];
 
         Assert.All(invalid, change => Assert.Equal(ErrorCode.InvalidRequest, _streams.TryJoin(change).ErrorCode));
-        Assert.All(invalidTopologies, change => Assert.Equal(ErrorCode.StreamsInvalidTopology, _streams.TryJoin(request => change(request.Topology!)).ErrorCode));
+        Assert.All(
+            invalidTopologies, change => Assert.Equal(ErrorCode.StreamsInvalidTopology, _streams.TryJoin(request => change(request.Topology!)).ErrorCode));
         Assert.Empty(_streams.Bench.Shard.Groups.All);
     }
 
@@ -120,7 +126,7 @@ public sealed class StreamsHeartbeatTests
         Assert.Equal(ErrorCode.UnknownMemberId, _streams.TryJoin(static request => (request.MemberEpoch, request.Topology) = (2, null)).ErrorCode);
         Assert.Equal(
             ErrorCode.InvalidRequest,
-            a.Beat(static request => (request.ActiveTasks, request.StandbyTasks, request.WarmupTasks) = ([new() { SubtopologyId = "0", Partitions = [2] }], [], [])).ErrorCode);
+            a.Beat(static request => (request.ActiveTasks, request.StandbyTasks, request.WarmupTasks) = ([new() { Partitions = [2] }], [], [])).ErrorCode);
         Assert.Equal(ErrorCode.FencedMemberEpoch, a.Beat(static request => request.MemberEpoch++).ErrorCode);
         Assert.Equal(ErrorCode.None, a.Beat().ErrorCode);
     }
@@ -208,7 +214,8 @@ public sealed class StreamsHeartbeatTests
         Assert.Equal("a:1 in[0,1] app-repartition[0,1]", Endpoints(a.Beat()));
 
         static string Endpoints(StreamsGroupHeartbeatResponse response) => string.Join("; ", response.PartitionsByUserEndpoint!.Select(static one =>
-            $"{one.UserEndpoint.Host}:{one.UserEndpoint.Port} {string.Join(' ', one.ActivePartitions.Select(static topic => $"{topic.Topic}[{string.Join(',', topic.Partitions)}]"))}"));
+            $"{one.UserEndpoint.Host}:{one.UserEndpoint.Port} "
+            + string.Join(' ', one.ActivePartitions.Select(static topic => $"{topic.Topic}[{string.Join(',', topic.Partitions)}]"))));
     }
 
     [Fact]
@@ -236,6 +243,7 @@ public sealed class StreamsHeartbeatTests
         Assert.Equal([3, 9], described.Members[0].TaskOffsets.Select(static offset => offset.Offset));
         Assert.Equal(2, described.Topology!.Subtopologies![1].StateChangelogTopics[0].Partitions);
 
-        static StreamsGroupHeartbeatRequest.TaskOffset Offset(int partition, long offset) => new() { SubtopologyId = "1", Partition = partition, Offset = offset };
+        static StreamsGroupHeartbeatRequest.TaskOffset Offset(int partition, long offset) =>
+            new() { SubtopologyId = "1", Partition = partition, Offset = offset };
     }
 }

@@ -103,7 +103,14 @@ public sealed class StreamsOffsetTests
         Bench.Ask<TxnOffsetCommitResponse>((shard, decision, reply) => shard.TransactionalOffsets.Commit(
             decision,
             new(5, "client", "host"),
-            new() { GroupId = Id, MemberId = member, GenerationId = epoch, ProducerId = 7, Topics = [new() { Name = "in", Partitions = [new() { PartitionIndex = partition }] }] },
+            new()
+            {
+                GroupId = Id,
+                MemberId = member,
+                GenerationId = epoch,
+                ProducerId = 7,
+                Topics = [new() { Name = "in", Partitions = [new() { PartitionIndex = partition }] }],
+            },
             reply)).Topics.Single().Partitions.Single().ErrorCode,
     ];
 

@@ -76,7 +76,10 @@ public sealed class TopologyPartitioningTests
 
     private static Subtopology Joined(Subtopology part)
     {
-        part.CopartitionGroups = [new() { SourceTopics = Indexes(part.SourceTopics.Count), RepartitionSourceTopics = Indexes(part.RepartitionSourceTopics.Count) }];
+        part.CopartitionGroups =
+        [
+            new() { SourceTopics = Indexes(part.SourceTopics.Count), RepartitionSourceTopics = Indexes(part.RepartitionSourceTopics.Count) },
+        ];
         return part;
 
         static List<short> Indexes(int count) => [.. Enumerable.Range(0, count).Select(static index => (short)index)];
@@ -85,5 +88,6 @@ public sealed class TopologyPartitioningTests
     private static string Missing(ConfiguredTopology configured) =>
         string.Join(' ', configured.MissingTopics.Select(static topic => $"{topic.Name}={topic.NumPartitions}").Order(StringComparer.Ordinal));
 
-    private ConfiguredTopology Configure(params Subtopology[] parts) => TopologyPartitioning.Of(StreamsTopology.Of(new() { Subtopologies = [.. parts] }), _topics);
+    private ConfiguredTopology Configure(params Subtopology[] parts) =>
+        TopologyPartitioning.Of(StreamsTopology.Of(new() { Subtopologies = [.. parts] }), _topics);
 }

@@ -33,7 +33,8 @@ internal sealed class StickyTaskAssignor
 
         foreach (List<Claim> claims in _claims.Values)
         {
-            claims.Sort(static (a, b) => (a.Kind, b.Offset, a.Member.Process.Index, a.Member.Index).CompareTo((b.Kind, a.Offset, b.Member.Process.Index, b.Member.Index)));
+            claims.Sort(static (a, b) =>
+                (a.Kind, b.Offset, a.Member.Process.Index, a.Member.Index).CompareTo((b.Kind, a.Offset, b.Member.Process.Index, b.Member.Index)));
         }
     }
 
@@ -179,7 +180,8 @@ internal sealed class StickyTaskAssignor
 
     private sealed class Process(int index)
     {
-        private static readonly Comparer<Member> ByLoad = Comparer<Member>.Create(static (a, b) => (a.Tasks.Count, a.Index).CompareTo((b.Tasks.Count, b.Index)));
+        private static readonly Comparer<Member> ByLoad =
+            Comparer<Member>.Create(static (a, b) => (a.Tasks.Count, a.Index).CompareTo((b.Tasks.Count, b.Index)));
 
         public int Index => index;
 

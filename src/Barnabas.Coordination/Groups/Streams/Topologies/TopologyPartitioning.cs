@@ -143,7 +143,8 @@ internal sealed class TopologyPartitioning
                 string[] given = [.. joined.Where(topic => !repartitions.Contains(topic) || _fixed.ContainsKey(topic))];
                 if (given.Any(topic => CountOf(topic) != CountOf(given[0])))
                 {
-                    return Incorrect($"Topics that are joined must have the same number of partitions: {Summarize(given.Select(topic => $"{topic} has {CountOf(topic)}"))}.");
+                    string counts = Summarize(given.Select(topic => $"{topic} has {CountOf(topic)}"));
+                    return Incorrect($"Topics that are joined must have the same number of partitions: {counts}.");
                 }
 
                 int count = given.Length > 0 ? CountOf(given[0]) : FreeCount(joined, onlyFixed);
@@ -162,7 +163,9 @@ internal sealed class TopologyPartitioning
     /// clients use the largest count. Topics that either of them has created are accepted.
     /// </summary>
     private int FreeCount(string[] joined, int? onlyFixed) =>
-        onlyFixed is { } count && joined.All(topic => (_topics.Find(topic)?.PartitionCount ?? count) == count) ? count : joined.Select(CountOf).DefaultIfEmpty().Max();
+        onlyFixed is { } count && joined.All(topic => (_topics.Find(topic)?.PartitionCount ?? count) == count)
+            ? count
+            : joined.Select(CountOf).DefaultIfEmpty().Max();
 
     private ConfiguredTopology Finish()
     {
@@ -172,7 +175,8 @@ internal sealed class TopologyPartitioning
             return Incorrect($"The subtopologies read {inputs} partitions together, but the limit is {TopologyRules.MaxInputPartitions}.");
         }
 
-        Dictionary<string, int> tasks = _parts.ToDictionary(static part => part.SubtopologyId, part => StreamsTopology.InputsOf(part).Max(CountOf), StringComparer.Ordinal);
+        Dictionary<string, int> tasks =
+            _parts.ToDictionary(static part => part.SubtopologyId, part => StreamsTopology.InputsOf(part).Max(CountOf), StringComparer.Ordinal);
         Dictionary<string, int> partitions = new(_decided, StringComparer.Ordinal);
         foreach (var (topic, count) in _fixed.Select(static topic => (topic.Key, topic.Value))
             .Concat(_parts.SelectMany(part => part.StateChangelogTopics.Select(changelog => (changelog.Name, tasks[part.SubtopologyId])))))

@@ -15,6 +15,9 @@ internal static class TopologyRules
     /// <summary>The limit for the partitions that all subtopologies read together, and so for the tasks.</summary>
     public const int MaxInputPartitions = 250_000;
 
+    /// <summary>The id of a subtopology is hashed for each of its tasks. Kafka Streams uses numbers.</summary>
+    public const int MaxIdLength = 255;
+
     public static Refusal? Check(TopologyData topology)
     {
         if (topology.Subtopologies.Exists(static part => part.SourceTopicRegex.Count > 0))
@@ -45,6 +48,11 @@ internal static class TopologyRules
 
     private static string? Fault(Subtopology part)
     {
+        if (part.SubtopologyId.Length > MaxIdLength)
+        {
+            return $"The id of a subtopology has more than {MaxIdLength} characters.";
+        }
+
         if (part.StateChangelogTopics.Find(static topic => topic.Partitions != 0) is { } changelog)
         {
             return $"Changelog topic {changelog.Name} asks for {changelog.Partitions} partitions, but must leave their number to the broker.";
