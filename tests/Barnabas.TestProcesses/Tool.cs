@@ -39,6 +39,7 @@ public static class Tool
         ["share-consumer-perf-test"] = "org.apache.kafka.tools.ShareConsumerPerformance",
         ["share-groups"] = "org.apache.kafka.tools.consumer.group.ShareGroupCommand",
         ["storage"] = "kafka.tools.StorageTool",
+        ["streams-groups"] = "org.apache.kafka.tools.streams.StreamsGroupCommand",
         ["streams-application-reset"] = "org.apache.kafka.tools.StreamsResetter",
         ["topics"] = "org.apache.kafka.tools.TopicCommand",
         ["transactions"] = "org.apache.kafka.tools.TransactionsCommand",

@@ -33,6 +33,7 @@ public sealed class AdminClient : IAdminClient
     private readonly GroupCalls _groups;
     private readonly GroupOffsetCalls _groupOffsets;
     private readonly ShareGroupCalls _shareGroups;
+    private readonly StreamsGroupCalls _streamsGroups;
     private readonly ReassignmentCalls _reassignments;
     private readonly AclCalls _acls;
     private readonly QuotaCalls _quotas;
@@ -65,6 +66,7 @@ public sealed class AdminClient : IAdminClient
         _groups = new(runner, _groupDescriptions);
         _groupOffsets = new(runner);
         _shareGroups = new(runner);
+        _streamsGroups = new(runner);
         _reassignments = new(runner);
         _acls = new(runner);
         _quotas = new(runner);
@@ -180,6 +182,26 @@ public sealed class AdminClient : IAdminClient
 
     public Task<Outcomes<TopicPartition, Done>> DeleteConsumerGroupOffsetsAsync(string group, IEnumerable<TopicPartition> partitions, CallOptions? options = null, CancellationToken cancellation = default) =>
         _groupOffsets.DeleteAsync(group, partitions, options, cancellation);
+
+    public Task<Outcomes<string, StreamsGroupDescription>> DescribeStreamsGroupsAsync(
+        IEnumerable<string> groups, DescribeGroupsOptions? options = null, CancellationToken cancellation = default) =>
+        _streamsGroups.DescribeAsync(groups, options ?? new(), cancellation);
+
+    public Task<Outcomes<string, Done>> DeleteStreamsGroupsAsync(
+        IEnumerable<string> groups, CallOptions? options = null, CancellationToken cancellation = default) =>
+        DeleteConsumerGroupsAsync(groups, options, cancellation);
+
+    public Task<Outcomes<TopicPartition, OffsetAndMetadata?>> ListStreamsGroupOffsetsAsync(
+        string group, IReadOnlyCollection<TopicPartition>? partitions = null, ListGroupOffsetsOptions? options = null, CancellationToken cancellation = default) =>
+        ListConsumerGroupOffsetsAsync(group, partitions, options, cancellation);
+
+    public Task<Outcomes<TopicPartition, Done>> AlterStreamsGroupOffsetsAsync(
+        string group, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, CallOptions? options = null, CancellationToken cancellation = default) =>
+        AlterConsumerGroupOffsetsAsync(group, offsets, options, cancellation);
+
+    public Task<Outcomes<TopicPartition, Done>> DeleteStreamsGroupOffsetsAsync(
+        string group, IEnumerable<TopicPartition> partitions, CallOptions? options = null, CancellationToken cancellation = default) =>
+        DeleteConsumerGroupOffsetsAsync(group, partitions, options, cancellation);
 
     public Task<Outcomes<string, ConsumerGroupDescription>> DescribeShareGroupsAsync(
         IEnumerable<string> groups, DescribeGroupsOptions? options = null, CancellationToken cancellation = default) =>

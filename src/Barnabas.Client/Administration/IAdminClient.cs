@@ -148,6 +148,31 @@ public interface IAdminClient : IAsyncDisposable, IDisposable
     /// <summary>Deletes committed offsets of topics that no member of the group subscribes to.</summary>
     Task<Outcomes<TopicPartition, Done>> DeleteConsumerGroupOffsetsAsync(string group, IEnumerable<TopicPartition> partitions, CallOptions? options = null, CancellationToken cancellation = default);
 
+    /// <summary>Returns the state, topology, members and tasks of Streams groups. For a list of them, filter <see cref="ListGroupsAsync"/> by type.</summary>
+    Task<Outcomes<string, StreamsGroupDescription>> DescribeStreamsGroupsAsync(
+        IEnumerable<string> groups, DescribeGroupsOptions? options = null, CancellationToken cancellation = default) =>
+        throw Lacks();
+
+    /// <summary>Deletes Streams groups without members, and their offsets, but not their internal topics. The broker does not check the type of a group.</summary>
+    Task<Outcomes<string, Done>> DeleteStreamsGroupsAsync(
+        IEnumerable<string> groups, CallOptions? options = null, CancellationToken cancellation = default) =>
+        DeleteConsumerGroupsAsync(groups, options, cancellation);
+
+    /// <summary>Returns a Streams group's committed offsets in these partitions, or all of them. They are stored like those of a consumer group.</summary>
+    Task<Outcomes<TopicPartition, OffsetAndMetadata?>> ListStreamsGroupOffsetsAsync(
+        string group, IReadOnlyCollection<TopicPartition>? partitions = null, ListGroupOffsetsOptions? options = null, CancellationToken cancellation = default) =>
+        ListConsumerGroupOffsetsAsync(group, partitions, options, cancellation);
+
+    /// <summary>Sets the committed offsets of a Streams group without members.</summary>
+    Task<Outcomes<TopicPartition, Done>> AlterStreamsGroupOffsetsAsync(
+        string group, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, CallOptions? options = null, CancellationToken cancellation = default) =>
+        AlterConsumerGroupOffsetsAsync(group, offsets, options, cancellation);
+
+    /// <summary>Deletes committed offsets of a Streams group. While it has members, those of the topics that it reads stay.</summary>
+    Task<Outcomes<TopicPartition, Done>> DeleteStreamsGroupOffsetsAsync(
+        string group, IEnumerable<TopicPartition> partitions, CallOptions? options = null, CancellationToken cancellation = default) =>
+        DeleteConsumerGroupOffsetsAsync(group, partitions, options, cancellation);
+
     /// <summary>Returns the state, members and assignments of share groups. For a list of them, filter <see cref="ListGroupsAsync"/> by type.</summary>
     Task<Outcomes<string, ConsumerGroupDescription>> DescribeShareGroupsAsync(
         IEnumerable<string> groups, DescribeGroupsOptions? options = null, CancellationToken cancellation = default) => throw Lacks();

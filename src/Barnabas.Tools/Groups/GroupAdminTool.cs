@@ -25,6 +25,12 @@ internal abstract class GroupAdminTool : Tool
     /// <summary>Whether a reset without partitions still prints the heading of its table.</summary>
     internal virtual bool ShowsEmptyPlans => true;
 
+    /// <summary>The least width of the columns for groups and topics in the table of a reset.</summary>
+    internal virtual int NarrowestPlanColumn => 15;
+
+    /// <summary>Whether --delete-offsets takes <see cref="AllTopics"/> in place of <see cref="Topic"/>.</summary>
+    private protected virtual bool DeletesOffsetsOfAllTopics => false;
+
     internal Connection Connection { get; } = new();
 
     internal Option<bool> List { get; } = Flags.Switch("--list", "Lists the groups.");
@@ -41,9 +47,9 @@ internal abstract class GroupAdminTool : Tool
 
     internal Option<bool> AllGroups { get; } = Flags.Switch("--all-groups", "All groups.");
 
-    internal Option<string[]> Topic { get; } = Flags.Texts("--topic", "topic[:0,1]", "A topic, or some of its partitions; may be given several times.");
+    internal Option<string[]> Topic { get; private protected init; } = Flags.Texts("--topic", "topic[:0,1]", "A topic, or some of its partitions; may be given several times.");
 
-    internal Option<bool> AllTopics { get; } = Flags.Switch("--all-topics", "All topics for which the group has offsets.");
+    internal Option<bool> AllTopics { get; private protected init; } = Flags.Switch("--all-topics", "All topics for which the group has offsets.");
 
     internal Option<bool> Offsets { get; } = Flags.Switch("--offsets", "Describes offsets and lag (default).");
 
@@ -125,6 +131,9 @@ internal abstract class GroupAdminTool : Tool
     /// <summary>Reports that a group's offsets cannot be reset because it has members.</summary>
     internal abstract void RefuseReset(Invocation run, string group, GroupState state);
 
+    /// <summary>Runs after --execute has reset a group, and returns whether it succeeded.</summary>
+    internal virtual Task<bool> FinishResetAsync(Invocation run, IAdminClient admin, string group) => Task.FromResult(true);
+
     /// <summary>Reports an error like Kafka's tool: on standard output, after an empty line.</summary>
     internal static void Fail(Invocation run, string sentence)
     {
@@ -147,7 +156,7 @@ internal abstract class GroupAdminTool : Tool
             return await (run.Has(List) ? ShowListAsync(run, admin)
                 : run.Has(Describe) ? ShowDescriptionsAsync(run, admin)
                 : run.Has(ResetOffsets) ? new OffsetReset(this, run, admin).RunAsync()
-                : run.Has(Delete) ? GroupDeletion.RunAsync(this, run, admin)
+                : run.Has(Delete) ? DeleteGroupsAsync(run, admin)
                 : DeleteOffsetsAsync(run, admin)).ConfigureAwait(false);
         }
         catch (KafkaException e) when (run.Results.Form != OutputForm.Json)
@@ -156,6 +165,8 @@ internal abstract class GroupAdminTool : Tool
             return ToolRunner.Failure;
         }
     }
+
+    private protected virtual Task<int> DeleteGroupsAsync(Invocation run, IAdminClient admin) => GroupDeletion.RunAsync(this, run, admin);
 
     private protected abstract Task<int> ShowListAsync(Invocation run, IAdminClient admin);
 
@@ -196,7 +207,12 @@ internal abstract class GroupAdminTool : Tool
 
         if (!run.Has(ResetOffsets))
         {
-            run.Refuse(action, [DryRun, Execute, Export, AllTopics, .. Scenarios]);
+            run.Refuse(action, [DryRun, Execute, Export, .. Scenarios]);
+            if (!run.Has(DeleteOffsets) || !DeletesOffsetsOfAllTopics)
+            {
+                run.Refuse(action, AllTopics);
+            }
+
             if (!run.Has(DeleteOffsets))
             {
                 run.Refuse(action, Topic);
@@ -218,9 +234,9 @@ internal abstract class GroupAdminTool : Tool
             throw new UsageException("Only one of --members, --offsets and --state can be used.");
         }
 
-        if (run.Has(DeleteOffsets) && (!run.Has(Group) || !run.Has(Topic)))
+        if (run.Has(DeleteOffsets) && (!run.Has(Group) || run.Has(Topic) == run.Has(AllTopics)))
         {
-            throw new UsageException("--delete-offsets needs --group and --topic.");
+            throw new UsageException($"--delete-offsets needs --group and {Topic.Name}{(DeletesOffsetsOfAllTopics ? $", or {AllTopics.Name}" : "")}.");
         }
 
         if (run.Has(ResetOffsets))
@@ -246,7 +262,7 @@ internal abstract class GroupAdminTool : Tool
 
         if (!run.Has(FromFile) && run.Has(Topic) == run.Has(AllTopics))
         {
-            throw new UsageException("--reset-offsets needs --topic, or --all-topics.");
+            throw new UsageException($"--reset-offsets needs {Topic.Name}, or {AllTopics.Name}.");
         }
     }
 }

@@ -9,7 +9,7 @@ namespace Barnabas.Tools.Groups;
 /// <summary>Deletes groups. Stateless.</summary>
 internal static class GroupDeletion
 {
-    public static async Task<int> RunAsync(GroupAdminTool flags, Invocation run, IAdminClient admin)
+    public static async Task<int> RunAsync(GroupAdminTool flags, Invocation run, IAdminClient admin, Action<string>? onDeleted = null)
     {
         string[] groups = await flags.GroupsAsync(run, admin).ConfigureAwait(false);
         var outcomes = await flags.DeleteAsync(run, admin, groups).ConfigureAwait(false);
@@ -18,6 +18,10 @@ internal static class GroupDeletion
         foreach (var (group, outcome) in outcomes)
         {
             listing.Add(group, outcome.Error?.Message);
+            if (outcome.IsSuccess)
+            {
+                onDeleted?.Invoke(group);
+            }
         }
 
         run.Results.Show(listing, writer =>

@@ -9,18 +9,19 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Groups;
 
-/// <summary>Deletes a consumer group's offsets for topics that no member reads. Owned by one run.</summary>
+/// <summary>Deletes a group's offsets for topics that no member reads. Owned by one run.</summary>
 internal sealed class OffsetDeletion(GroupAdminTool flags, Invocation run, IAdminClient admin)
 {
     private const int NarrowestColumn = 15;
 
     private readonly CallOptions _call = flags.CallOf(run);
 
-    public async Task<int> RunAsync()
+    /// <param name="chosen">The partitions, or null for those that the flags name.</param>
+    public async Task<int> RunAsync(IEnumerable<TopicPartition>? chosen = null)
     {
         string group = run.All(flags.Group)[0];
         SortedDictionary<string, (string Topic, int? Partition, KafkaException? Error)> results = new(StringComparer.Ordinal);
-        TopicPartition[] partitions = await PartitionsAsync(results).ConfigureAwait(false);
+        TopicPartition[] partitions = chosen?.ToArray() ?? await PartitionsAsync(results).ConfigureAwait(false);
         KafkaException? failure = results.Values.Select(static result => result.Error).FirstOrDefault();
         if (partitions.Length > 0)
         {

@@ -13,8 +13,6 @@ namespace Barnabas.Tools.Groups;
 /// <summary>Resets the offsets of groups without members. It plans and shows the new offsets, and applies them only with --execute. Owned by one run.</summary>
 internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminClient admin)
 {
-    private const int NarrowestColumn = 15;
-
     private readonly CallOptions _call = flags.CallOf(run);
     private readonly OffsetLookup _offsets = new(admin, new ListOffsetsOptions { Timeout = flags.TimeoutOf(run) }, run.Cancellation);
 
@@ -50,6 +48,7 @@ internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminCl
             if (run.Has(flags.Execute) && plan.Count > 0)
             {
                 _ = (await flags.AlterAsync(run, admin, group, plan).ConfigureAwait(false)).EnsureSuccess();
+                code = await flags.FinishResetAsync(run, admin, group).ConfigureAwait(false) ? code : ToolRunner.Failure;
             }
 
             if (plan.Count > 0 || flags.ShowsEmptyPlans)
@@ -84,8 +83,8 @@ internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminCl
 
         run.Results.Show(listing, writer =>
         {
-            int groupWidth = plans.Keys.Select(static group => group.Length).Append(NarrowestColumn).Max();
-            int topicWidth = rows.Select(static row => row.Partition.Topic.Length).Append(NarrowestColumn).Max();
+            int groupWidth = plans.Keys.Select(static group => group.Length).Append(flags.NarrowestPlanColumn).Max();
+            int topicWidth = rows.Select(static row => row.Partition.Topic.Length).Append(flags.NarrowestPlanColumn).Max();
             if (plans.Count > 0)
             {
                 writer.Write($"\n{"GROUP".PadRight(groupWidth)} {"TOPIC".PadRight(topicWidth)} {"PARTITION",-10} NEW-OFFSET");

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Barnabas.Client.Administration.Groups;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Streams;
@@ -29,6 +30,13 @@ internal static partial class InternalTopics
 
         return chosen ?? inferred;
     }
+
+    /// <summary>The internal topics of a group's topology. Its members chose these names, so each must also look like one of the application's.</summary>
+    public static IEnumerable<string> Of(StreamsGroupDescription group) => group.Subtopologies
+        .SelectMany(static part => part.RepartitionSourceTopics.Concat(part.StateChangelogTopics))
+        .Select(static topic => topic.Name)
+        .Except(group.Subtopologies.SelectMany(static part => part.SourceTopics))
+        .Where(topic => IsOf(group.GroupId, topic));
 
     private static bool IsOf(string application, string topic) => topic.StartsWith(application + "-", StringComparison.Ordinal)
         && (Suffixes.Any(suffix => topic.EndsWith(suffix, StringComparison.Ordinal)) || UnnamedForeignKeyJoin().IsMatch(topic));

@@ -58,7 +58,7 @@ internal static partial class Comparison
     {
         if (Recording.IsOn)
         {
-            string version = OfKafka44.Contains(name) || tool.Contains("share-") || tool is "metadata-shell" or "streams-application-reset" ? "4.4" : "4.3";
+            string version = OfKafka44.Contains(name) || tool.Contains("share-") || tool is "metadata-shell" or "streams-groups" or "streams-application-reset" ? "4.4" : "4.3";
             var apache = await Recording.RunApacheToolAsync(version, tool, theirs, input);
             await File.WriteAllTextAsync(Path.Combine(SourceFolder, name + ".txt"), shape(Describe(apache, text => named(text, "them"))));
         }
