@@ -1,5 +1,6 @@
 using Barnabas.Differential.Tests.Wire;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using static Barnabas.Differential.Tests.Wire.ShareRequests;
 
@@ -30,7 +31,7 @@ internal static class ShareRows
         // One change of a group's state may be in flight. Kafka gives the id of a topic also to a client that may not see it.
         Row.Of(cell => Alter(Bare, cell.Topic, (Absent, 0)), reduce: altered => altered.Responses.ForEach(topic => topic.TopicId = default)) with { IsConcurrent = false },
         Row.Of(cell => new DeleteShareGroupOffsetsRequest { GroupId = GroupOf(cell, Bare), Topics = [new() { TopicName = cell.Topic }] }),
-        new("ShareFetch", ApiKey.ShareFetch, cell => cell.Peer.AskAsync(Fetch(cell), cell.Version)),
+        new("ShareFetch", ApiKey.ShareFetch, cell => cell.Peer.AskAsync(Fetch(cell), cell.Version, reduce: OnlyErrors)),
         new("ShareAcknowledge", ApiKey.ShareAcknowledge, async cell =>
         {
             await cell.Peer.PrepareAsync(Fetch(cell), cell.Version);
@@ -55,6 +56,10 @@ internal static class ShareRows
     /// <summary>It changes when a leader first reads the state, so it depends on the rows before.</summary>
     private static void WithoutLeaderEpoch(DescribeShareGroupOffsetsResponse response) =>
         response.Groups.ForEach(group => group.Topics.ForEach(topic => topic.Partitions.ForEach(partition => partition.LeaderEpoch = 0)));
+
+    /// <summary>Kafka leaves a partition out of the response while it loads its state.</summary>
+    private static void OnlyErrors(ShareFetchResponse response) =>
+        response.Responses.RemoveAll(static topic => topic.Partitions.TrueForAll(static partition => partition.ErrorCode == ErrorCode.None));
 
     /// <summary>With an authorizer, Kafka fails the whole request if a topic id is unknown. So the missing resource is a partition.</summary>
     private static Guid KnownId(Cell cell) => cell.Node.Admin.IdOf(Known.Topic);

@@ -35,6 +35,14 @@ internal sealed class FrameMutator(int seed, IReadOnlyList<byte[]> corpus)
             new DescribeProducersRequest { Topics = [new() { Name = topic, PartitionIndexes = [0] }] },
             new DescribeLogDirsRequest { Topics = [new() { Topic = topic, Partitions = [0] }] },
             new DescribeTopicPartitionsRequest { Topics = [new() { Name = topic }] },
+            ShareRequests.Heartbeat("queue", "member", 0, topic),
+            ShareRequests.Alter("idle", topic, (0, 0)),
+            ShareRequests.Offsets("idle", topic, 0),
+            new DeleteShareGroupOffsetsRequest { GroupId = "idle", Topics = [new() { TopicName = topic }] },
+            new ShareFetchRequest { GroupId = "idle", MemberId = "member", MaxRecords = 1, Topics = [new() { TopicId = id, Partitions = [new()] }] },
+            new ShareAcknowledgeRequest { GroupId = "idle", MemberId = "member", ShareSessionEpoch = 1, Topics = [new() { TopicId = id, Partitions = [new()] }] },
+            new InitializeShareGroupStateRequest { GroupId = "idle", Topics = [new() { TopicId = id, Partitions = [new()] }] },
+            new WriteShareGroupStateRequest { GroupId = "idle", Topics = [new() { TopicId = id, Partitions = [new() { StateBatches = [new()] }] }] },
             new DescribeQuorumRequest { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new()] }] },
         ];
         var corpus = new List<byte[]>();
