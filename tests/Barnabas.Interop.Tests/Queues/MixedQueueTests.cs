@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Clusters;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Interop.Tests.Clusters;
@@ -28,6 +29,9 @@ public sealed class MixedQueueTests
             node => Array.ForEach(settings, one => node.Set(one.Key, one.Value)), BrokerKind.Apache44, BrokerKind.Barnabas, BrokerKind.Barnabas);
         await cluster.AgreesAsync();
         await using AdminClient admin = new(new AdminOptions { BootstrapServers = cluster.Brokers[2].Bootstrap });
+
+        // Dead letters need this level, which a cluster has from the start only if Apache's node is elected first.
+        (await admin.UpdateFeaturesAsync(new Dictionary<string, FeatureUpdate> { ["share.version"] = new(2) })).EnsureSuccess();
         (await admin.CreateTopicsAsync(Topics.Select(static topic => new NewTopic(topic)
         {
             Assignments = [[Apache, Ours]],
