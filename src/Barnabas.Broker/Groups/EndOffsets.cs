@@ -50,7 +50,8 @@ internal sealed class EndOffsets(PartitionTable partitions, PeerQuestions peers,
             .. wanted.GroupBy(static id => id.Topic).Select(static topic => new ListOffsetsRequest.ListOffsetsTopic
             {
                 Name = topic.Key,
-                Partitions = [.. topic.Select(static id => new ListOffsetsRequest.ListOffsetsPartition { PartitionIndex = id.Partition, Timestamp = ListOffsetsTimestamp.Latest })],
+                Partitions = [.. topic.Select(
+                    static id => new ListOffsetsRequest.ListOffsetsPartition { PartitionIndex = id.Partition, Timestamp = ListOffsetsTimestamp.Latest })],
             }),
         ],
     };

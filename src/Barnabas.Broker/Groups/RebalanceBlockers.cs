@@ -18,7 +18,8 @@ internal static class RebalanceBlockers
         {
             ClassicGroup classic => Of(classic),
             ConsumerGroup consumers => Of(consumers),
-            ShareGroup { IsEmpty: false, Failure: { } failure } => [$"the share state of new partitions, which the share coordinator refused with {failure.Error}"],
+            ShareGroup { IsEmpty: false, Failure: { } failure } =>
+                [$"the share state of new partitions, which the share coordinator refused with {failure.Error}"],
             StreamsGroup { State: StreamsGroupState.Reconciling } streams => Of(streams),
             _ => [],
         };

@@ -9,7 +9,8 @@ namespace Barnabas.Broker.Tests.Groups;
 
 public sealed class ShareGroupTests
 {
-    private static AlterShareGroupOffsetsRequest Alter => new() { GroupId = "g", Topics = [new() { TopicName = "t", Partitions = [new() { StartOffset = 1 }] }] };
+    private static AlterShareGroupOffsetsRequest Alter =>
+        new() { GroupId = "g", Topics = [new() { TopicName = "t", Partitions = [new() { StartOffset = 1 }] }] };
 
     [Fact]
     public async Task Members_and_offsets_survive_a_restart_and_end_with_the_group()

@@ -29,13 +29,15 @@ internal static class ShareRows
         Row.Of(cell => Offsets(GroupOf(cell, Idle)), "of all", WithoutLeaderEpoch),
 
         // One change of a group's state may be in flight. Kafka gives the id of a topic also to a client that may not see it.
-        Row.Of(cell => Alter(Bare, cell.Topic, (Absent, 0)), reduce: altered => altered.Responses.ForEach(topic => topic.TopicId = default)) with { IsConcurrent = false },
+        Row.Of(cell => Alter(Bare, cell.Topic, (Absent, 0)), reduce: altered => altered.Responses.ForEach(topic => topic.TopicId = default))
+            with { IsConcurrent = false },
         Row.Of(cell => new DeleteShareGroupOffsetsRequest { GroupId = GroupOf(cell, Bare), Topics = [new() { TopicName = cell.Topic }] }),
         new("ShareFetch", ApiKey.ShareFetch, cell => cell.Peer.AskAsync(Fetch(cell), cell.Version, reduce: OnlyErrors)),
         new("ShareAcknowledge", ApiKey.ShareAcknowledge, async cell =>
         {
             await cell.Peer.PrepareAsync(Fetch(cell), cell.Version);
-            ShareAcknowledgeRequest.AcknowledgePartition settled = new() { PartitionIndex = PartitionOf(cell), AcknowledgementBatches = [new() { AcknowledgeTypes = [1] }] };
+            ShareAcknowledgeRequest.AcknowledgePartition settled =
+                new() { PartitionIndex = PartitionOf(cell), AcknowledgementBatches = [new() { AcknowledgeTypes = [1] }] };
             await cell.Peer.AskAsync(
                 new ShareAcknowledgeRequest
                 {
@@ -43,12 +45,28 @@ internal static class ShareRows
                 },
                 cell.Version);
         }),
-        Row.Of(cell => new FindCoordinatorRequest { KeyType = 2, CoordinatorKeys = [$"{GroupOf(cell, Idle)}:AAAAAAAAAAAAAAAAAAAAAg:0"] }, "of share state") with { Lowest = 6 },
-        Row.Of(cell => new InitializeShareGroupStateRequest { GroupId = Idle, Topics = [new() { TopicId = cell.TopicId, Partitions = [new() { Partition = Absent }] }] }),
-        Row.Of(cell => new ReadShareGroupStateRequest { GroupId = Idle, Topics = [new() { TopicId = cell.TopicId, Partitions = [new() { Partition = Absent }] }] }),
-        Row.Of(cell => new WriteShareGroupStateRequest { GroupId = Idle, Topics = [new() { TopicId = cell.TopicId, Partitions = [new() { Partition = Absent }] }] }),
-        Row.Of(cell => new DeleteShareGroupStateRequest { GroupId = Idle, Topics = [new() { TopicId = cell.TopicId, Partitions = [new() { Partition = Absent }] }] }),
-        Row.Of(cell => new ReadShareGroupStateSummaryRequest { GroupId = Idle, Topics = [new() { TopicId = cell.TopicId, Partitions = [new() { Partition = Absent }] }] }),
+        Row.Of(cell => new FindCoordinatorRequest { KeyType = 2, CoordinatorKeys = [$"{GroupOf(cell, Idle)}:AAAAAAAAAAAAAAAAAAAAAg:0"] }, "of share state")
+            with { Lowest = 6 },
+        Row.Of(cell => new InitializeShareGroupStateRequest
+        {
+            GroupId = Idle, Topics = [new() { TopicId = cell.TopicId, Partitions = [new() { Partition = Absent }] }],
+        }),
+        Row.Of(cell => new ReadShareGroupStateRequest
+        {
+            GroupId = Idle, Topics = [new() { TopicId = cell.TopicId, Partitions = [new() { Partition = Absent }] }],
+        }),
+        Row.Of(cell => new WriteShareGroupStateRequest
+        {
+            GroupId = Idle, Topics = [new() { TopicId = cell.TopicId, Partitions = [new() { Partition = Absent }] }],
+        }),
+        Row.Of(cell => new DeleteShareGroupStateRequest
+        {
+            GroupId = Idle, Topics = [new() { TopicId = cell.TopicId, Partitions = [new() { Partition = Absent }] }],
+        }),
+        Row.Of(cell => new ReadShareGroupStateSummaryRequest
+        {
+            GroupId = Idle, Topics = [new() { TopicId = cell.TopicId, Partitions = [new() { Partition = Absent }] }],
+        }),
     ], static row => row with { Prepare = PrepareAsync });
 
     private static string GroupOf(Cell cell, string known) => cell.Exists ? known : "missing-shares";

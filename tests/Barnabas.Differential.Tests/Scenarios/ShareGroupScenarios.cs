@@ -91,7 +91,8 @@ internal static class ShareGroupScenarios
             await peer.AskAsync(Offsets(group, topic, 0, 1), version);
             await peer.AskAsync(Offsets(group, unknown, 0), version);
             await peer.AskAsync(Offsets(unknown, topic, 0), version);
-            await peer.AskAsync(new DeleteShareGroupOffsetsRequest { GroupId = group, Topics = [new() { TopicName = unknown }, new() { TopicName = topic }] }, 0);
+            await peer.AskAsync(
+                new DeleteShareGroupOffsetsRequest { GroupId = group, Topics = [new() { TopicName = unknown }, new() { TopicName = topic }] }, 0);
             await peer.AskAsync(new DeleteShareGroupOffsetsRequest { GroupId = group, Topics = [new() { TopicName = topic }] }, 0);
             await peer.AskAsync(Offsets(group, topic, 0), version);
         }),
@@ -126,8 +127,10 @@ internal static class ShareGroupScenarios
         await peer.AskAsync(new DescribeGroupsRequest { Groups = [group] }, 6);
         await peer.AskAsync(new ConsumerGroupDescribeRequest { GroupIds = [group] }, 1);
         await peer.AskAsync(
-            new ConsumerGroupHeartbeatRequest { GroupId = group, MemberId = "c", RebalanceTimeoutMs = 1, SubscribedTopicNames = [topic], TopicPartitions = [] }, 1);
-        await peer.AskAsync(new JoinGroupRequest { GroupId = group, SessionTimeoutMs = 30_000, ProtocolType = "consumer", Protocols = [new() { Name = "range" }] }, 9);
+            new ConsumerGroupHeartbeatRequest { GroupId = group, MemberId = "c", RebalanceTimeoutMs = 1, SubscribedTopicNames = [topic], TopicPartitions = [] },
+            1);
+        await peer.AskAsync(
+            new JoinGroupRequest { GroupId = group, SessionTimeoutMs = 30_000, ProtocolType = "consumer", Protocols = [new() { Name = "range" }] }, 9);
         await peer.AskAsync(new SyncGroupRequest { GroupId = group, MemberId = "a" }, 5);
         await peer.AskAsync(new HeartbeatRequest { GroupId = group, MemberId = "a" }, 4);
         await peer.AskAsync(new LeaveGroupRequest { GroupId = group, Members = [new() { MemberId = "a" }] }, 5);
@@ -150,7 +153,8 @@ internal static class ShareGroupScenarios
             foreach (var record in batch)
             {
                 // In these two records the hash or the time follows the version and the epoch.
-                bool endsByChance = record.KeySpan[1] == ShareGroupMetadataKey.RecordType || record.KeySpan[1] == ShareGroupTargetAssignmentMetadataKey.RecordType;
+                bool endsByChance = record.KeySpan[1] == ShareGroupMetadataKey.RecordType
+                    || record.KeySpan[1] == ShareGroupTargetAssignmentMetadataKey.RecordType;
                 string value = Convert.ToHexString(record.ValueSpan).Replace(topicId, "(id)", StringComparison.Ordinal);
                 value = endsByChance && value.Length > 0 ? $"{value[..12]}… ({record.ValueSpan.Length} bytes)" : value;
 
@@ -162,7 +166,8 @@ internal static class ShareGroupScenarios
             }
         }
 
-        foreach (var (key, value) in records.Where(record => record.Key.Contains(groupId, StringComparison.Ordinal)).OrderBy(static record => record.Key, StringComparer.Ordinal))
+        records.RemoveAll(record => !record.Key.Contains(groupId, StringComparison.Ordinal));
+        foreach (var (key, value) in records.OrderBy(static record => record.Key, StringComparer.Ordinal))
         {
             peer.Transcript.Add($"record {key.Replace(groupId, "(group)", StringComparison.Ordinal)}", value is "" ? "tombstone" : value);
         }

@@ -33,7 +33,8 @@ internal static class ShareRequests
         new() { Groups = [new() { GroupId = group, Topics = topic is null ? null : [new() { TopicName = topic, Partitions = [.. partitions] }] }] };
 
     /// <summary>Waits until the group's coordinator has recorded the state of so many partitions.</summary>
-    public static Task AwaitStateAsync(this Peer peer, string group, int partitions) => Poll.UntilAsync($"group {group} has state for {partitions} partitions", Bound, async () =>
+    public static Task AwaitStateAsync(this Peer peer, string group, int partitions) =>
+        Poll.UntilAsync($"group {group} has state for {partitions} partitions", Bound, async () =>
     {
         await peer.PrepareAsync(new FindCoordinatorRequest { Key = group }, 3);
         var described = (await peer.PrepareAsync(Offsets(group), 1)).Groups[0];

@@ -70,8 +70,10 @@ public sealed class ShareGroupRecordsTests
     /// <summary>Commits offsets, which rolls the log, until only one record is left of each key of the group.</summary>
     private static async Task CompactAsync(Peer peer)
     {
-        List<IncrementalAlterConfigsRequest.AlterableConfig> eager = [new() { Name = "segment.ms", Value = "50" }, new() { Name = "min.cleanable.dirty.ratio", Value = "0" }];
-        await peer.PrepareAsync(new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = 2, ResourceName = OffsetsTopic, Configs = eager }] }, 1);
+        List<IncrementalAlterConfigsRequest.AlterableConfig> eager =
+            [new() { Name = "segment.ms", Value = "50" }, new() { Name = "min.cleanable.dirty.ratio", Value = "0" }];
+        await peer.PrepareAsync(
+            new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = 2, ResourceName = OffsetsTopic, Configs = eager }] }, 1);
         await Poll.UntilAsync("the group's records are compacted", Bound, async () =>
         {
             await peer.PrepareAsync(new OffsetCommitRequest { GroupId = "other", Topics = [new() { Name = Topic, Partitions = [new()] }] }, 8);

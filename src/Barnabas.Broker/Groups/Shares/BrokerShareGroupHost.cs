@@ -25,13 +25,17 @@ internal sealed class BrokerShareGroupHost(CurrentConfiguration configuration, F
         };
 
         int Int(string groupKey, string brokerKey) =>
-            own.TryGetValue(groupKey, out string? text) && int.TryParse(text, CultureInfo.InvariantCulture, out int value) ? value : (int)broker.Value(brokerKey)!;
+            own.TryGetValue(groupKey, out string? text) && int.TryParse(text, CultureInfo.InvariantCulture, out int value)
+                ? value
+                : (int)broker.Value(brokerKey)!;
     }
 
     public async Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset)
     {
         ShareStateResult result = await store.InitializeAsync(key, stateEpoch, startOffset).ConfigureAwait(false);
-        return result.Error == ErrorCode.FencedStateEpoch ? result with { StateEpoch = (await store.SummarizeAsync(key).ConfigureAwait(false)).StateEpoch } : result;
+        return result.Error == ErrorCode.FencedStateEpoch
+            ? result with { StateEpoch = (await store.SummarizeAsync(key).ConfigureAwait(false)).StateEpoch }
+            : result;
     }
 
     public Task<ShareStateResult> DeleteAsync(SharePartitionKey key) => store.DeleteAsync(key);

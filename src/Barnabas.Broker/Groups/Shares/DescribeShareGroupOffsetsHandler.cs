@@ -88,10 +88,16 @@ internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator groups, 
     private static DescribedPartition Describe(int partition, ShareLag.Progress? progress) => progress?.Summary switch
     {
         null or { Error: ErrorCode.UnknownTopicOrPartition } => WithoutState(partition, ErrorCode.None),
-        { Error: ErrorCode.None } summary => new() { PartitionIndex = partition, StartOffset = summary.StartOffset, LeaderEpoch = summary.LeaderEpoch, Lag = progress.Lag ?? -1 },
+        { Error: ErrorCode.None } summary =>
+            new() { PartitionIndex = partition, StartOffset = summary.StartOffset, LeaderEpoch = summary.LeaderEpoch, Lag = progress.Lag ?? -1 },
         var summary => WithoutState(partition, summary.Error, summary.Message),
     };
 
-    private static DescribedPartition WithoutState(int partition, ErrorCode error, string? message = null) =>
-        new() { PartitionIndex = partition, StartOffset = -1, ErrorCode = error, ErrorMessage = error == ErrorCode.None ? null : message ?? error.Facts.Message };
+    private static DescribedPartition WithoutState(int partition, ErrorCode error, string? message = null) => new()
+    {
+        PartitionIndex = partition,
+        StartOffset = -1,
+        ErrorCode = error,
+        ErrorMessage = error == ErrorCode.None ? null : message ?? error.Facts.Message,
+    };
 }

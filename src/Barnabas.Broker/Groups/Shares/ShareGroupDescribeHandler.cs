@@ -45,5 +45,6 @@ internal sealed class ShareGroupDescribeHandler(GroupCoordinator groups) : Group
             ? group
             : Refused(group.GroupId, ErrorCode.TopicAuthorizationFailed, "The group reads a topic that the client may not describe.");
 
-    private static DescribedGroup Refused(string id, ErrorCode error, string? message = null) => new() { GroupId = id, ErrorCode = error, ErrorMessage = message };
+    private static DescribedGroup Refused(string id, ErrorCode error, string? message = null) =>
+        new() { GroupId = id, ErrorCode = error, ErrorMessage = message };
 }

@@ -12,7 +12,8 @@ internal sealed class ShareGroupHeartbeatHandler(GroupCoordinator groups) : Grou
 {
     private protected override ShareGroupHeartbeatResponse? Authorize(RequestContext context, ShareGroupHeartbeatRequest request) =>
         !context.May(Right.ReadGroup, request.GroupId) ? new() { ErrorCode = ErrorCode.GroupAuthorizationFailed }
-        : request.SubscribedTopicNames?.Exists(topic => !context.May(Right.DescribeTopic, topic)) == true ? new() { ErrorCode = ErrorCode.TopicAuthorizationFailed }
+        : request.SubscribedTopicNames?.Exists(topic => !context.May(Right.DescribeTopic, topic)) == true
+            ? new() { ErrorCode = ErrorCode.TopicAuthorizationFailed }
         : null;
 
     protected override async Task<ShareGroupHeartbeatResponse> AnswerAsync(RequestContext context, ShareGroupHeartbeatRequest request)

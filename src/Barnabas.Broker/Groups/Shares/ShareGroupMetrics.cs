@@ -19,7 +19,8 @@ internal sealed class ShareGroupMetrics(GroupCoordinator groups, ShareLag lag, F
     {
         SampleCache<ShareLag.Progress[]> cache = new([], TakeAsync, time, logger);
         instruments.BeforeCollecting(cache.RefreshAsync);
-        instruments.Gauges("kafka.sharegroup.lag", "Offsets of a partition that a share group has not settled; absent if unknown.", () => Each(static one => one.Lag));
+        instruments.Gauges(
+            "kafka.sharegroup.lag", "Offsets of a partition that a share group has not settled; absent if unknown.", () => Each(static one => one.Lag));
         instruments.Gauges(
             "kafka.sharegroup.start_offset",
             "The stored start offset of a share group, below which everything is settled.",
@@ -51,7 +52,8 @@ internal sealed class ShareGroupMetrics(GroupCoordinator groups, ShareLag lag, F
         }
 
         ConcurrentQueue<ShareLag.Queue[]> shards = [];
-        await groups.SampleAsync((shard, decision) => shards.Enqueue([.. QueuesOf(shard, decision.Topics)]), PeerQuestions.RequestTimeout, time).ConfigureAwait(false);
+        await groups.SampleAsync(
+            (shard, decision) => shards.Enqueue([.. QueuesOf(shard, decision.Topics)]), PeerQuestions.RequestTimeout, time).ConfigureAwait(false);
         var measured = await lag.MeasureAsync([.. shards.SelectMany(static shard => shard)], PeerQuestions.RequestTimeout).ConfigureAwait(false);
         return [.. measured.OrderByDescending(static one => one.Lag)];
     }

@@ -27,7 +27,9 @@ internal sealed class ShareLag(IShareStateStore store, EndOffsets endOffsets, Ti
             .. queues.Zip(summaries, (queue, summary) => new Progress(
                 queue,
                 summary,
-                HasLag(summary) && ends.TryGetValue(queue.Partition, out long end) ? Math.Max(end - summary.StartOffset - summary.DeliveryCompleteCount, 0) : null)),
+                HasLag(summary) && ends.TryGetValue(queue.Partition, out long end)
+                    ? Math.Max(end - summary.StartOffset - summary.DeliveryCompleteCount, 0)
+                    : null)),
         ];
     }
 

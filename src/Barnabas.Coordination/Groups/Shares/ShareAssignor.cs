@@ -35,7 +35,8 @@ internal static class ShareAssignor
 
         return holders.ToDictionary(
             static holder => holder.Member.Id,
-            static holder => Assignment.Of(holder.Partitions.GroupBy(static one => one.Topic, static one => one.Index).Select(static topic => (topic.Key, topic.AsEnumerable()))),
+            static holder => Assignment.Of(
+                holder.Partitions.GroupBy(static one => one.Topic, static one => one.Index).Select(static topic => (topic.Key, topic.AsEnumerable()))),
             StringComparer.Ordinal);
 
         IEnumerable<Partition> PartitionsOf(CatalogTopic topic) => assignable.Of(topic.Id).Select(index => new Partition(topic.Id, index));

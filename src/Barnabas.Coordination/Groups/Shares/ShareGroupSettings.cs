@@ -1,6 +1,8 @@
 namespace Barnabas.Coordination.Groups.Shares;
 
-/// <summary>The configuration of one share group's membership. Keys that the group does not set come from the broker's <c>group.share.*</c>. Immutable.</summary>
+/// <summary>
+/// The configuration of one share group's membership. Keys that the group does not set come from the broker's <c>group.share.*</c>. Immutable.
+/// </summary>
 internal sealed record ShareGroupSettings
 {
     /// <summary><c>share.session.timeout.ms</c></summary>

@@ -24,5 +24,6 @@ internal sealed record ShareMember(string Id)
 
     public bool HasTopicsOf(ShareMember other) => Topics.AsSpan().SequenceEqual(other.Topics.AsSpan());
 
-    public bool HasMetadataOf(ShareMember other) => RackId == other.RackId && ClientId == other.ClientId && ClientHost == other.ClientHost && HasTopicsOf(other);
+    public bool HasMetadataOf(ShareMember other) =>
+        RackId == other.RackId && ClientId == other.ClientId && ClientHost == other.ClientHost && HasTopicsOf(other);
 }

@@ -106,7 +106,8 @@ internal sealed class ShareMembership
         _ when string.IsNullOrWhiteSpace(request.MemberId) || string.IsNullOrWhiteSpace(request.GroupId) || request.RackId?.Trim() is "" =>
             new(ErrorCode.InvalidRequest, "MemberId, GroupId and RackId must not be empty."),
         { MemberId.Length: > LongestMemberId } => new(ErrorCode.InvalidRequest, $"MemberId must not be longer than {LongestMemberId} characters."),
-        { MemberEpoch: HeartbeatRules.JoinEpoch, SubscribedTopicNames: null or [] } => new(ErrorCode.InvalidRequest, "A member that joins must subscribe to topics."),
+        { MemberEpoch: HeartbeatRules.JoinEpoch, SubscribedTopicNames: null or [] } =>
+            new(ErrorCode.InvalidRequest, "A member that joins must subscribe to topics."),
         { MemberEpoch: < HeartbeatRules.LeaveEpoch } => new(ErrorCode.InvalidRequest, $"MemberEpoch {request.MemberEpoch} is not valid."),
         _ => null,
     };

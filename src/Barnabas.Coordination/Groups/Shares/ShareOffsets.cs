@@ -120,7 +120,8 @@ internal sealed class ShareOffsets(GroupTable groups, ShareStateChanges state)
             return;
         }
 
-        state.Delete(decision, group!, [.. group!.State.Topics], (next, failures) => then(next, failures.Values.FirstOrDefault()?.Error ?? ErrorCode.None), then);
+        state.Delete(
+            decision, group!, [.. group!.State.Topics], (next, failures) => then(next, failures.Values.FirstOrDefault()?.Error ?? ErrorCode.None), then);
     }
 
     private Refusal? FindIdle(string groupId, bool creates, out ShareGroup? group) =>

@@ -41,7 +41,8 @@ internal sealed class ShareRebalance(ShareStateChanges state, MetadataHash hash,
         }
     }
 
-    private static IEnumerable<string> TopicsOf(IEnumerable<ShareMember> members) => members.SelectMany(static member => member.Topics).Distinct(StringComparer.Ordinal);
+    private static IEnumerable<string> TopicsOf(IEnumerable<ShareMember> members) =>
+        members.SelectMany(static member => member.Topics).Distinct(StringComparer.Ordinal);
 
     private Step Update(Decision decision, ShareGroup group, ShareGroupSettings settings, ShareMember updated, bool hasOtherTopics)
     {
@@ -50,14 +51,17 @@ internal sealed class ShareRebalance(ShareStateChanges state, MetadataHash hash,
         long metadataHash = hash.Of(topics.Select(static topic => topic.Name), decision.Topics);
         Assignment missing = group.State.MissingOf(topics);
         bool initializes = !missing.IsEmpty && state.CanInitialize(decision, group);
-        bool bumps = hasOtherTopics || initializes || metadataHash != group.MetadataHash || (group.AssignmentEpoch >= group.Epoch && HasUnassigned(group, topics));
+        bool bumps = hasOtherTopics || initializes || metadataHash != group.MetadataHash
+            || (group.AssignmentEpoch >= group.Epoch && HasUnassigned(group, topics));
         int epoch = bumps ? Bump(decision, group, metadataHash) : group.Epoch;
 
         Step step = new(group.AssignmentEpoch, group.TargetOf(updated.Id), bumps, long.MaxValue);
         if (group.AssignmentEpoch < epoch)
         {
             long waitMs = UntilAssignmentMs(decision, group, settings);
-            step = waitMs > 0 ? step with { WaitMs = waitMs } : step with { TargetEpoch = epoch, Target = Assign(decision, group, epoch, members, topics)[updated.Id] };
+            step = waitMs > 0
+                ? step with { WaitMs = waitMs }
+                : step with { TargetEpoch = epoch, Target = Assign(decision, group, epoch, members, topics)[updated.Id] };
         }
 
         if (initializes)
@@ -113,13 +117,15 @@ internal sealed class ShareRebalance(ShareStateChanges state, MetadataHash hash,
         }
 
         // The target may be older than the subscription, or than the deletion of a topic.
-        var assigned = Assignment.Ordered([.. step.Target.Topics.Where(topic => decision.Topics.Find(topic.TopicId) is { } known && member.Topics.Contains(known.Name))]);
+        var assigned =
+            Assignment.Ordered([.. step.Target.Topics.Where(topic => decision.Topics.Find(topic.TopicId) is { } known && member.Topics.Contains(known.Name))]);
         if (member.Epoch == step.TargetEpoch && assigned.Equals(member.Assigned))
         {
             return member;
         }
 
-        ShareMember next = member with { Assigned = assigned, Epoch = step.TargetEpoch, PreviousEpoch = member.Epoch == step.TargetEpoch ? member.PreviousEpoch : member.Epoch };
+        int previousEpoch = member.Epoch == step.TargetEpoch ? member.PreviousEpoch : member.Epoch;
+        ShareMember next = member with { Assigned = assigned, Epoch = step.TargetEpoch, PreviousEpoch = previousEpoch };
         decision.Append(ShareRecords.CurrentAssignment(groupId, next));
         return next;
     }

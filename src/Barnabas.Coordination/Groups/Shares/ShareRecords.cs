@@ -14,7 +14,8 @@ internal static class ShareRecords
     [
         CoordinatorRecordType.Of<ShareGroupMemberMetadataKey, ShareGroupMemberMetadataValue>(ShareGroupMemberMetadataKey.RecordType),
         CoordinatorRecordType.Of<ShareGroupMetadataKey, ShareGroupMetadataValue>(ShareGroupMetadataKey.RecordType),
-        CoordinatorRecordType.Of<ShareGroupTargetAssignmentMetadataKey, ShareGroupTargetAssignmentMetadataValue>(ShareGroupTargetAssignmentMetadataKey.RecordType),
+        CoordinatorRecordType.Of<ShareGroupTargetAssignmentMetadataKey, ShareGroupTargetAssignmentMetadataValue>(
+            ShareGroupTargetAssignmentMetadataKey.RecordType),
         CoordinatorRecordType.Of<ShareGroupTargetAssignmentMemberKey, ShareGroupTargetAssignmentMemberValue>(ShareGroupTargetAssignmentMemberKey.RecordType),
         CoordinatorRecordType.Of<ShareGroupCurrentMemberAssignmentKey, ShareGroupCurrentMemberAssignmentValue>(ShareGroupCurrentMemberAssignmentKey.RecordType),
         CoordinatorRecordType.Of<ShareGroupStatePartitionMetadataKey, ShareGroupStatePartitionMetadataValue>(ShareGroupStatePartitionMetadataKey.RecordType),
@@ -23,10 +24,13 @@ internal static class ShareRecords
     public static bool Includes(CoordinatorRecord record) =>
         record.Type >= ShareGroupMemberMetadataKey.RecordType && record.Type <= ShareGroupStatePartitionMetadataKey.RecordType;
 
-    public static CoordinatorRecord Epoch(string groupId, int epoch, long metadataHash) => EpochRecord(groupId, new() { Epoch = epoch, MetadataHash = metadataHash });
+    public static CoordinatorRecord Epoch(string groupId, int epoch, long metadataHash) =>
+        EpochRecord(groupId, new() { Epoch = epoch, MetadataHash = metadataHash });
 
     public static CoordinatorRecord Member(string groupId, ShareMember member) => MemberRecord(
-        groupId, member.Id, new() { RackId = member.RackId, ClientId = member.ClientId, ClientHost = member.ClientHost, SubscribedTopicNames = [.. member.Topics] });
+        groupId,
+        member.Id,
+        new() { RackId = member.RackId, ClientId = member.ClientId, ClientHost = member.ClientHost, SubscribedTopicNames = [.. member.Topics] });
 
     public static CoordinatorRecord Target(string groupId, string memberId, Assignment target) => TargetRecord(groupId, memberId, new()
     {
@@ -52,7 +56,8 @@ internal static class ShareRecords
         {
             InitializingTopics = Named(state.Initializing),
             InitializedTopics = Named(state.Initialized),
-            DeletingTopics = [.. state.Deleting.Select(id => new ShareGroupStatePartitionMetadataValue.TopicInfo { TopicId = id, TopicName = state.Names[id] })],
+            DeletingTopics =
+                [.. state.Deleting.Select(id => new ShareGroupStatePartitionMetadataValue.TopicInfo { TopicId = id, TopicName = state.Names[id] })],
         });
 
         List<TopicPartitionsInfo> Named(Assignment partitions) => [.. partitions.Topics.Select(topic =>
@@ -108,7 +113,8 @@ internal static class ShareRecords
             [.. value.DeletingTopics.Select(static topic => topic.TopicId)],
             ImmutableDictionary<Guid, string>.Empty.SetItems(names));
 
-        static Assignment Partitions(List<TopicPartitionsInfo> topics) => Assignment.Of(topics.Select(static topic => (topic.TopicId, topic.Partitions.AsEnumerable())));
+        static Assignment Partitions(List<TopicPartitionsInfo> topics) =>
+            Assignment.Of(topics.Select(static topic => (topic.TopicId, topic.Partitions.AsEnumerable())));
     }
 
     private static CoordinatorRecord EpochRecord(string groupId, ShareGroupMetadataValue? value) =>

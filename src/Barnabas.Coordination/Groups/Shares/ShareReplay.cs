@@ -3,7 +3,9 @@ using Barnabas.Protocol.GroupRecords;
 
 namespace Barnabas.Coordination.Groups.Shares;
 
-/// <summary>Replays the records of share groups. Compaction may have removed records that others built on, so each record must be understood by itself.</summary>
+/// <summary>
+/// Replays the records of share groups. Compaction may have removed records that others built on, so each record must be understood by itself.
+/// </summary>
 internal static class ShareReplay
 {
     public static void Replay(GroupTable groups, CoordinatorRecord record)
@@ -39,7 +41,8 @@ internal static class ShareReplay
                 group.Members[key.MemberId] = ShareRecords.With(group.Members.GetValueOrDefault(key.MemberId) ?? new(key.MemberId), value);
                 break;
             case (ShareGroupCurrentMemberAssignmentKey key, null) when group.Members.TryGetValue(key.MemberId, out ShareMember? member):
-                group.Members[key.MemberId] = ShareRecords.With(member, new ShareGroupCurrentMemberAssignmentValue { MemberEpoch = -1, PreviousMemberEpoch = -1 });
+                group.Members[key.MemberId] =
+                    ShareRecords.With(member, new ShareGroupCurrentMemberAssignmentValue { MemberEpoch = -1, PreviousMemberEpoch = -1 });
                 break;
             case (ShareGroupTargetAssignmentMemberKey key, ShareGroupTargetAssignmentMemberValue value):
                 group.Targets[key.MemberId] = ShareRecords.FromRecord(value);

@@ -123,7 +123,9 @@ internal sealed class ShareStateChanges(GroupTable groups, IShareGroupHost host,
         }
     }
 
-    /// <summary>Handles <see cref="GroupTimer.ShareTopicDeleted"/>. If the append fails, the entry stays until the group is deleted, which does no harm.</summary>
+    /// <summary>
+    /// Handles <see cref="GroupTimer.ShareTopicDeleted"/>. If the append fails, the entry stays until the group is deleted, which does no harm.
+    /// </summary>
     public static void OnTopicDeleted(Decision decision, ShareGroup group, TimerKey timer)
     {
         Guid topic = Guid.Parse(timer.Member);

@@ -12,7 +12,8 @@ namespace Barnabas.Coordination.Groups.Shares;
 /// <param name="Initialized">Partitions that have state, and can be assigned.</param>
 /// <param name="Deleting">Topics whose state is to be deleted, and may or may not exist.</param>
 /// <param name="Names">The names of the topics. May have more than those above.</param>
-internal sealed record StatePartitions(Assignment Initializing, Assignment Initialized, ImmutableSortedSet<Guid> Deleting, ImmutableDictionary<Guid, string> Names)
+internal sealed record StatePartitions(
+    Assignment Initializing, Assignment Initialized, ImmutableSortedSet<Guid> Deleting, ImmutableDictionary<Guid, string> Names)
 {
     public static StatePartitions None { get; } = new(Assignment.Empty, Assignment.Empty, [], []);
 

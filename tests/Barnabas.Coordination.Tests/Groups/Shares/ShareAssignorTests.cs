@@ -33,7 +33,8 @@ public sealed class ShareAssignorTests
                 Assignment[] targets = [.. members.Where(member => member.Topics.Contains(pool[0].Name)).Select(member => _targets[member.Id])];
                 int sharing = (int)Math.Ceiling((double)targets.Length / pool.Sum(static topic => topic.PartitionCount));
                 Assert.All(pool, topic => Assert.All(
-                    Enumerable.Range(0, topic.PartitionCount), partition => Assert.Equal(sharing, _targets.Values.Count(target => target.Contains(topic.Id, partition)))));
+                    Enumerable.Range(0, topic.PartitionCount), partition =>
+                        Assert.Equal(sharing, _targets.Values.Count(target => target.Contains(topic.Id, partition)))));
                 int[] loads = [.. targets.Select(target => pool.Sum(topic => target.Of(topic.Id).Length))];
                 Assert.InRange(loads.Max() - loads.Min(), 0, 1);
             }
@@ -61,7 +62,8 @@ public sealed class ShareAssignorTests
     private int Assign(ShareMember[] members, CatalogTopic[] topics)
     {
         var before = _targets;
-        _targets = ShareAssignor.Assign(members, topics, Assignment.Of(topics.Select(static topic => (topic.Id, Enumerable.Range(0, topic.PartitionCount)))), Previous);
+        _targets = ShareAssignor.Assign(
+            members, topics, Assignment.Of(topics.Select(static topic => (topic.Id, Enumerable.Range(0, topic.PartitionCount)))), Previous);
         return _targets.Sum(target => target.Value.Topics.Sum(topic => topic.Partitions.Except(Previous(target.Key).Of(topic.TopicId)).Count()));
 
         Assignment Previous(string id) => before.GetValueOrDefault(id, Assignment.Empty);

@@ -30,7 +30,8 @@ internal sealed class ShareBench
     public ShareGroup Group => Assert.IsType<ShareGroup>(Shard.Shard.Groups.Find(Id));
 
     /// <summary>The stored share state, as <c>topic-partition@start offset</c>.</summary>
-    public string States => string.Join(' ', Host.States.Select(state => $"{NameOf(state.Key.TopicId)}-{state.Key.Partition}@{state.Value.StartOffset}").Order());
+    public string States =>
+        string.Join(' ', Host.States.Select(state => $"{NameOf(state.Key.TopicId)}-{state.Key.Partition}@{state.Value.StartOffset}").Order());
 
     /// <summary>Everything that the records say about the share groups of a shard.</summary>
     public static string TextOf(GroupShard shard) => string.Join('\n', shard.Groups.All.OfType<ShareGroup>().SelectMany(static group => (string[])
@@ -54,7 +55,8 @@ internal sealed class ShareBench
         return response;
     }
 
-    public ShareGroupHeartbeatResponse Join(string member, params string[] topics) => Send(new() { GroupId = Id, MemberId = member, SubscribedTopicNames = [.. topics] });
+    public ShareGroupHeartbeatResponse Join(string member, params string[] topics) =>
+        Send(new() { GroupId = Id, MemberId = member, SubscribedTopicNames = [.. topics] });
 
     public ShareGroupHeartbeatResponse Beat(string member, List<string>? topics = null) =>
         Send(new() { GroupId = Id, MemberId = member, MemberEpoch = _epochs[member], SubscribedTopicNames = topics });
@@ -86,7 +88,8 @@ internal sealed class ShareBench
     public DeleteShareGroupOffsetsResponse DeleteOffsets(params string[] topics) =>
         Shard.Ask<DeleteShareGroupOffsetsResponse>((shard, decision, reply) => shard.Shares.Offsets.Delete(
             decision,
-            new() { GroupId = Id, Topics = [.. topics.Select(static name => new DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic { TopicName = name })] },
+            new() { GroupId = Id, Topics = [.. topics.Select(
+                static name => new DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic { TopicName = name })] },
             reply));
 
     public PendingReply<DeleteGroupsResponse> SendDelete(params string[] ids) =>

@@ -137,13 +137,15 @@ public sealed class ShareHeartbeatTests
     {
         _bench.Visit("foo");
         var bench = _bench.Shard;
-        ConsumerGroupHeartbeatRequest consumer = new() { GroupId = Id, MemberId = "c", RebalanceTimeoutMs = 1, SubscribedTopicNames = ["foo"], TopicPartitions = [] };
+        ConsumerGroupHeartbeatRequest consumer =
+            new() { GroupId = Id, MemberId = "c", RebalanceTimeoutMs = 1, SubscribedTopicNames = ["foo"], TopicPartitions = [] };
         JoinGroupRequest classic = new() { GroupId = Id, SessionTimeoutMs = 10_000, ProtocolType = "consumer", Protocols = [new() { Name = "range" }] };
         TxnOffsetCommitRequest commit = new() { GroupId = Id, ProducerId = 7, Topics = [new() { Name = "foo", Partitions = [new()] }] };
 
         ErrorCode[] errors =
         [
-            bench.Ask<ConsumerGroupHeartbeatResponse>((shard, decision, reply) => shard.Consumers.Heartbeat(decision, ShareBench.Origin, consumer, reply)).ErrorCode,
+            bench.Ask<ConsumerGroupHeartbeatResponse>(
+                (shard, decision, reply) => shard.Consumers.Heartbeat(decision, ShareBench.Origin, consumer, reply)).ErrorCode,
             bench.Ask<OffsetDeleteResponse>((shard, decision, reply) => shard.Offsets.Delete(decision, new() { GroupId = Id }, reply)).ErrorCode,
             bench.Ask<TxnOffsetCommitResponse>((shard, decision, reply) => shard.TransactionalOffsets.Commit(decision, new(5, "", ""), commit, reply))
                 .Topics.Single().Partitions.Single().ErrorCode,
@@ -152,7 +154,8 @@ public sealed class ShareHeartbeatTests
 
         Assert.All(errors, static error => Assert.Equal(ErrorCode.GroupIdNotFound, error));
         Assert.Equal(
-            ErrorCode.InconsistentGroupProtocol, bench.Ask<JoinGroupResponse>((shard, decision, reply) => shard.Join(decision, ShareBench.Origin, classic, reply)).ErrorCode);
+            ErrorCode.InconsistentGroupProtocol, bench.Ask<JoinGroupResponse>(
+                (shard, decision, reply) => shard.Join(decision, ShareBench.Origin, classic, reply)).ErrorCode);
         Assert.Equal("", _bench.Written());
     }
 

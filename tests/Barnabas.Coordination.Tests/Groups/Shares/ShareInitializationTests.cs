@@ -23,7 +23,8 @@ public sealed class ShareInitializationTests
 
         Assert.Equal((2, "foo-0@-1 foo-1@-1"), (_bench.Host.Calls, _bench.States));
 
-        void Join() => _bench.Shard.Send<ShareGroupHeartbeatResponse>((shard, decision, reply) => shard.Shares.Heartbeat(decision, ShareBench.Origin, join, reply));
+        void Join() =>
+            _bench.Shard.Send<ShareGroupHeartbeatResponse>((shard, decision, reply) => shard.Shares.Heartbeat(decision, ShareBench.Origin, join, reply));
     }
 
     [Fact]

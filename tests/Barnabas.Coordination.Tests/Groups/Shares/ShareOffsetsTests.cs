@@ -74,7 +74,8 @@ public sealed class ShareOffsetsTests
     {
         _bench.Visit("foo", "bar");
 
-        Assert.Equal([ErrorCode.None, ErrorCode.UnknownTopicOrPartition], _bench.DeleteOffsets("foo", "none").Responses.Select(static topic => topic.ErrorCode));
+        Assert.Equal(
+            [ErrorCode.None, ErrorCode.UnknownTopicOrPartition], _bench.DeleteOffsets("foo", "none").Responses.Select(static topic => topic.ErrorCode));
 
         Assert.Equal("bar-0@-1", _bench.States);
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, _bench.DeleteOffsets("foo").Responses.Single().ErrorCode);

@@ -22,7 +22,8 @@ public sealed class ShareReplayTests
         _bench.Leave("b");
         _bench.Beat("a", ["bar", "foo"]);
         IReadOnlyList<CoordinatorRecord> log = _bench.Shard.Log;
-        HashSet<int> kept = [.. log.Index().GroupBy(static entry => (entry.Item.Type, RecordAssert.Describe(entry.Item.Key))).Select(static key => key.Last().Index)];
+        HashSet<int> kept =
+            [.. log.Index().GroupBy(static entry => (entry.Item.Type, RecordAssert.Describe(entry.Item.Key))).Select(static key => key.Last().Index)];
 
         for (int read = 0; read <= log.Count; read++)
         {
@@ -47,7 +48,8 @@ public sealed class ShareReplayTests
     public void Records_that_an_earlier_release_left_under_a_classic_group_end_with_that_group()
     {
         _bench.Visit("bar");
-        _bench.Shard.ReplayFromLog(new(GroupMetadataKey.RecordType, new GroupMetadataKey { Group = ShareBench.Id }, new GroupMetadataValue { ProtocolType = "consumer" }, 3));
+        _bench.Shard.ReplayFromLog(
+            new(GroupMetadataKey.RecordType, new GroupMetadataKey { Group = ShareBench.Id }, new GroupMetadataValue { ProtocolType = "consumer" }, 3));
         _bench.Shard.Restart();
         _bench.Written();
 
