@@ -101,7 +101,13 @@ internal static class GroupApi
         if (consumers is { Error.Code: ErrorCode.GroupIdNotFound } or { IsSuccess: true, Value.State: GroupState.Dead })
         {
             var share = (await call.Admin.DescribeShareGroupsAsync([name], null, call.Aborted))[name];
-            return (IsOfOtherType(share.Error) ? consumers : share).Value;
+            if (!IsOfOtherType(share.Error))
+            {
+                return share.Value;
+            }
+
+            var streams = (await call.Admin.DescribeStreamsGroupsAsync([name], null, call.Aborted))[name];
+            return IsOfOtherType(streams.Error) ? consumers.Value : streams.Value.AsConsumers();
         }
 
         if (consumers.Error?.Code != ErrorCode.InconsistentGroupProtocol)

@@ -99,14 +99,21 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
     {
         try
         {
-            var listed = await admin.ListConsumerGroupsAsync(new ListGroupsOptions { Timeout = timeout }, cancellation).ConfigureAwait(false);
-            string[] names = [.. listed.Select(static group => group.GroupId)];
-            var described = await admin.DescribeConsumerGroupsAsync(names, new DescribeGroupsOptions { Timeout = timeout }, cancellation).ConfigureAwait(false);
-            var offsets = await admin.ListConsumerGroupOffsetsAsync(
-                names.ToDictionary(static name => name, static IReadOnlyCollection<TopicPartition>? (_) => null), new ListGroupOffsetsOptions { Timeout = timeout }, cancellation).ConfigureAwait(false);
-            return described.Where(pair => pair.Value.IsSuccess && offsets[pair.Key].IsSuccess).ToImmutableDictionary(
-                static pair => pair.Key,
-                pair => new GroupSample(pair.Key, pair.Value.Value.State, pair.Value.Value.Members.Length, CommittedOf(offsets[pair.Key].Value)));
+            var listed = (await admin.ListGroupsAsync(new ListGroupsOptions { Timeout = timeout }, cancellation).ConfigureAwait(false))
+                .ToLookup(static group => group.ProtocolType, static group => group.GroupId);
+            DescribeGroupsOptions call = new() { Timeout = timeout };
+            var consumers = await admin.DescribeConsumerGroupsAsync([.. listed["consumer"], .. listed[""]], call, cancellation).ConfigureAwait(false);
+            var streams = await admin.DescribeStreamsGroupsAsync(listed["streams"], new() { Timeout = timeout }, cancellation).ConfigureAwait(false);
+            ConsumerGroupDescription[] groups =
+            [
+                .. consumers.Values.Where(static group => group.IsSuccess).Select(static group => group.Value),
+                .. streams.Values.Where(static group => group.IsSuccess).Select(static group => group.Value.AsConsumers()),
+            ];
+            var all = groups.ToDictionary(static group => group.GroupId, static IReadOnlyCollection<TopicPartition>? (_) => null);
+            var offsets = await admin.ListConsumerGroupOffsetsAsync(all, new() { Timeout = timeout }, cancellation).ConfigureAwait(false);
+            return groups.Where(group => offsets[group.GroupId].IsSuccess).ToImmutableDictionary(
+                static group => group.GroupId,
+                group => new GroupSample(group.GroupId, group.State, group.Members.Length, CommittedOf(offsets[group.GroupId].Value)));
         }
         catch (KafkaException e) when (!cancellation.IsCancellationRequested)
         {

@@ -31,6 +31,8 @@ public sealed class SecureClusterTests(SecureCluster cluster) : IClassFixture<Se
     [InlineData("e2e-latency", "--topic latency --num-records 2 --producer-acks all --record-size 1")]
     [InlineData("verifiable-producer", "--topic orders --max-messages 500")]
     [InlineData("verifiable-consumer", "--topic orders --group-id checkers --max-messages 1")]
+    [InlineData("share-groups", "--list")]
+    [InlineData("verifiable-share-consumer", "--topic orders --group-id takers --offset-reset-strategy earliest --max-messages 1")]
     [InlineData("top", "--once --interval 0.1")]
     public async Task A_tool_logs_in_with_its_command_config_and_ends_if_the_password_is_wrong(string tool, string arguments)
     {

@@ -122,6 +122,14 @@ public sealed class StreamsGroupsToolTests : IAsyncLifetime
         await Wait.UntilAsync(async () => await TopicsAsync() is ["in", "other"]);
     }
 
+    [Fact]
+    public async Task Top_shows_a_streams_group_with_its_lag()
+    {
+        await StartAsync("counter", stops: false);
+        var top = await OurTool.RunAsync("top", $"--bootstrap-server {_cluster.BootstrapServers} --once --interval 0.1");
+        Assert.Matches(@"\ncounter +\w+ +1 +1 +2 ", top.Succeeded().Out);
+    }
+
     private async Task<string[]> TopicsAsync() =>
         [.. (await _cluster.Admin.ListTopicsAsync()).Select(static topic => topic.Name).Order(StringComparer.Ordinal)];
 
