@@ -8,14 +8,13 @@ namespace Barnabas.Broker.Groups.Streams;
 /// <summary>The APIs of Streams groups (KIP-1071). Their state is in the group coordinator.</summary>
 internal sealed class StreamsGroupsPart(NodeContext node, MetadataPart metadata, GroupCoordinator groups) : NodePart
 {
-    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [] :
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController || node.Configuration.ZooKeeper.IsMode ? [] :
     [
         new StreamsGroupHeartbeatHandler(groups, IsOffered, new(site.Controller, node.Time)),
         new StreamsGroupDescribeHandler(groups, IsOffered),
         new TopologyDescriptionUpdateHandler(),
     ];
 
-    /// <summary>ZooKeeper mode has no feature levels, and so no Streams groups.</summary>
     private bool IsOffered() =>
         metadata.Image().Features.LevelOf(FeatureName.StreamsVersion) >= 1 && node.Current.Value.GroupCoordinatorRebalanceProtocols.Contains("streams");
 }

@@ -76,6 +76,7 @@ internal sealed class StreamsRebalance(
             StreamsRecords.AppendMemberTombstones(decision, _group.Id, _recordedId);
             decision.Append(StreamsRecords.Member(_group.Id, member));
             decision.Append(StreamsRecords.Target(_group.Id, member.Id, _group.TargetOf(_recordedId)));
+            decision.Append(StreamsRecords.CurrentAssignment(_group.Id, member));
         }
         else if (hasChanged)
         {

@@ -90,6 +90,7 @@ internal sealed class StreamsReport(ClientOrigin origin, StreamsGroupHeartbeatRe
         {
             Id = request.MemberId,
             Epoch = returns ? HeartbeatRules.JoinEpoch : member.Epoch,
+            PreviousEpoch = returns ? HeartbeatRules.JoinEpoch : member.PreviousEpoch,
             InstanceId = request.InstanceId ?? member.InstanceId,
             RackId = request.RackId ?? member.RackId,
             ClientId = origin.ClientId,

@@ -179,7 +179,7 @@ public sealed class StreamsHeartbeatTests
         SimulatedThread next = _streams.Join("c", "p", "one");
         next.Follow();
 
-        Assert.Equal("-22 -21 -19 19 21 22", _streams.Written());
+        Assert.Equal("-22 -21 -19 19 21 22 22", _streams.Written());
         Assert.Equal((epoch, StreamsBench.Text(a.Running)), (next.Epoch, StreamsBench.Text(next.Running)));
         Assert.Equal(ErrorCode.FencedInstanceId, a.Beat(request => request.MemberEpoch = epoch).ErrorCode);
     }
