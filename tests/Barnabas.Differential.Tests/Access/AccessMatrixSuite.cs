@@ -15,7 +15,7 @@ public sealed class AccessMatrixSuite() : Suite(apacheVersion: "4.4")
 
     /// <summary>The rows on each of their listeners, by the name of the case.</summary>
     internal static OrderedDictionary<string, (Row Row, ApiListeners Listener)> All { get; } = new(
-        from row in (Row[])[.. TopicRows.All, .. CoordinatorRows.All, .. ShareRows.All, .. ClusterRows.All]
+        from row in (Row[])[.. TopicRows.All, .. CoordinatorRows.All, .. ShareRows.All, .. StreamsRows.All, .. ClusterRows.All]
         from listener in s_listeners
         where (row.Only ?? ApiTable.Find(row.Api)!.Listeners).HasFlag(listener)
         select KeyValuePair.Create($"{row.Name} ({listener})", (row, listener)));

@@ -26,6 +26,9 @@ public sealed class ApacheAnswersTests
     public Task ShareSuite() => PlayAsync(new ShareSuite());
 
     [Fact]
+    public Task StreamsSuite() => PlayAsync(new StreamsSuite());
+
+    [Fact]
     public Task SecuredSuite() => PlayAsync(new SecuredSuite());
 
     [Fact]

@@ -15,13 +15,14 @@ internal sealed class CrashingCluster : IAsyncDisposable
     private readonly List<ClientProcess> _clients = [];
     private readonly ITestOutputHelper _output;
 
-    public CrashingCluster(int nodes, ITestOutputHelper output, BrokerKind kind = BrokerKind.Barnabas)
+    public CrashingCluster(int nodes, ITestOutputHelper output, BrokerKind kind = BrokerKind.Barnabas, params (string, string)[] more)
     {
         string all = $"{nodes}", most = $"{(nodes / 2) + 1}";
         (string, string)[] settings =
         [
             .. BrokerProcess.ShortSessions, ("default.replication.factor", all), ("min.insync.replicas", most), ("offsets.topic.replication.factor", all), ("offsets.topic.num.partitions", "3"),
             ("transaction.state.log.replication.factor", all), ("transaction.state.log.num.partitions", "3"), ("transaction.state.log.min.isr", most),
+            .. more,
         ];
         _output = output;
         _nodes = [.. Enumerable.Range(0, nodes).Select(_ => new BrokerProcess(kind, null, settings))];
@@ -98,6 +99,14 @@ internal sealed class CrashingCluster : IAsyncDisposable
             await work();
         }
 
+        await _nodes[id - 1].StartAsync();
+    }
+
+    /// <summary>Kills a node, and starts a broker of this kind on its directory.</summary>
+    public async Task ReplaceAsync(int id, BrokerKind kind)
+    {
+        await _nodes[id - 1].KillAsync();
+        _nodes[id - 1].Kind = kind;
         await _nodes[id - 1].StartAsync();
     }
 

@@ -4,7 +4,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 
-/** Counts the words of the topic "lines", and writes each new count to "counts". Arguments: the brokers, and a directory for its state. */
+/** Counts the words of the topic "lines", and writes each new count to "counts". Arguments: the brokers, a directory for its state, and settings. */
 public class WordCount {
     public static void main(String[] arguments) {
         Properties settings = new Properties();
@@ -18,6 +18,16 @@ public class WordCount {
         // A successor has to restore all counts from the brokers, and without a cache no count is left out.
         settings.put("dsl.store.suppliers.class", "org.apache.kafka.streams.state.BuiltInDslStoreSuppliers$InMemoryDslStoreSuppliers");
         settings.put("statestore.cache.max.bytes", "0");
+
+        for (int i = 2; i < arguments.length; i++) {
+            String[] pair = arguments[i].split("=", 2);
+            settings.put(pair[0], pair[1]);
+        }
+
+        // In a Streams group the broker sets the session timeout.
+        if (settings.containsKey("group.protocol")) {
+            settings.remove("session.timeout.ms");
+        }
 
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("lines")
