@@ -20,6 +20,8 @@ namespace Barnabas.Client.Sharing;
 /// </summary>
 public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
 {
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(30);
+
     private readonly ShareConsumerOptions _options;
     private readonly WantedTopics _wanted = new();
     private readonly ClusterClient _cluster;
@@ -127,7 +129,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
     /// Sends the remaining settlements, releases every record that is not settled, and leaves the group. Failures are logged: call <see cref="CommitAsync"/>
     /// first to have them thrown. May be called twice.
     /// </summary>
-    /// <param name="cancellation">Stops waiting for the brokers, as <c>request.timeout.ms</c> does. The consumer is closed all the same.</param>
+    /// <param name="cancellation">Ends the wait for the brokers, which lasts 30 seconds at most. The consumer is closed all the same.</param>
     public Task CloseAsync(CancellationToken cancellation = default)
     {
         lock (_gate)
@@ -184,7 +186,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
 
     private async Task CloseOnceAsync(CancellationToken cancellation)
     {
-        using CancellationTokenSource limit = _options.Time.Limit(TimeSpan.FromMilliseconds(_options.RequestTimeoutMs));
+        using CancellationTokenSource limit = _options.Time.Limit(CloseTimeout);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
         await _loop.CloseAsync(either.Token).ConfigureAwait(false);
         await _heartbeats.CloseAsync(either.Token).ConfigureAwait(false);

@@ -26,9 +26,11 @@ internal static class ShareErrors
         _ => $"{partition}: {Describe(code, message)}",
     });
 
-    /// <summary>Adds the remedy to the client's own finding that a broker lacks the API.</summary>
+    /// <summary>Adds the remedy if a broker lacks the API, or refuses to name the group's coordinator.</summary>
     public static KafkaException Explained(string group, KafkaException failure) =>
-        failure.Code == ErrorCode.UnsupportedVersion ? new(failure.Code, OfGroup(group, failure.Code, null).Message, failure) : failure;
+        failure.Code is ErrorCode.UnsupportedVersion or ErrorCode.GroupAuthorizationFailed
+            ? new(failure.Code, OfGroup(group, failure.Code, null).Message, failure)
+            : failure;
 
     /// <summary>Whether the application has to learn of a failure, because retrying alone will not fix it.</summary>
     public static bool NeedsAttention(KafkaException failure) => !failure.IsRetriable && failure.Code != ErrorCode.UnknownServerError;

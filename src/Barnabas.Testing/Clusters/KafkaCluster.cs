@@ -243,9 +243,12 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// <param name="options">The consumer's options. Addresses, time and logging are replaced by the cluster's.</param>
     public KafkaShareConsumer<TKey, TValue> CreateShareConsumer<TKey, TValue>(ShareConsumerOptions options) => new(ForThis(options));
 
-    /// <summary>Creates a member of a share group. The caller disposes it. <see cref="ConfigureGroupAsync"/> sets where the group starts.</summary>
+    /// <summary>
+    /// Creates a member of a share group. The caller disposes it. Its requests do not time out when the clock moves forward, because the broker may have just
+    /// put records into the response, which would cost them a delivery.
+    /// </summary>
     public KafkaShareConsumer<TKey, TValue> CreateShareConsumer<TKey, TValue>(string groupId) =>
-        CreateShareConsumer<TKey, TValue>(new ShareConsumerOptions { GroupId = groupId });
+        CreateShareConsumer<TKey, TValue>(new ShareConsumerOptions { GroupId = groupId, RequestTimeoutMs = int.MaxValue });
 
     /// <summary>Creates a separate admin client. In most cases <see cref="Admin"/> is enough.</summary>
     /// <param name="options">The client's options. Addresses, time and logging are replaced by the cluster's.</param>

@@ -13,6 +13,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Hosting.Tests.Consuming;
 
@@ -169,7 +170,6 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         }
 
         HostApplicationBuilder builder = cluster.NewHost(
-            ("Kafka:AutoOffsetReset", "earliest"),
             ("Jobs:Topics:0", _topic),
             ("Jobs:DeadLetters", "true"),
             ("Jobs:DeadLetterAfter", "1"),
@@ -201,6 +201,36 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         await kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
         await Poll.UntilAsync("the service is healthy", Cluster.Bound, async () => (await HealthAsync()).Status == HealthStatus.Healthy);
         await _host!.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_dead_letter_that_its_topic_refuses_stops_the_service_and_the_record_comes_back()
+    {
+        await FillAsync(1);
+        await _kafka.CreateTopicAsync($"{_topic}.{_group}.dead-letter", 1, ("max.message.bytes", "100"));
+
+        await StartAsync(new() { Concurrency = 2, DeadLetters = true, DeadLetterAfter = 1 }, static (_, _) => throw new IOException("down"));
+
+        Assert.Contains("cannot be moved to", (await Assert.ThrowsAsync<KafkaException>(() => Ended)).Message);
+        await using var next = _kafka.CreateShareConsumer<string, string>(_group);
+        next.Subscribe([_topic]);
+        Assert.Equal(2, Assert.Single(await next.PollAsync(Cluster.Bound)).DeliveryCount);
+    }
+
+    [Fact]
+    public async Task Only_the_services_own_keys_for_ordinary_consumers_are_reported_as_without_effect()
+    {
+        await using var log = new Instance(_kafka, _group);
+        HostApplicationBuilder builder = cluster.NewHost(("Kafka:AutoOffsetReset", "earliest"), ("Jobs:GroupId", _group), ("Jobs:EnableAutoCommit", "false"));
+        builder.Logging.AddProvider(log);
+        builder.Services.AddKafkaDefaults(builder.Configuration.GetSection("Kafka"))
+            .AddKafkaQueueService<string, string>(new() { Topics = [await cluster.NewTopicAsync()] }, builder.Configuration.GetSection("Jobs"))
+            .Handle(static (_, _, _) => Task.CompletedTask);
+
+        await (_host = builder.Build()).StartAsync();
+
+        Assert.Single(log.Log, static line => line.Contains("enable.auto.commit"));
+        Assert.DoesNotContain(log.Log, static line => line.Contains("auto.offset.reset"));
     }
 
     [Theory]

@@ -70,6 +70,27 @@ public sealed class TracingTests(Cluster cluster)
     }
 
     [Fact]
+    public async Task The_fetch_and_the_handler_of_a_queue_have_spans_that_link_to_the_send()
+    {
+        string topic = await cluster.NewTopicAsync();
+        using var spans = new Spans();
+        await cluster.Kafka.ConfigureGroupAsync(topic, ("share.auto.offset.reset", "earliest"));
+        await cluster.Kafka.FillAsync(topic, 1);
+        HostApplicationBuilder builder = cluster.NewHost(("Kafka:group.id", topic));
+        builder.Services.AddKafkaQueueService<string, string>(new() { Topics = [topic] }, builder.Configuration.GetSection("Kafka"))
+            .Handle(static (_, _, _) => Task.CompletedTask);
+        using IHost host = builder.Build();
+        await host.StartAsync().WaitAsync(Cluster.Bound);
+
+        Activity send = await spans.NamedAsync("send " + topic);
+        Activity[] linked = [await spans.NamedAsync("poll " + topic), await spans.NamedAsync("process " + topic)];
+        await host.StopAsync().WaitAsync(Cluster.Bound);
+
+        Assert.All(linked, span => Assert.Equal(send.SpanId, Assert.Single(span.Links).Context.SpanId));
+        Assert.All(linked, span => Assert.Contains("messaging.consumer.group.name=" + topic, Tags(span)));
+    }
+
+    [Fact]
     public async Task Span_of_a_send_says_why_it_failed()
     {
         string topic = await cluster.NewTopicAsync();

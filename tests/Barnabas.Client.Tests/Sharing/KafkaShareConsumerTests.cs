@@ -8,6 +8,7 @@ using Barnabas.Client.Sharing;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Telemetry;
 using Barnabas.Testing.Fakes;
 using static Barnabas.Client.Tests.Sharing.ScriptedQueue;
 
@@ -47,7 +48,8 @@ public sealed class KafkaShareConsumerTests
         queue.Offer(2);
         queue.Offer(2, deliveryCount: 2);
         queue.Cluster.Next(
-            ApiKey.ShareAcknowledge, error == ErrorCode.NetworkException ? FakeReply.Drop : FakeReply.Answer(new ShareAcknowledgeResponse { ErrorCode = error }));
+            ApiKey.ShareAcknowledge,
+            error == ErrorCode.NetworkException ? FakeReply.Drop : FakeReply.Answer(new ShareAcknowledgeResponse { ErrorCode = error }));
         await using var consumer = queue.Subscribe<string>();
         var deliveries = await consumer.PollAsync(Bound);
         CancellationToken other = deliveries[1].LockLost;
@@ -301,6 +303,34 @@ public sealed class KafkaShareConsumerTests
         Assert.Equal(
             ["acknowledgements-send-total 1", "fetch-total 1", "locks-lost-total 2", "records-consumed-total 3"],
             totals.Select(static total => $"{total.Key} {total.Value}").Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task Metrics_are_pushed_under_the_names_of_Javas_share_consumer()
+    {
+        const string Name = "org.apache.kafka.consumer.share.fetch.manager.acknowledgements.send.total";
+        await using var queue = new ScriptedQueue();
+        queue.Cluster.Brokers[0].Support(ApiKey.GetTelemetrySubscriptions, 0, 0);
+        queue.Cluster.Brokers[0].Support(ApiKey.PushTelemetry, 0, 0);
+        queue.Cluster.On<GetTelemetrySubscriptionsRequest>(static _ => new GetTelemetrySubscriptionsResponse
+        {
+            ClientInstanceId = new(7, 1, 4, new byte[8]),
+            PushIntervalMs = 100,
+            TelemetryMaxBytes = 100_000,
+            RequestedMetrics = [Name],
+        });
+        queue.Cluster.On<PushTelemetryRequest>(static _ => new PushTelemetryResponse());
+        queue.Offer(1);
+        await using var consumer = queue.Subscribe<string>();
+
+        await Assert.Single(await consumer.PollAsync(Bound)).AcceptAsync();
+
+        await Poll.UntilAsync("the acknowledgement is pushed", Bound, () => queue.Cluster.Received<PushTelemetryRequest>().Any(static push =>
+        {
+            OtlpReader reader = new(1000, static _ => true);
+            reader.Read(push.Metrics.ToArray());
+            return reader.Points is [{ Name: Name, Value: 1 }];
+        }));
     }
 
     [Fact]

@@ -32,7 +32,8 @@ internal sealed class ScriptedQueue : IAsyncDisposable
                 ? null
                 : new() { TopicPartitions = [new() { TopicId = TopicId, Partitions = [.. Enumerable.Range(0, partitions)] }] },
         });
-        Cluster.On<ShareFetchRequest>(request => FakeReply.After(TimeSpan.FromMilliseconds(Math.Min(request.MaxWaitMs, 20)), FakeReply.Answer(Fetched(request))));
+        Cluster.On<ShareFetchRequest>(
+            request => FakeReply.After(TimeSpan.FromMilliseconds(Math.Min(request.MaxWaitMs, 20)), FakeReply.Answer(Fetched(request))));
         Cluster.On<ShareAcknowledgeRequest>(static request => Acknowledged(request));
     }
 
@@ -69,7 +70,8 @@ internal sealed class ScriptedQueue : IAsyncDisposable
         Responses = request.Topics.ConvertAll(topic => new ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse
         {
             TopicId = topic.TopicId,
-            Partitions = topic.Partitions.ConvertAll(one => new ShareAcknowledgeResponse.PartitionData { PartitionIndex = one.PartitionIndex, ErrorCode = error }),
+            Partitions = topic.Partitions.ConvertAll(
+                one => new ShareAcknowledgeResponse.PartitionData { PartitionIndex = one.PartitionIndex, ErrorCode = error }),
         }),
     };
 

@@ -1,3 +1,4 @@
+using Barnabas.Client.Administration.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Sharing;
 using Barnabas.Protocol.Errors;
@@ -76,6 +77,32 @@ public sealed class QueueTests
 
         Assert.Contains(refusal.Code, (ErrorCode[])[ErrorCode.GroupAuthorizationFailed, ErrorCode.TopicAuthorizationFailed]);
         await Assert.Single(await alice.PollAsync(Bound)).AcceptAsync();
+    }
+
+    [Fact]
+    public async Task The_clock_ends_a_back_off_and_a_rejected_record_becomes_a_dead_letter_as_the_guide_says()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        (await kafka.Admin.UpdateFeaturesAsync(new Dictionary<string, FeatureUpdate> { ["share.version"] = new(2) })).EnsureSuccess();
+        await kafka.CreateTopicAsync("dlq.jobs", 1, ("errors.deadletterqueue.group.enable", "true"));
+        await kafka.ConfigureGroupAsync(
+            "workers",
+            ("errors.deadletterqueue.topic.name", "dlq.jobs"),
+            ("errors.deadletterqueue.copy.record.enable", "true"),
+            ("share.release.backoff.mode", "fixed"),
+            ("share.release.backoff.ms", "300000"));
+        await FillAsync(kafka, partitions: 1);
+        await using var worker = kafka.CreateShareConsumer<string?, string>("workers");
+        worker.Subscribe(["jobs"]);
+        await Assert.Single(await worker.PollAsync(Bound)).ReleaseAsync();
+        Assert.Empty(await worker.PollAsync(TimeSpan.FromMilliseconds(100)));
+
+        kafka.Time.Advance(TimeSpan.FromMinutes(6));
+        await Assert.Single(await worker.PollAsync(Bound)).RejectAsync();
+
+        await using var letters = kafka.CreateConsumer<string?, string>();
+        letters.Assign([new("dlq.jobs", 0)]);
+        Assert.Equal("job 0", Assert.Single(await letters.PollAsync(Bound)).Value);
     }
 
     private static async Task FillAsync(KafkaCluster kafka, int partitions)

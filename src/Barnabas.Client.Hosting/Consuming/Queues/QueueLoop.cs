@@ -13,7 +13,7 @@ internal sealed class QueueLoop<TKey, TValue>(
     KafkaShareConsumer<byte[]?, byte[]?> consumer, string[] topics, int concurrency, DeliveryProcessor<TKey, TValue> processor, HandlingContext context)
     : IServiceLoop
 {
-    /// <summary>The consumer repeats a refusal for as long as it lasts, and says nothing when it is over. This is how long one counts without a repeat.</summary>
+    /// <summary>The consumer repeats a refusal while it lasts, and says nothing when it is over. This is how long one counts without a repeat.</summary>
     private readonly TimeSpan _refusalLifetime = TimeSpan.FromMilliseconds(2000 + (2.0 * context.Client.RetryBackoffMaxMs));
 
     private Refusal? _refusal;

@@ -89,7 +89,8 @@ internal sealed class ShareMembership(string group, string memberId, string rack
         (_epoch, _failures) = (response.MemberEpoch, 0);
         if (response.Assignment is { } assignment)
         {
-            PartitionId[] assigned = [.. assignment.TopicPartitions.SelectMany(static topic => topic.Partitions.Select(index => new PartitionId(topic.TopicId, index)))];
+            PartitionId[] assigned =
+                [.. assignment.TopicPartitions.SelectMany(static topic => topic.Partitions.Select(index => new PartitionId(topic.TopicId, index)))];
             Assignment = assigned.SequenceEqual(Assignment) ? Assignment : assigned;
         }
 

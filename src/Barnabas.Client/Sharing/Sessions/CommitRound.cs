@@ -19,7 +19,8 @@ internal sealed class CommitRound
         _failures += failure is null ? 0 : 1;
         for (CommitRound? round = this; round is not null && --round._pending == 0 && round._done is not null; round = round._next)
         {
-            round._done.Complete(round._failure?.Told($"{round._failures} settlements have failed, so their records may be delivered again. {round._failure.Message}"));
+            round._done.Complete(
+                round._failure?.Told($"The settlement of {round._failures} records has failed, so they may be delivered again. {round._failure.Message}"));
         }
     }
 

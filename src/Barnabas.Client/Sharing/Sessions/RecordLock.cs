@@ -3,7 +3,7 @@ using Barnabas.Client.Errors;
 
 namespace Barnabas.Client.Sharing.Sessions;
 
-/// <summary>One acquisition of a record, from the fetch until the broker has confirmed its settlement or the lock is lost. Guarded by the loop's lock.</summary>
+/// <summary>One acquisition of a record, until the broker has confirmed its settlement or the lock is lost. Guarded by the loop's lock.</summary>
 internal sealed class RecordLock(SessionPartition partition, ConsumerRecord<byte[]?, byte[]?> record)
 {
     private CancellationTokenSource? _lost;
