@@ -4,17 +4,6 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.ShareState.Apis;
 
-/// <summary>The result for one partition in a response.</summary>
-internal readonly record struct PartitionResult(Guid TopicId, int Partition, ShareStateResult Result);
-
-/// <summary>The sending side of one of the five state APIs.</summary>
-internal interface IShareStateApi
-{
-    /// <summary>Sends operations of this API and of one group in one request.</summary>
-    /// <exception cref="BrokerLinkException">There was no response.</exception>
-    Task<List<PartitionResult>> SendAsync(BrokerLink link, IReadOnlyList<ShareStateOperation> operations, CancellationToken cancellation);
-}
-
 /// <summary>
 /// Converts between operations and the messages of a state API, in both directions. All five list topics with their partitions for one group, but each has
 /// message classes of its own. Stateless.
