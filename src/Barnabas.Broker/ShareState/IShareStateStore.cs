@@ -9,7 +9,7 @@ namespace Barnabas.Broker.ShareState;
 /// </summary>
 internal interface IShareStateStore
 {
-    /// <summary>Replaces the state with an empty one that starts at an offset, or at -1 if the leader is to choose. An older epoch gets FENCED_STATE_EPOCH.</summary>
+    /// <summary>Resets the state to a start offset, or to -1 if the leader is to choose one. An older epoch gets FENCED_STATE_EPOCH.</summary>
     Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset);
 
     /// <summary>

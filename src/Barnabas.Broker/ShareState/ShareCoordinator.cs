@@ -22,7 +22,13 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
     private readonly ILogger _logger;
 
     public ShareCoordinator(
-        int brokerId, PartitionTable partitions, BrokerConfiguration configuration, ShareStateMetrics metrics, Threads threads, TimeProvider time, ILogger logger)
+        int brokerId,
+        PartitionTable partitions,
+        BrokerConfiguration configuration,
+        ShareStateMetrics metrics,
+        Threads threads,
+        TimeProvider time,
+        ILogger logger)
         : base(brokerId, TopicName.ShareGroupState, partitions, () => Setting(configuration, "state.topic.num.partitions"))
     {
         (_partitions, _metrics, _time, _logger) = (partitions, metrics, time, logger);
@@ -126,7 +132,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The outdated records of __share_group_state-{Partition} below offset {Offset} could not be deleted ({Error}), so the partition keeps growing. "
+        Message = "The outdated records of __share_group_state-{Partition} below offset {Offset} could not be deleted ({Error}), so it keeps growing. "
             + "Check its disk, and that the topic has cleanup.policy=delete")]
     private static partial void LogNotPruned(ILogger logger, Exception? failure, int partition, long offset, ErrorCode error);
 }

@@ -92,7 +92,8 @@ internal sealed class ShareStatePart : NodePart
         int leader = topic.Partition(index)?.Leader ?? PartitionRegistration.NoLeader;
         return leader == _node.Id ? Coordinator.RunAsync(index, operation)
             : leader != PartitionRegistration.NoLeader ? _remote.RunAsync(leader, api, operation)
-            : Task.FromResult(new ShareStateResult(ErrorCode.CoordinatorNotAvailable, $"{topic.Name}-{index} has no leader. Start the brokers that have its replicas."));
+            : Task.FromResult(new ShareStateResult(
+                ErrorCode.CoordinatorNotAvailable, $"{topic.Name}-{index} has no leader. Start the brokers that have its replicas."));
     }
 
     private async Task<ShareStateResult> CreateAndAttemptAsync(IShareStateApi api, ShareStateOperation operation)
@@ -112,7 +113,8 @@ internal sealed class ShareStatePart : NodePart
     }
 
     private Task<List<PartitionResult>> SendAsync(int brokerId, IShareStateApi api, IReadOnlyList<ShareStateOperation> operations) => api.SendAsync(
-        _peers.To(brokerId, _metadata.Image().Cluster) ?? throw new BrokerLinkException(ErrorCode.NetworkException, "It has no address on the inter-broker listener."),
+        _peers.To(brokerId, _metadata.Image().Cluster)
+            ?? throw new BrokerLinkException(ErrorCode.NetworkException, "It has no address on the inter-broker listener."),
         operations,
         CancellationToken.None);
 }

@@ -69,7 +69,8 @@ public sealed class RemoteShareCoordinatorsTests
     {
         var request = await NextAsync();
         int[] partitions = [.. request.Operations.Select(static operation => operation.Key.Partition)];
-        request.Response.SetResult([.. partitions.OrderDescending().Select(static index => new PartitionResult(Guid.Empty, index, new(ErrorCode.None) { StartOffset = index }))]);
+        request.Response.SetResult(
+            [.. partitions.OrderDescending().Select(static index => new PartitionResult(Guid.Empty, index, new(ErrorCode.None) { StartOffset = index }))]);
         return string.Join(' ', partitions);
     }
 

@@ -17,7 +17,7 @@ public sealed class ShareCoordinatorTests
     [Fact]
     public async Task Any_broker_reaches_any_coordinator_and_the_state_survives_a_killed_one()
     {
-        await using var cluster = await KafkaCluster.StartAsync(3, ("broker.session.timeout.ms", "3000"), ("broker.heartbeat.interval.ms", "300"));
+        await using var cluster = await KafkaCluster.StartAsync(3);
         await cluster.CreateTopicAsync("jobs", 12);
         await QuorumSite.UntilAsync(() => cluster.Nodes.All(static node => node.Broker.Image.Topics.Find("jobs") is not null));
         SharePartitionKey[] keys = [.. Enumerable.Range(0, 12).Select(partition => KeyOf(cluster.Broker, partition))];
@@ -68,7 +68,8 @@ public sealed class ShareCoordinatorTests
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await cluster.Broker.ShareState.SummarizeAsync(key)).Error);
         await UntilStartAsync(Log().LogEndOffset);
 
-        Storage.PartitionLog Log() => cluster.Broker.Partitions.Find(TopicName.ShareGroupState, 0, out var partition) == ErrorCode.None ? partition!.Log : null!;
+        Storage.PartitionLog Log() =>
+            cluster.Broker.Partitions.Find(TopicName.ShareGroupState, 0, out var partition) == ErrorCode.None ? partition!.Log : null!;
 
         Task UntilStartAsync(long offset) =>
             Wait.UntilAsync(() => Task.FromResult(Log().LogStartOffset >= offset), () => cluster.Time.Advance(TimeSpan.FromMinutes(5)), mostMoves: 1);

@@ -40,7 +40,8 @@ public sealed class ShareStateStoreTests : IDisposable
     [Fact]
     public async Task A_coordinator_that_is_behind_on_the_metadata_is_asked_again()
     {
-        TopicImage topic = new("jobs", Key.TopicId, [new() { Replicas = [1], Directories = [Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = 0, PartitionEpoch = 0 }]);
+        TopicImage topic = new(
+            "jobs", Key.TopicId, [new() { Replicas = [1], Directories = [Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = 0, PartitionEpoch = 0 }]);
         _image = _image with { Topics = _image.Topics with { ById = _image.Topics.ById.Add(topic.Id, topic) } };
         Assert.Equal(ErrorCode.None, await AfterAsync(ErrorCode.UnknownTopicOrPartition));
     }

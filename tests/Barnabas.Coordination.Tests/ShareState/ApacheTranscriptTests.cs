@@ -58,7 +58,8 @@ public sealed class ApacheTranscriptTests
         {
             "initialize" => new ShareStateOperation.Initialize(Key, Number(words[1]), Number(words[2])),
             "read" => new ShareStateOperation.Read(Key, Number(words[1])),
-            "write" => new ShareStateOperation.Write(Key, new(Number(words[1]), Number(words[2]), Number(words[3]), Number(words[4]), [.. words[5..].Select(BatchOf)])),
+            "write" => new ShareStateOperation.Write(
+                Key, new(Number(words[1]), Number(words[2]), Number(words[3]), Number(words[4]), [.. words[5..].Select(BatchOf)])),
             "summarize" => new ShareStateOperation.Summarize(Key),
             _ => (ShareStateOperation)new ShareStateOperation.Delete(Key),
         });

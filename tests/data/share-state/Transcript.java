@@ -72,7 +72,8 @@ public class Transcript {
         var result = done.response().results().get(0).partitions().get(0);
         String batches = result.stateBatches().stream()
             .map(b -> " " + b.firstOffset() + "," + b.lastOffset() + "," + b.deliveryState() + "," + b.deliveryCount()).collect(Collectors.joining());
-        print("read " + leaderEpoch, result.errorCode(), result.errorMessage(), " " + result.stateEpoch() + " " + result.startOffset() + batches, done.records());
+        print("read " + leaderEpoch, result.errorCode(), result.errorMessage(),
+            " " + result.stateEpoch() + " " + result.startOffset() + batches, done.records());
     }
 
     static void write(int stateEpoch, int leaderEpoch, long start) {
@@ -103,7 +104,8 @@ public class Transcript {
 
     static void delete() {
         var done = shard.deleteState(new DeleteShareGroupStateRequestData().setGroupId(GROUP).setTopics(List.of(
-            new DeleteShareGroupStateRequestData.DeleteStateData().setTopicId(TOPIC).setPartitions(List.of(new DeleteShareGroupStateRequestData.PartitionData())))));
+            new DeleteShareGroupStateRequestData.DeleteStateData().setTopicId(TOPIC).setPartitions(
+                List.of(new DeleteShareGroupStateRequestData.PartitionData())))));
         var result = done.response().results().get(0).partitions().get(0);
         print("delete", result.errorCode(), result.errorMessage(), "", done.records());
     }

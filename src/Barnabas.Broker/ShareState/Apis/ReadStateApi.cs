@@ -60,6 +60,7 @@ internal sealed class ReadStateApi : ShareStateApi<ShareStateOperation.Read, Req
         {
             StateEpoch = data.StateEpoch,
             StartOffset = data.StartOffset,
-            Batches = data.StateBatches.ConvertAll(static batch => new StateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount)),
+            Batches = data.StateBatches.ConvertAll(
+                static batch => new StateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount)),
         });
 }

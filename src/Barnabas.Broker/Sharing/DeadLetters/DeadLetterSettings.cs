@@ -19,7 +19,8 @@ internal static class DeadLetterSettings
 
     /// <summary>Returns the group's dead-letter topic, or null if it has none or the cluster's <c>share.version</c> is too low.</summary>
     public static string? TopicOf(string groupId, MetadataImage image) =>
-        OfGroup(groupId, GroupTopic, image)?.Trim() is { Length: > 0 } topic && image.Features.LevelOf(FeatureName.ShareVersion) >= FirstShareVersion ? topic : null;
+        OfGroup(groupId, GroupTopic, image)?.Trim() is { Length: > 0 } topic
+        && image.Features.LevelOf(FeatureName.ShareVersion) >= FirstShareVersion ? topic : null;
 
     public static bool CopiesRecords(string groupId, MetadataImage image) => IsTrue(OfGroup(groupId, GroupCopies, image));
 
@@ -47,7 +48,9 @@ internal static class DeadLetterSettings
                 : $"Dead-letter topic {topic} does not exist. Create it with {TopicEnable}=true, or set the brokers' {BrokerCreates}=true.";
         }
 
-        return IsTrue(image.Configurations.OfTopic(topic).GetValueOrDefault(TopicEnable)) ? null : $"Topic {topic} does not accept dead letters. Set its {TopicEnable}=true.";
+        return IsTrue(image.Configurations.OfTopic(topic).GetValueOrDefault(TopicEnable))
+            ? null
+            : $"Topic {topic} does not accept dead letters. Set its {TopicEnable}=true.";
     }
 
     /// <summary>Returns the size of the largest batch that a topic accepts.</summary>

@@ -31,7 +31,11 @@ internal sealed class DeadLetterTopics(
                     Name = topic,
                     NumPartitions = -1,
                     ReplicationFactor = -1,
-                    Configs = [new() { Name = DeadLetterSettings.TopicEnable, Value = "true" }, new() { Name = "message.timestamp.type", Value = "CreateTime" }],
+                    Configs =
+                    [
+                        new() { Name = DeadLetterSettings.TopicEnable, Value = "true" },
+                        new() { Name = "message.timestamp.type", Value = "CreateTime" },
+                    ],
                 },
             ],
         };

@@ -30,7 +30,7 @@ internal sealed class DeadLettersPart : NodePart
         _peers = new(listener, link, new Random(node.Options.Seed));
         _metrics = new(metadata.Image, node.Time, logger);
 
-        // The Produce handler applies the topic's rules, such as its schemas, as a remote leader would. It needs no authorizer, because the broker is the client.
+        // The Produce handler applies the topic's rules, such as its schemas, as a remote leader would. The broker itself needs no ACLs.
         LocalRequests local = new(new([producing.NewProduceHandler()]), disk);
         DeadLetterTopics topics = new(node.Id, listener, local, _peers, metadata.Source.ActiveController, metadata.Image, node.Time);
         _writer = new(partitions, topics, metadata.Image, node.Current, _metrics, node.Threads, node.Time);

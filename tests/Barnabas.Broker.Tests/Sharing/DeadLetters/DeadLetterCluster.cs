@@ -34,7 +34,9 @@ public sealed class DeadLetterCluster : IAsyncLifetime
     {
         await CreateAsync(name, leader: 1, partitions: 3);
         await SetAsync(
-            new(ConfigResourceType.Group, name), ("errors.deadletterqueue.topic.name", deadLetterTopic), ("errors.deadletterqueue.copy.record.enable", $"{copies}"));
+            new(ConfigResourceType.Group, name),
+            ("errors.deadletterqueue.topic.name", deadLetterTopic),
+            ("errors.deadletterqueue.copy.record.enable", $"{copies}"));
     }
 
     public async Task CreateAsync(string topic, int leader, int partitions, params (string Key, string Value)[] settings)
@@ -44,11 +46,14 @@ public sealed class DeadLetterCluster : IAsyncLifetime
             Name = topic,
             NumPartitions = -1,
             ReplicationFactor = -1,
-            Assignments = [.. Enumerable.Range(0, partitions).Select(index => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = [leader] })],
+            Assignments = [.. Enumerable.Range(0, partitions).Select(
+                index => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = [leader] })],
             Configs = [.. settings.Select(static setting => new CreateTopicsRequest.CreatableTopicConfig { Name = setting.Key, Value = setting.Value })],
         };
-        Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(Source, new CreateTopicsRequest { TimeoutMs = 60_000, Topics = [created] }, 5)).Topics[0].ErrorCode);
-        await QuorumSite.UntilAsync(() => Cluster.Node(leader).Broker.Partitions.Find(topic, partitions - 1, out _) == ErrorCode.None && Source.Image.Topics.Find(topic) is not null);
+        var response = await ZooKeeperSite.CallAsync(Source, new CreateTopicsRequest { TimeoutMs = 60_000, Topics = [created] }, 5);
+        Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
+        await QuorumSite.UntilAsync(() => Source.Image.Topics.Find(topic) is not null
+            && Enumerable.Range(0, partitions).All(index => Cluster.Node(leader).Broker.Partitions.Find(topic, index, out _) == ErrorCode.None));
     }
 
     /// <summary>Returns when both brokers have applied the change.</summary>
@@ -57,7 +62,8 @@ public sealed class DeadLetterCluster : IAsyncLifetime
         (await AlterAsync(resource, settings)).EnsureSuccess();
         Barnabas.Metadata.Images.ConfigResource stored = new((Barnabas.Metadata.Images.ConfigResourceType)resource.Type, resource.Name);
         await QuorumSite.UntilAsync(
-            () => Cluster.Nodes.All(node => settings.All(setting => node.Broker.Image.Configurations.Of(stored).GetValueOrDefault(setting.Key) == setting.Value)));
+            () => Cluster.Nodes.All(
+                node => settings.All(setting => node.Broker.Image.Configurations.Of(stored).GetValueOrDefault(setting.Key) == setting.Value)));
     }
 
     public Task<Outcomes<ConfigResource, Done>> AlterAsync(ConfigResource resource, params (string Key, string Value)[] settings) =>
@@ -79,7 +85,9 @@ public sealed class DeadLetterCluster : IAsyncLifetime
     }
 
     public Barnabas.Broker.Partitions.Partition SourceOf(string name) =>
-        Source.Partitions.Find(name, 2, out var partition) == ErrorCode.None ? partition! : throw new InvalidOperationException($"Broker 1 does not lead {name}.");
+        Source.Partitions.Find(name, 2, out var partition) == ErrorCode.None
+            ? partition!
+            : throw new InvalidOperationException($"Broker 1 does not lead {name}.");
 
     internal Task<DeadLetterOutcome> WriteAsync(string name, long first, long last, DeadLetterReason reason = DeadLetterReason.Rejected) =>
         Source.DeadLetters.WriteAsync(new(new(name, SourceOf(name).TopicId, 2), first, last, 4, reason));
@@ -98,7 +106,8 @@ public sealed class DeadLetterCluster : IAsyncLifetime
             foreach (var record in records)
             {
                 RecordHeader[] headers = [.. record.Headers];
-                read.Add((Text(record.Key), Text(record.Value), string.Join(' ', headers.Select(static header => $"{header.Key}={Text(header.Value)}")), record.Timestamp));
+                string text = string.Join(' ', headers.Select(static header => $"{header.Key}={Text(header.Value)}"));
+                read.Add((Text(record.Key), Text(record.Value), text, record.Timestamp));
             }
 
             left = left[size..];

@@ -67,8 +67,10 @@ public sealed class DeadLetterWriterTests(DeadLetterCluster site) : IClassFixtur
 
         // The last copy fills its batch to the byte.
         using var last = new RecordBatchBuilder();
-        var headers = letters[copied - 1].Headers.Replace("Offset rejected by client.", "Offset_rejected_by_client.").Split(' ').Select(static header => header.Split('='));
-        last.Append(0, new byte[1], new byte[values[copied - 1].Length], [.. headers.Select(static header => new RecordHeader(header[0], new byte[header[1].Length]))]);
+        var headers = letters[copied - 1].Headers.Replace("Offset rejected by client.", "Offset_rejected_by_client.")
+            .Split(' ').Select(static header => header.Split('='));
+        last.Append(0, new byte[1], new byte[values[copied - 1].Length],
+            [.. headers.Select(static header => new RecordHeader(header[0], new byte[header[1].Length]))]);
         Assert.Equal(1000, last.UncompressedSize);
     }
 
@@ -78,7 +80,8 @@ public sealed class DeadLetterWriterTests(DeadLetterCluster site) : IClassFixtur
         await site.BeginAsync("strict", "dlq.strict");
         await site.CreateAsync("dlq.strict", 2, partitions: 1, Enabled);
         await site.SetAsync(ConfigResource.Broker(2), ("message.max.bytes", "5000"));
-        await QuorumSite.UntilAsync(() => site.Cluster.Node(2).Broker.Partitions.Find("dlq.strict", 0, out var led) == ErrorCode.None && led!.Log.Config.MaxMessageBytes == 5000);
+        await QuorumSite.UntilAsync(
+            () => site.Cluster.Node(2).Broker.Partitions.Find("dlq.strict", 0, out var led) == ErrorCode.None && led!.Log.Config.MaxMessageBytes == 5000);
         string fits = new('x', 4000);
         site.Produce("strict", CompressionCodec.None, fits, new string('x', 6000), fits);
 
@@ -148,7 +151,8 @@ public sealed class DeadLetterWriterTests(DeadLetterCluster site) : IClassFixtur
     [Fact]
     public async Task Dead_letters_need_share_version_2_and_their_topic_is_created_if_allowed()
     {
-        await using var cluster = await KafkaCluster.StartAsync(("errors.deadletterqueue.auto.create.topics.enable", "true"), ("errors.deadletterqueue.topic.name.prefix", ""));
+        await using var cluster = await KafkaCluster.StartAsync(
+            ("errors.deadletterqueue.auto.create.topics.enable", "true"), ("errors.deadletterqueue.topic.name.prefix", ""));
         await cluster.CreateTopicAsync("jobs");
         (await cluster.Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
         {

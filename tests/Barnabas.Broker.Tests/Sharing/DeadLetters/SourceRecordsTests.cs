@@ -22,7 +22,8 @@ public sealed class SourceRecordsTests
         compacted.AppendAt(3, 0, new byte[1], new byte[1]);
         log.Follow(0);
         Assert.Equal(ErrorCode.None, log.AppendAsFollower(compacted.ToArray(), 0).ErrorCode);
-        using var marker = new RecordBatchBuilder(new() { PartitionLeaderEpoch = 0, BaseOffset = 5, IsControl = true, IsTransactional = true, ProducerId = 7, ProducerEpoch = 0 });
+        using var marker = new RecordBatchBuilder(
+            new() { PartitionLeaderEpoch = 0, BaseOffset = 5, IsControl = true, IsTransactional = true, ProducerId = 7, ProducerEpoch = 0 });
         marker.Append(0, new byte[4], new byte[6]);
         Assert.Equal(ErrorCode.None, log.AppendAsFollower(marker.ToArray(), 0).ErrorCode);
         using DeadLetterBatch letters = new(new(new("workers", Guid.Empty, 0), 0, 5, 1, DeadLetterReason.Rejected), "t", 0, new(10_000, 10_000));
