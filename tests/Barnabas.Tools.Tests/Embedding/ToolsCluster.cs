@@ -44,7 +44,7 @@ public sealed class ToolsCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var configuration = new Dictionary<string, string>(_settings.ToDictionary()) { ["log.retention.ms"] = "" };
+        var configuration = new Dictionary<string, string>(_settings.ToDictionary()) { ["log.retention.ms"] = "", ["group.share.assignment.interval.ms"] = "" };
         if (_directory is { } parent)
         {
             configuration["log.dirs"] = $"{parent}/a,{parent}/b";
