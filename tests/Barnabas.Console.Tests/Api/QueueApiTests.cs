@@ -16,6 +16,7 @@ public sealed class QueueApiTests
         await using var site = await Site.StartAsync();
         await site.FillAsync("mail", 1, 10, Shop.Order);
         await site.CommitAsync("archive", "mail", 4);
+        await site.Cluster.ConfigureGroupAsync("mailers", ("share.record.lock.duration.ms", "60000"));
         (await site.Cluster.Admin.AlterShareGroupOffsetsAsync("mailers", new Dictionary<TopicPartition, long> { [new("mail", 0)] = 0 })).EnsureSuccess();
         object[] steps = [new { topic = "mail", partition = 0, to = 8 }];
         await using (var consumer = site.Cluster.CreateShareConsumer<string?, string>("mailers"))
