@@ -5,7 +5,24 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>Rules that involve several group keys.</summary>
 internal static class GroupConfigurationRules
 {
-    private static readonly string[] BoundedKeys = ["session.timeout.ms", "heartbeat.interval.ms", "assignment.interval.ms"];
+    private static readonly string[] GroupTypes = ["consumer", "share", "streams"];
+
+    /// <summary>The keys <c>group.TYPE.KEY</c> that have both a <c>min</c> and a <c>max</c>.</summary>
+    private static readonly (string Type, string Key)[] BoundedKeys =
+    [
+        .. GroupTypes.SelectMany(static type => new[] { (type, "session.timeout.ms"), (type, "heartbeat.interval.ms"), (type, "assignment.interval.ms") }),
+        ("share", "record.lock.duration.ms"),
+        ("share", "delivery.count.limit"),
+        ("share", "partition.max.record.locks"),
+    ];
+
+    private static readonly (string Key, string Most)[] OtherBounds =
+    [
+        ("group.share.max.size", "group.share.max.share.sessions"),
+        ("group.streams.num.standby.replicas", "group.streams.max.standby.replicas"),
+        ("group.streams.num.warmup.replicas", "group.streams.max.warmup.replicas"),
+        ("group.streams.min.task.offset.interval.ms", "group.streams.task.offset.interval.ms"),
+    ];
 
     private static readonly string[] CodecKeys = ["offsets.topic.compression.codec", "share.coordinator.state.topic.compression.codec"];
 
@@ -21,11 +38,11 @@ internal static class GroupConfigurationRules
 
     public static IEnumerable<string> Check(BrokerConfiguration configuration, ConfigLayers layers)
     {
-        foreach (string key in BoundedKeys)
+        foreach (var (type, key) in BoundedKeys)
         {
-            string name = $"group.consumer.{key}";
-            string least = $"group.consumer.min.{key}";
-            string most = $"group.consumer.max.{key}";
+            string name = $"group.{type}.{key}";
+            string least = $"group.{type}.min.{key}";
+            string most = $"group.{type}.max.{key}";
             if ((int)layers[most]! < (int)layers[least]!)
             {
                 yield return $"{most} must be greater than or equal to {least}";
@@ -42,9 +59,17 @@ internal static class GroupConfigurationRules
             }
         }
 
-        if (configuration.GroupConsumerHeartbeatIntervalMs >= configuration.GroupConsumerSessionTimeoutMs)
+        foreach (var (key, most) in OtherBounds.Where(bound => (int)layers[bound.Key]! > (int)layers[bound.Most]!))
         {
-            yield return "group.consumer.heartbeat.interval.ms must be less than group.consumer.session.timeout.ms";
+            yield return $"{key} must be less than or equal to {most}";
+        }
+
+        foreach (string type in GroupTypes)
+        {
+            if ((int)layers[$"group.{type}.heartbeat.interval.ms"]! >= (int)layers[$"group.{type}.session.timeout.ms"]!)
+            {
+                yield return $"group.{type}.heartbeat.interval.ms must be less than group.{type}.session.timeout.ms";
+            }
         }
 
         if (configuration.GroupMaxSessionTimeoutMs < configuration.GroupMinSessionTimeoutMs)
