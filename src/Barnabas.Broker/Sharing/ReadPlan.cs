@@ -8,6 +8,5 @@ namespace Barnabas.Broker.Sharing;
 /// <param name="Delivery">The offsets; null if there is nothing to deliver.</param>
 /// <param name="ReadableEnd">The high watermark or the last stable offset.</param>
 /// <param name="SkipsAborted">Whether the group reads only committed records.</param>
-/// <param name="State">The state that the plan was made for.</param>
 /// <param name="Version">The <see cref="FetchQueue.Version"/> that the plan was made for.</param>
-internal readonly record struct ReadPlan(ApiError Error, DeliveryPlan? Delivery, long ReadableEnd, bool SkipsAborted, SharePartition? State, long Version);
+internal readonly record struct ReadPlan(ApiError Error, DeliveryPlan? Delivery, long ReadableEnd, bool SkipsAborted, long Version);

@@ -28,23 +28,19 @@ internal sealed class ShareAcknowledgeHandler(ShareSessions sessions, SharingCon
             return new() { ErrorCode = error.Code, ErrorMessage = error.Message };
         }
 
-        var partitions = AcknowledgementsOf(request);
+        var acknowledgements = new RequestAcknowledgements(request);
         context.ReleaseBody();
-        foreach (var partition in partitions.Values)
-        {
-            partition.Begin(context, session!, sharing);
-        }
-
+        acknowledgements.Begin(context, session!, sharing);
         if (request.ShareSessionEpoch == ShareSessions.FinalEpoch)
         {
             sessions.Close(session!);
         }
 
+        await acknowledgements.EndAsync(sharing.Metrics).ConfigureAwait(false);
         var response = new ShareAcknowledgeResponse { AcquisitionLockTimeoutMs = session!.LockDurationMs };
         OrderedDictionary<Guid, ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse> topics = [];
-        foreach (var partition in partitions.Values)
+        foreach (var partition in acknowledgements.Partitions)
         {
-            await partition.EndAsync(sharing.Metrics).ConfigureAwait(false);
             if (!topics.TryGetValue(partition.TopicId, out var topic))
             {
                 response.Responses.Add(topics[partition.TopicId] = topic = new() { TopicId = partition.TopicId });
@@ -55,23 +51,5 @@ internal sealed class ShareAcknowledgeHandler(ShareSessions sessions, SharingCon
 
         hints.AddTo(response, context);
         return response;
-    }
-
-    private static OrderedDictionary<(Guid, int), PartitionAcknowledgements> AcknowledgementsOf(ShareAcknowledgeRequest request)
-    {
-        OrderedDictionary<(Guid, int), PartitionAcknowledgements> partitions = [];
-        foreach (var topic in request.Topics)
-        {
-            foreach (var asked in topic.Partitions)
-            {
-                var partition = partitions[(topic.TopicId, asked.PartitionIndex)] = new(topic.TopicId, asked.PartitionIndex, request.IsRenewAck);
-                foreach (var batch in asked.AcknowledgementBatches)
-                {
-                    partition.Add(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes);
-                }
-            }
-        }
-
-        return partitions;
     }
 }

@@ -24,9 +24,9 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
     protected override async ValueTask<ShareFetchResponse?> AnswerAsync(RequestContext context, ShareFetchRequest request)
     {
         long began = sharing.Time.GetTimestamp();
-        var acknowledgements = AcknowledgementsOf(request);
+        var acknowledgements = new RequestAcknowledgements(request);
         context.ReleaseBody();
-        var error = Admit(context, request, acknowledgements.Count > 0, out var session);
+        var error = Admit(context, request, acknowledgements.Partitions.Count > 0, out var session);
         if (error.IsFailure)
         {
             if (error.Code == ErrorCode.ShareSessionLimitReached && request.MaxWaitMs > 0)
@@ -40,12 +40,11 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
             return new() { ErrorCode = error.Code, ErrorMessage = error.Message };
         }
 
-        foreach (var partition in acknowledgements.Values)
-        {
-            partition.Begin(context, session!, sharing);
-        }
-
+        acknowledgements.Begin(context, session!, sharing);
         var response = new ShareFetchResponse { ThrottleTimeMs = context.Quotas?.FetchDelayMs ?? 0 };
+
+        // A request that only acknowledges, or changes the session, sets one of these limits to 0.
+        int maxRecords = request.MaxBytes == 0 ? 0 : request.MaxRecords;
         SharePoll? poll = null;
         if (request.ShareSessionEpoch == ShareSessions.FinalEpoch)
         {
@@ -54,17 +53,13 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
         else if (!request.IsRenewAck && response.ThrottleTimeMs == 0)
         {
             int maxBytes = Math.Min(Math.Min(request.MaxBytes, sharing.Configuration.FetchMaxBytes), context.Quotas?.MaxFetchBytes ?? int.MaxValue);
-            var limits = new SharePollLimits(Math.Min(request.MinBytes, maxBytes), maxBytes, request.MaxRecords, request.ShareAcquireMode == BatchOptimized);
+            var limits = new SharePollLimits(Math.Min(request.MinBytes, maxBytes), maxBytes, maxRecords, request.ShareAcquireMode == BatchOptimized);
             poll = new(context, session!, limits, sharing.Time);
             poll.Begin();
         }
 
-        foreach (var partition in acknowledgements.Values)
-        {
-            await partition.EndAsync(sharing.Metrics).ConfigureAwait(false);
-        }
-
-        var left = TimeSpan.FromMilliseconds(request.MaxRecords > 0 ? request.MaxWaitMs : 0) - sharing.Time.GetElapsedTime(began);
+        await acknowledgements.EndAsync(sharing.Metrics).ConfigureAwait(false);
+        var left = TimeSpan.FromMilliseconds(maxRecords > 0 ? request.MaxWaitMs : 0) - sharing.Time.GetElapsedTime(began);
         Fill(response, poll is null ? [] : await poll.RunAsync(left).ConfigureAwait(false), acknowledgements);
         response.AcquisitionLockTimeoutMs = session!.LockDurationMs;
         hints.AddTo(response, context);
@@ -76,9 +71,14 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
     {
         session = null;
         var error = sessions.Check(context, request.GroupId, request.MemberId);
-        if (error.IsFailure || FaultOf(request, acknowledges) is not null)
+        if (error.IsFailure)
         {
-            return error.IsFailure ? error : new(ErrorCode.InvalidRequest, FaultOf(request, acknowledges));
+            return error;
+        }
+
+        if (FaultOf(request, acknowledges) is { } fault)
+        {
+            return new(ErrorCode.InvalidRequest, fault);
         }
 
         if (request.ShareSessionEpoch != ShareSessions.OpeningEpoch)
@@ -108,35 +108,14 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
         _ => null,
     };
 
-    private static OrderedDictionary<(Guid, int), PartitionAcknowledgements> AcknowledgementsOf(ShareFetchRequest request)
-    {
-        OrderedDictionary<(Guid, int), PartitionAcknowledgements> partitions = [];
-        foreach (var topic in request.Topics)
-        {
-            foreach (var asked in topic.Partitions)
-            {
-                if (asked.AcknowledgementBatches.Count > 0)
-                {
-                    var partition = partitions[(topic.TopicId, asked.PartitionIndex)] = new(topic.TopicId, asked.PartitionIndex, request.IsRenewAck);
-                    foreach (var batch in asked.AcknowledgementBatches)
-                    {
-                        partition.Add(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes);
-                    }
-                }
-            }
-        }
-
-        return partitions;
-    }
-
     /// <summary>A response has the partitions with records, errors or acknowledgements, and those that are new or had an error before.</summary>
-    private static void Fill(ShareFetchResponse response, PolledPartition[] polled, OrderedDictionary<(Guid, int), PartitionAcknowledgements> acknowledgements)
+    private static void Fill(ShareFetchResponse response, PolledPartition[] polled, RequestAcknowledgements acknowledgements)
     {
         Dictionary<Guid, ShareFetchResponse.ShareFetchableTopicResponse> topics = [];
         Dictionary<(Guid, int), ShareFetchResponse.PartitionData> acknowledged = [];
-        foreach (var (key, partition) in acknowledgements)
+        foreach (var partition in acknowledgements.Partitions)
         {
-            var data = acknowledged[key] = Add(partition.TopicId, partition.Index);
+            var data = acknowledged[(partition.TopicId, partition.Index)] = Add(partition.TopicId, partition.Index);
             (data.AcknowledgeErrorCode, data.AcknowledgeErrorMessage) = (partition.Error.Code, partition.Error.Message);
         }
 

@@ -12,6 +12,8 @@ internal static class ShareLogReader
     /// <summary>Small batches are stepped over a buffer at a time; after a large one only the next header is read.</summary>
     private const int BufferSize = 16 * 1024, LargeBatch = BufferSize / 4;
 
+    private const int LegacyAttributesOffset = RecordBatchHeader.MagicOffset + 1, CodecMask = 7;
+
     /// <summary>
     /// Fills <paramref name="batches"/> with the whole batches that the plan needs and that fit, and returns their file range, which the caller disposes.
     /// The range is null if there are no such batches.
@@ -22,7 +24,6 @@ internal static class ShareLogReader
         var (first, last, _) = plan.Delivery!.Value;
         while (true)
         {
-            batches.Clear();
             var read = log.Read(first, maxBytes, atLeastOneBatch, plan.ReadableEnd);
             if (read.Records is not { } records)
             {
@@ -33,8 +34,16 @@ internal static class ShareLogReader
             bool isKept = false;
             try
             {
+                bool hasTransactions = Scan(records, first, last, [], batches);
+                if (batches.Count == 0)
+                {
+                    return (ErrorCode.None, null);
+                }
+
+                // The range is as long as the fetch allows, and may hold far more aborted transactions than this delivery.
+                records = records.Narrow(0, batches[^1].EndPosition);
                 IReadOnlyList<AbortedTransaction>? aborted = [];
-                var error = plan.SkipsAborted ? log.ReadAbortedTransactions(first, records, out aborted) : ErrorCode.None;
+                var error = plan.SkipsAborted && hasTransactions ? log.ReadAbortedTransactions(first, records, out aborted) : ErrorCode.None;
                 if (error != ErrorCode.None)
                 {
                     return (error, null);
@@ -43,9 +52,13 @@ internal static class ShareLogReader
                 // Null means that compaction has replaced the segment.
                 if (aborted is not null)
                 {
-                    Scan(records, first, last, aborted, batches);
-                    isKept = batches.Count > 0;
-                    return (ErrorCode.None, isKept ? records : null);
+                    if (aborted.Count > 0)
+                    {
+                        Scan(records, first, last, aborted, batches);
+                    }
+
+                    isKept = true;
+                    return (ErrorCode.None, records);
                 }
             }
             catch (IOException)
@@ -72,8 +85,11 @@ internal static class ShareLogReader
         return read.ErrorCode != ErrorCode.None || (records is not null && records.SegmentBaseOffset < log.ActiveSegmentBaseOffset) ? enough : read.Length;
     }
 
-    private static void Scan(FileRecords records, long first, long last, IReadOnlyList<AbortedTransaction> aborted, List<LogBatch> batches)
+    /// <summary>Returns whether any of the batches belongs to a transaction.</summary>
+    private static bool Scan(FileRecords records, long first, long last, IReadOnlyList<AbortedTransaction> aborted, List<LogBatch> batches)
     {
+        batches.Clear();
+        bool hasTransactions = false;
         Span<byte> buffer = stackalloc byte[BufferSize];
         int position = 0, bufferStart = 0, buffered = 0, wanted = BatchFrame.HeaderSize;
         for (long next = first; next <= last && position < records.Length;)
@@ -86,21 +102,24 @@ internal static class ShareLogReader
             var bytes = buffer[(position - bufferStart)..buffered];
             if (!BatchFrame.TryParse(bytes, out var frame) || position + frame.Size > records.Length)
             {
-                return;
+                break;
             }
 
             // A compressed message set of the old formats does not say where it begins.
-            long begins = frame.IsLegacy ? next : frame.BaseOffset;
+            long begins = frame.IsLegacy && (bytes[LegacyAttributesOffset] & CodecMask) != 0 ? next : frame.BaseOffset;
             if (begins > last && batches.Count > 0)
             {
-                return;
+                break;
             }
 
             position += (int)frame.Size;
+            hasTransactions |= !frame.IsLegacy && new RecordBatchHeader(bytes).Attributes.IsTransactional;
             batches.Add(new(begins, frame.LastOffset, !frame.IsLegacy && IsAborted(new(bytes), aborted), position));
             next = frame.LastOffset + 1;
             wanted = frame.Size >= LargeBatch ? BatchFrame.HeaderSize : BufferSize;
         }
+
+        return hasTransactions;
     }
 
     private static bool IsAborted(RecordBatchHeader header, IReadOnlyList<AbortedTransaction> aborted)

@@ -1,84 +1,91 @@
 using Barnabas.Broker.Partitions;
-using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Coordination.Sharing;
 using Barnabas.Metadata.Control;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Sharing;
 
 /// <summary>
-/// Runs one <see cref="SharePartition"/> for one leader epoch: loads it, carries out its writes and dead letters, keeps its one timer, and wakes its fetches.
-/// It closes when the leadership ends, when the coordinator fences it, or when it has neither sessions nor work. Thread-safe, with one short lock: every event
-/// changes the state under the lock, and <see cref="Proceed"/> then does what follows from it without the lock.
+/// Runs one <see cref="SharePartition"/> for one leader epoch and one state epoch: it keeps the timer, wakes fetches, and decides which calls to start. It closes
+/// when it is stale or fenced, or has neither sessions nor work. Thread-safe, with one short lock: every event changes the state under the lock, and
+/// <see cref="Proceed"/> then does what follows from it without the lock.
 /// </summary>
 internal sealed class SharePartitionLeader
 {
-    /// <summary>The pause after a failed write, unless an acknowledgement is waiting.</summary>
-    private const int WriteRetryMs = 1000;
-
     private readonly Lock _gate = new();
     private readonly SharingContext _context;
     private readonly Action<SharePartitionLeader> _onClosed;
-    private readonly int _leaderEpoch;
+    private readonly SharePartitionCalls _calls;
     private readonly FetchQueue _fetches = new();
+    private readonly QueuedWrites _writes;
     private readonly DeadLetterAttempts _deadLetters = new();
     private readonly DeadlineTimer _timer;
     private ShareGroupSettings _settings;
     private SharePartition? _state;
-    private int _stateEpoch;
-    private volatile Phase _phase;
     private ApiError _failure;
     private int _sessions = 1;
-    private List<TaskCompletionSource<ApiError>>? _awaitingNextWrite;
-    private long _writeNotBeforeMs = long.MinValue;
+    private volatile bool _needsRead = true;
+    private bool _isReading;
+    private bool _isDelivering;
+    private volatile bool _isOutdated;
 
     /// <summary>Its first session is attached.</summary>
     public SharePartitionLeader(SharePartitionKey key, Partition partition, SharingContext context, Action<SharePartitionLeader> onClosed)
     {
-        (Key, Partition, _context, _onClosed, _leaderEpoch) = (key, partition, context, onClosed, partition.LeaderEpoch);
+        (Key, Partition, _context, _onClosed) = (key, partition, context, onClosed);
+        (_calls, _writes) = (new(this, context), new(partition.LeaderEpoch));
         _settings = context.SettingsOf(key.GroupId, null);
         _timer = new(context.Time, _ => Review(hasTimerFired: true));
         partition.HighWatermarkMoved += OnReadable;
         partition.RoleOrStartChanged += ReviewSoon;
     }
 
-    private enum Phase
-    {
-        NeedsLoad,
-        Loading,
-        Active,
-        Closed,
-    }
-
     public SharePartitionKey Key { get; }
 
     public Partition Partition { get; }
 
-    /// <summary>Whether this broker no longer leads the partition in the epoch that this instance belongs to.</summary>
-    public bool IsDeposed => Partition.Role is var role && (!role.IsLeader || role.LeaderEpoch != _leaderEpoch);
+    /// <summary>Whether the leader epoch has ended, or the stored state has been replaced. Sessions then attach to a new instance.</summary>
+    public bool IsStale => _isOutdated || (Partition.Role is var role && (!role.IsLeader || role.LeaderEpoch != _writes.LeaderEpoch));
+
+    private bool IsClosed => _failure.IsFailure;
 
     private long ReadableEnd => _settings.IsReadCommitted ? Math.Min(Partition.Log.LastStableOffset, Partition.HighWatermark) : Partition.HighWatermark;
 
-    private bool CanDeliver => _phase == Phase.Active && _state!.CanDeliver(ReadableEnd);
+    private bool CanDeliver => _isDelivering && _state!.CanDeliver(ReadableEnd);
 
-    private bool IsUnused => _sessions == 0 && _phase != Phase.Loading && !_deadLetters.IsRunning && _state?.IsIdle != false;
+    private bool IsUnused => _sessions == 0 && !_isReading && !_deadLetters.IsRunning && _state?.IsIdle != false;
 
     public bool TryAttach()
     {
         lock (_gate)
         {
-            if (_phase == Phase.Closed || IsDeposed)
+            if (IsClosed || IsStale)
             {
                 return false;
             }
 
             // The group may have been empty in the meantime, and an operator may have reset its offsets.
-            _phase = _sessions++ == 0 && _phase == Phase.Active ? Phase.NeedsLoad : _phase;
+            if (_sessions++ == 0 && _state is not null)
+            {
+                (_needsRead, _isDelivering) = (true, false);
+            }
+
             return true;
+        }
+    }
+
+    /// <summary>
+    /// Checks the stored state while deliveries go on. Sessions can outlive their members, so a group with sessions may have been reset too, and without
+    /// records to deliver no write would ever notice.
+    /// </summary>
+    public void OnMemberJoined()
+    {
+        lock (_gate)
+        {
+            _needsRead |= _isDelivering;
         }
     }
 
@@ -97,7 +104,7 @@ internal sealed class SharePartitionLeader
     /// <summary>Returns what a fetch should read from the log.</summary>
     public ReadPlan Plan(int maxRecords)
     {
-        if (_phase == Phase.NeedsLoad || IsDeposed)
+        if (_needsRead || IsStale)
         {
             Proceed();
         }
@@ -109,7 +116,7 @@ internal sealed class SharePartitionLeader
             bool? neededWrite = _state?.NeedsWrite;
             Refresh();
             long end = ReadableEnd;
-            plan = new(_failure, _phase == Phase.Active ? _state!.Plan(end, maxRecords) : null, end, _settings.IsReadCommitted, _state, _fetches.Version);
+            plan = new(_failure, _isDelivering ? _state!.Plan(end, maxRecords) : null, end, _settings.IsReadCommitted, _fetches.Version);
             hasNewWork = _state?.NeedsWrite != neededWrite;
         }
 
@@ -126,7 +133,7 @@ internal sealed class SharePartitionLeader
     {
         lock (_gate)
         {
-            if (_phase != Phase.Active || _state != plan.State || session.IsClosed || IsDeposed)
+            if (!_isDelivering || session.IsClosed || IsStale)
             {
                 return null;
             }
@@ -143,7 +150,7 @@ internal sealed class SharePartitionLeader
         lock (_gate)
         {
             long now = Refresh();
-            if (_state is null || IsDeposed)
+            if (_state is null || IsStale)
             {
                 outcome = new(_failure.Code == ErrorCode.NotLeaderOrFollower ? _failure : ShareErrors.NothingHeld);
             }
@@ -153,8 +160,7 @@ internal sealed class SharePartitionLeader
             }
             else if (awaitsWrite)
             {
-                (_awaitingNextWrite ??= []).Add(new());
-                outcome = new(_awaitingNextWrite[^1].Task);
+                outcome = new(_writes.AwaitNext());
             }
         }
 
@@ -167,7 +173,7 @@ internal sealed class SharePartitionLeader
     {
         lock (_gate)
         {
-            return _phase == Phase.Closed || (seenVersion != _fetches.Version && CanDeliver) ? null : _fetches.Add(wait, seenVersion);
+            return IsClosed || (seenVersion != _fetches.Version && CanDeliver) ? null : _fetches.Add(wait, seenVersion);
         }
     }
 
@@ -194,6 +200,121 @@ internal sealed class SharePartitionLeader
         }
     }
 
+    public void OnLoaded(ShareStateResult stored)
+    {
+        lock (_gate)
+        {
+            if (!IsClosed)
+            {
+                (_state, _writes.StateEpoch) = (new(stored.StartOffset, stored.Batches, _settings.Partition), stored.StateEpoch);
+            }
+        }
+
+        OnVerified(isCurrent: true);
+    }
+
+    public void OnVerified(bool isCurrent)
+    {
+        lock (_gate)
+        {
+            (_isReading, _isOutdated) = (false, !isCurrent);
+            _isDelivering = isCurrent && !IsClosed && (_isDelivering || !_needsRead);
+            Refresh();
+            _fetches.Version++;
+        }
+
+        Proceed();
+    }
+
+    /// <summary>Also returns whether more changes are waiting. <see cref="Proceed"/> or <see cref="ReviewSoon"/> must follow.</summary>
+    public (bool IsFirstFailure, bool HasMore) OnWritten(bool isCommitted)
+    {
+        lock (_gate)
+        {
+            long now = _context.Time.MonotonicMs;
+            bool isFirstFailure = !isCommitted && !_writes.IsFailing && !IsClosed;
+            _writes.OnEnded(isCommitted, now);
+            _state?.EndWrite(isCommitted, now);
+            Refresh();
+            _fetches.Version++;
+            return (isFirstFailure, _state?.NeedsWrite == true);
+        }
+    }
+
+    /// <summary>Archives the records between two offsets, both included, which need no more attempts.</summary>
+    public void OnDeadLettersEnded(long first, long last, long written, string? problem)
+    {
+        lock (_gate)
+        {
+            _state?.OnDeadLettersWritten(first, last);
+            _deadLetters.OnEnded(written, problem, _context.Time.MonotonicMs);
+        }
+
+        Proceed();
+    }
+
+    /// <summary>Starts whatever the state asks for. Called after each event, with no lock held.</summary>
+    public void Proceed()
+    {
+        if (IsStale)
+        {
+            Close(ShareErrors.NotLeader);
+            return;
+        }
+
+        (ShareStateWrite Write, List<TaskCompletionSource<ApiError>>? Waiting)? write = null;
+        RecordRange? deadLetters = null;
+        WaitingFetch? woken;
+        bool reads, isLoaded, isUnused;
+        lock (_gate)
+        {
+            (reads, isLoaded) = (_needsRead && !_isReading && _sessions > 0, _state is not null);
+            (_needsRead, _isReading) = (_needsRead && !reads, _isReading || reads);
+            if (_state is { } state)
+            {
+                long now = _context.Time.MonotonicMs;
+                _timer.FireBy(state.NextDueMs, now);
+                (write, deadLetters) = (_writes.TryBegin(state, _timer, now), _deadLetters.TryBegin(state, _timer, now));
+            }
+
+            woken = TakeFetchToWake();
+            isUnused = IsUnused;
+        }
+
+        if (reads && isLoaded)
+        {
+            _calls.Verify(_writes.StateEpoch, _writes.LeaderEpoch);
+        }
+        else if (reads)
+        {
+            _calls.Load(_writes.LeaderEpoch);
+        }
+
+        if (write is var (change, waiting))
+        {
+            _calls.Write(change, waiting);
+        }
+
+        if (deadLetters is { } records)
+        {
+            _calls.WriteDeadLetters(records);
+        }
+
+        woken?.Wake();
+        if (isUnused)
+        {
+            Close(ShareErrors.NotLeader, onlyIfUnused: true);
+        }
+    }
+
+    public void ReviewSoon() => _context.Threads.Post(() => Review(hasTimerFired: false));
+
+    public void Fail(Exception failure)
+    {
+        _context.Logger.SharePartitionFailed(failure, Key.GroupId, Partition.Id);
+        Close(ShareErrors.Of(ErrorCode.UnknownServerError));
+    }
+
     /// <summary>Drops the state, and fails the waiting requests. A write in flight still reports its true outcome.</summary>
     public void Close(ApiError reason) => Close(reason, onlyIfUnused: false);
 
@@ -203,13 +324,13 @@ internal sealed class SharePartitionLeader
         List<TaskCompletionSource<ApiError>>? acknowledgements;
         lock (_gate)
         {
-            if (_phase == Phase.Closed || (onlyIfUnused && !IsUnused))
+            if (IsClosed || (onlyIfUnused && !IsUnused))
             {
                 return;
             }
 
-            (_phase, _failure, _state) = (Phase.Closed, reason, null);
-            (fetches, acknowledgements, _awaitingNextWrite) = (_fetches.TakeAll(), _awaitingNextWrite, null);
+            (_failure, _state, _isDelivering, _needsRead) = (reason, null, false, false);
+            (fetches, acknowledgements) = (_fetches.TakeAll(), _writes.TakeWaiting());
             _timer.Dispose();
         }
 
@@ -239,64 +360,6 @@ internal sealed class SharePartitionLeader
         }
 
         return now;
-    }
-
-    /// <summary>Starts whatever the state asks for. Called after each event, with no lock held.</summary>
-    private void Proceed()
-    {
-        if (IsDeposed)
-        {
-            Close(ShareErrors.NotLeader);
-            return;
-        }
-
-        (SharePartition State, ShareStateWrite Write, List<TaskCompletionSource<ApiError>>? Waiting)? write = null;
-        (SharePartition State, RecordRange Range)? deadLetters = null;
-        WaitingFetch? woken;
-        bool loads, isUnused;
-        lock (_gate)
-        {
-            loads = _phase == Phase.NeedsLoad && _sessions > 0;
-            _phase = loads ? Phase.Loading : _phase;
-            if (_state is { } state)
-            {
-                long now = _context.Time.MonotonicMs;
-                _timer.FireBy(state.NextDueMs, now);
-                if (state is { NeedsWrite: true, IsWriting: false } && (_awaitingNextWrite is not null || _timer.HasReached(_writeNotBeforeMs, now)))
-                {
-                    (write, _awaitingNextWrite) = ((state, state.BeginWrite(_stateEpoch, _leaderEpoch), _awaitingNextWrite), null);
-                }
-
-                if (state.NextDeadLetters is { } range && !_deadLetters.IsRunning && _timer.HasReached(_deadLetters.NotBeforeMs, now))
-                {
-                    (deadLetters, _deadLetters.IsRunning) = ((state, range), true);
-                }
-            }
-
-            woken = _fetches.CanWake && CanDeliver ? _fetches.TakeNext() : null;
-            isUnused = IsUnused;
-        }
-
-        if (loads)
-        {
-            _ = WatchAsync(LoadAsync());
-        }
-
-        if (write is var (written, change, waiting))
-        {
-            _ = WatchAsync(WriteAsync(written, change, waiting));
-        }
-
-        if (deadLetters is var (source, records))
-        {
-            _ = WatchAsync(WriteDeadLettersAsync(source, records));
-        }
-
-        woken?.Wake();
-        if (isUnused)
-        {
-            Close(ShareErrors.NotLeader, onlyIfUnused: true);
-        }
     }
 
     /// <summary>Runs on the timer or the thread pool, where an exception would stop the process.</summary>
@@ -329,133 +392,11 @@ internal sealed class SharePartitionLeader
         lock (_gate)
         {
             _fetches.Version++;
-            woken = _fetches.CanWake && CanDeliver ? _fetches.TakeNext() : null;
+            woken = TakeFetchToWake();
         }
 
         woken?.Wake();
     }
 
-    private void ReviewSoon() => _context.Threads.Post(() => Review(hasTimerFired: false));
-
-    private async Task LoadAsync()
-    {
-        var (stored, isNew) = await ShareStateLoading.LoadAsync(Key, Partition, _leaderEpoch, _context).ConfigureAwait(false);
-        if (stored.Error != ErrorCode.None)
-        {
-            // Any client can name a group that has no state, again and again.
-            var level = ShareErrors.IsTransient(stored.Error) ? LogLevel.Warning : LogLevel.Debug;
-            _context.Logger.ShareStateNotLoaded(level, Key.GroupId, Partition.Id, stored.Error, stored.Message);
-            Close(ShareErrors.OfLoad(stored));
-            return;
-        }
-
-        lock (_gate)
-        {
-            if (_phase == Phase.Loading)
-            {
-                if (_state is null || isNew || stored.StateEpoch != _stateEpoch)
-                {
-                    (_state, _stateEpoch) = (new(stored.StartOffset, stored.Batches, _settings.Partition), stored.StateEpoch);
-                }
-
-                _phase = Phase.Active;
-                Refresh();
-                _fetches.Version++;
-            }
-        }
-
-        Proceed();
-    }
-
-    private async Task WriteAsync(SharePartition state, ShareStateWrite write, List<TaskCompletionSource<ApiError>>? waiting)
-    {
-        var outcome = ShareErrors.Of(ErrorCode.UnknownServerError);
-        bool yields;
-        try
-        {
-            var writing = _context.Store.WriteAsync(Key, write);
-            yields = writing.IsCompleted;
-            var result = await writing.ConfigureAwait(false);
-            outcome = ShareErrors.OfWrite(result);
-
-            // A coordinator on this broker may commit within the call. The request that began this write must not carry out the next ones too.
-            yields &= EndWrite(state, result);
-            if (!yields)
-            {
-                Proceed();
-            }
-        }
-        finally
-        {
-            waiting?.ForEach(acknowledgement => acknowledgement.SetResult(outcome));
-        }
-
-        if (yields)
-        {
-            ReviewSoon();
-        }
-    }
-
-    /// <summary>Returns whether more changes are waiting.</summary>
-    private bool EndWrite(SharePartition state, ShareStateResult result)
-    {
-        bool isCommitted = result.Error == ErrorCode.None, isCurrent, isFirstFailure, hasMore;
-        lock (_gate)
-        {
-            long now = _context.Time.MonotonicMs;
-            (isCurrent, isFirstFailure) = (state == _state, !isCommitted && _writeNotBeforeMs == long.MinValue);
-            _writeNotBeforeMs = isCommitted || !isCurrent ? long.MinValue : now + WriteRetryMs;
-            state.EndWrite(isCommitted, now);
-            Refresh();
-            hasMore = state.NeedsWrite;
-            _fetches.Version++;
-        }
-
-        if (isCurrent && isFirstFailure)
-        {
-            _context.Logger.ShareStateNotWritten(Key.GroupId, Partition.Id, result.Error, result.Message);
-        }
-
-        if (isCurrent && !isCommitted && !ShareErrors.IsTransient(result.Error))
-        {
-            Close(ShareErrors.OfWrite(result));
-        }
-
-        return hasMore;
-    }
-
-    private async Task WriteDeadLettersAsync(SharePartition state, RecordRange range)
-    {
-        // An attempt may end at once, and the next must not deepen the stack.
-        await _context.Threads.Yield().ConfigureAwait(false);
-        bool hasTopic = _context.DeadLetters.IsEnabledFor(Key.GroupId);
-        var reason = range.IsRejected ? DeadLetterReason.Rejected : DeadLetterReason.DeliveryLimitReached;
-        var outcome = await _context.DeadLetters.WriteAsync(new(Key, range.First, range.Last, range.DeliveryCount, reason)).ConfigureAwait(false);
-        lock (_gate)
-        {
-            long next = Math.Clamp(outcome.NextOffset, range.First, range.Last + 1);
-            state.OnDeadLettersWritten(range.First, next - 1);
-            _deadLetters.OnEnded(hasTopic ? next - range.First : 0, outcome.Failure, _context.Time.MonotonicMs);
-        }
-
-        Proceed();
-    }
-
-    private async Task WatchAsync(Task work)
-    {
-        try
-        {
-            await work.ConfigureAwait(false);
-        }
-        catch (Exception failure)
-        {
-            Fail(failure);
-        }
-    }
-
-    private void Fail(Exception failure)
-    {
-        _context.Logger.SharePartitionFailed(failure, Key.GroupId, Partition.Id);
-        Close(ShareErrors.Of(ErrorCode.UnknownServerError));
-    }
+    private WaitingFetch? TakeFetchToWake() => _fetches.CanWake && CanDeliver ? _fetches.TakeNext() : null;
 }

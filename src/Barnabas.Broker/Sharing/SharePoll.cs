@@ -178,18 +178,24 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
     {
         // Attaching and planning may start a load or a write, which must not be interrupted half way.
         using var waits = DiskWaits.Allow();
-        if (!partition.Error.IsFailure && partition.Leader is not { IsDeposed: false })
-        {
-            partition.Error = session.Attach(partition.Asked, out var leader);
-            (partition.Leader, partition.Place, partition.HasTurn) = (leader, null, false);
-        }
-
-        if (partition.Error.IsFailure)
+        if (!TryAttach(partition))
         {
             return null;
         }
 
-        var plan = partition.Leader!.Plan((int)Math.Max(limits.MaxRecords - _records, 0));
+        int maxRecords = (int)Math.Max(limits.MaxRecords - _records, 0);
+        var plan = partition.Leader!.Plan(maxRecords);
+        if (plan.Error.IsFailure && partition.Leader.IsStale)
+        {
+            // Planning has just found that out, and this broker may still lead the partition.
+            if (!TryAttach(partition))
+            {
+                return null;
+            }
+
+            plan = partition.Leader.Plan(maxRecords);
+        }
+
         (partition.Error, partition.SeenVersion) = (plan.Error, plan.Version);
         if (plan.Error.IsFailure)
         {
@@ -197,6 +203,21 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
         }
 
         return plan;
+    }
+
+    private bool TryAttach(PolledPartition partition)
+    {
+        if (!partition.Error.IsFailure && partition.Leader is not { IsStale: false })
+        {
+            partition.Error = session.Attach(partition.Asked, out var leader);
+            (partition.Leader, partition.Place, partition.HasTurn) = (leader, null, false);
+            if (partition.Asked.LastError is null)
+            {
+                leader?.OnMemberJoined();
+            }
+        }
+
+        return !partition.Error.IsFailure;
     }
 
     /// <summary>Returns whether to plan again, because the records have gone to another member or have been archived.</summary>

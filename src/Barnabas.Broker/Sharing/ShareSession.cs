@@ -147,7 +147,7 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
         var error = context.Partitions.Find(partition.TopicId, partition.Index, out var hosted);
         lock (_gate)
         {
-            if (hosted is not null && !_isClosed && partition.IsFetched && partition.Leader is not { IsDeposed: false })
+            if (hosted is not null && !_isClosed && partition.IsFetched && partition.Leader is not { IsStale: false })
             {
                 partition.Leader = leaders.Attach(groupId, hosted);
             }
@@ -233,7 +233,7 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
     private void Forget(SessionPartition partition)
     {
         partition.IsFetched = false;
-        if (partition.Leader is not { IsDeposed: false })
+        if (partition.Leader is not { IsStale: false })
         {
             _partitions.Remove((partition.TopicId, partition.Index));
             _unknown -= partition.WasUnknown ? 1 : 0;

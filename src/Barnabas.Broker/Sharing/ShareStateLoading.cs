@@ -8,16 +8,15 @@ namespace Barnabas.Broker.Sharing;
 /// <summary>Reads the stored state of a share partition, and chooses the start offset of one that has none. Stateless.</summary>
 internal static class ShareStateLoading
 {
-    /// <summary>Also returns whether the start offset has just been chosen. It is stored at once, or the next leader would choose a later one.</summary>
-    public static async Task<(ShareStateResult State, bool IsNew)> LoadAsync(
-        SharePartitionKey key, Partition partition, int leaderEpoch, SharingContext context)
+    /// <summary>A start offset that is chosen is stored at once, or the next leader would choose a later one.</summary>
+    public static async Task<ShareStateResult> LoadAsync(SharePartitionKey key, Partition partition, int leaderEpoch, SharingContext context)
     {
         // Records that arrive while the state is read come after the group's first fetch.
         long latest = partition.HighWatermark;
         var stored = await context.Store.ReadAsync(key, leaderEpoch).ConfigureAwait(false);
         if (stored.Error != ErrorCode.None || stored.StartOffset >= 0)
         {
-            return (stored, false);
+            return stored;
         }
 
         long start = latest;
@@ -30,7 +29,7 @@ internal static class ShareStateLoading
                 var found = await context.Disk.Run(() => partition.OffsetFor(since, IsolationLevel.ReadUncommitted)).ConfigureAwait(false);
                 if (found.ErrorCode is not (ErrorCode.None or ErrorCode.OffsetNotAvailable))
                 {
-                    return (new(found.ErrorCode, "The log could not be searched for the offset that share.auto.offset.reset asks for."), false);
+                    return new(found.ErrorCode, "The log could not be searched for the offset that share.auto.offset.reset asks for.");
                 }
 
                 start = found.Offset >= 0 ? found.Offset : latest;
@@ -38,6 +37,6 @@ internal static class ShareStateLoading
         }
 
         var written = await context.Store.WriteAsync(key, new(stored.StateEpoch, leaderEpoch, start, 0, [])).ConfigureAwait(false);
-        return (written.Error == ErrorCode.None ? stored with { StartOffset = start, Batches = [] } : written, true);
+        return written.Error == ErrorCode.None ? stored with { StartOffset = start, Batches = [] } : written;
     }
 }

@@ -1,7 +1,9 @@
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.Transactions;
+using Barnabas.Client.Sharing;
 using Barnabas.Network.Connecting;
+using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
@@ -102,6 +104,30 @@ public sealed class ShareBrokerTests
             await broker.CallAsync(new CreateAclsRequest { Creations = [acl] }, 1);
             Assert.Equal(error.ToString(), await member.PollAsync());
             Assert.Equal(error, await member.AcknowledgeAsync(1, 1, Accept));
+        }
+    }
+
+    [Fact]
+    public async Task Records_from_the_middle_of_a_segment_arrive_over_TLS()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions { SecurityProtocol = SecurityProtocol.Ssl });
+        await cluster.CreateTopicAsync(Topic);
+        (await cluster.Admin.AlterShareGroupOffsetsAsync(Group, new Dictionary<Client.TopicPartition, long> { [new(Topic, 0)] = 1 })).EnsureSuccess();
+        string[] values = ["skipped", new('a', 100_000), "b", new('c', 300_000)];
+        await using var producer = cluster.CreateProducer<string?, string>();
+        foreach (string value in values)
+        {
+            await producer.SendAsync(new(Topic, 0, null, null, value));
+        }
+
+        await using var consumer = cluster.CreateShareConsumer<string?, string>(
+            new ShareConsumerOptions { GroupId = Group, ShareAcquireMode = ShareAcquireMode.RecordLimit, MaxPollRecords = 1 });
+        consumer.Subscribe([Topic]);
+        foreach (string value in values[1..])
+        {
+            var delivery = Assert.Single(await consumer.PollAsync(2 * ShareMember.Bound));
+            Assert.Equal(value, delivery.Value);
+            await delivery.AcceptAsync();
         }
     }
 

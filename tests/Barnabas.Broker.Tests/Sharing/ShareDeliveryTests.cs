@@ -4,6 +4,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Records.Legacy;
 using static Barnabas.Coordination.Sharing.AcknowledgeType;
 
 namespace Barnabas.Broker.Tests.Sharing;
@@ -217,6 +218,39 @@ public sealed class ShareDeliveryTests : IDisposable
         await _a.AcknowledgeAsync(0, 5, Accept, Gap, Gap, Gap, Gap, Accept);
         Assert.Equal("1000000-1000000#1", await _a.PollAsync());
         Assert.Equal([new(6, 999_999, 4, 0)], _bench.Writes.Last().Batches);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Messages_of_the_old_formats_are_sent_as_they_are_and_a_hole_before_one_is_not_acquired(sbyte magic)
+    {
+        byte[][] sets = [Old(0, 1, CompressionCodec.None), Old(1, 4, CompressionCodec.Gzip), Old(1_000_000, 1, CompressionCodec.None)];
+        _bench.Partition.Log.Follow(1);
+        Assert.All(sets, set => Assert.Equal(ErrorCode.None, _bench.Partition.Log.AppendAsFollower(set, 1).ErrorCode));
+        _bench.Partition.Lead(2, 1);
+
+        Assert.Equal(("0-2#1", sets[0].Length + sets[1].Length), await FetchAsync(3, mode: 1));
+        Assert.Equal(("3-4#1", sets[1].Length), await FetchAsync(500, mode: 0));
+        await _a.AcknowledgeAsync(0, 4, Accept);
+        Assert.Equal(("1000000-1000000#1", sets[2].Length), await FetchAsync(500, mode: 0));
+
+        async Task<(string, int)> FetchAsync(int maxRecords, sbyte mode)
+        {
+            var response = await _a.SendAsync(request => (request.MaxRecords, request.ShareAcquireMode, request.MaxWaitMs) = (maxRecords, mode, 60_000));
+            return (ShareMember.Describe(response), response.Responses[0].Partitions[0].Records.Length);
+        }
+
+        byte[] Old(long offset, int count, CompressionCodec codec)
+        {
+            using var batch = new RecordBatchBuilder(new() { BaseOffset = offset, Codec = codec });
+            for (int i = 0; i < count; i++)
+            {
+                batch.Append(1, null, new byte[5]);
+            }
+
+            return LegacyConverter.DownConvert(batch.ToArray(), magic, offset, maxBytes: 1000);
+        }
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -162,6 +163,83 @@ public sealed class ShareSessionTests : IDisposable
         Assert.Equal(2, _bench.Status.Released);
         _bench.Reset(1);
         Assert.Equal("1-3#1", await _bench.Member("b").FetchAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_reset_is_noticed_although_a_session_has_outlived_its_member(bool sameMemberReturns)
+    {
+        await _a.FetchAsync();
+        await _a.AcknowledgeAsync(0, 3, Accept);
+        await _a.SendAsync(request => request.ForgottenTopicsData = [new() { TopicId = _bench.Partition.TopicId, Partitions = [0] }]);
+        _bench.Reset(1);
+        var member = sameMemberReturns ? _a : _bench.Member("b");
+        var response = await member.SendAsync(request => request.Topics = [new() { TopicId = _bench.Partition.TopicId, Partitions = [new()] }]);
+        Assert.Equal("1-3#1", ShareMember.Describe(response));
+    }
+
+    [Fact]
+    public async Task Members_keep_their_records_and_get_more_while_the_state_is_checked_for_a_new_one()
+    {
+        await _a.FetchAsync(1);
+        TaskCompletionSource<ShareStateResult> read = new();
+        _bench.ForcedRead = read.Task;
+        Assert.Equal("1-1#1", await _bench.Member("b").FetchAsync(1));
+        read.SetResult(new(ErrorCode.CoordinatorNotAvailable));
+        Assert.Equal(ErrorCode.None, await _a.AcknowledgeAsync(0, 0, Accept));
+    }
+
+    [Fact]
+    public async Task An_acknowledgement_that_waits_during_a_reset_fails()
+    {
+        await _a.FetchAsync();
+        var write = _bench.HoldNextWrite();
+        var written = _a.AcknowledgeAsync(0, 0, Accept);
+        var queued = _a.SendAsync(1, 3, [(sbyte)Accept], static request => request.ShareSessionEpoch = -1);
+        _bench.Reset(0);
+        var returning = _bench.Member("b");
+        Assert.Equal("0-3#1", await returning.FetchAsync());
+        write.SetResult(ErrorCode.None);
+        Assert.Equal(ErrorCode.None, await returning.AcknowledgeAsync(0, 0, Accept));
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, ErrorCode.NotLeaderOrFollower), (await written, ShareMember.ErrorOf(await queued)));
+    }
+
+    [Fact]
+    public async Task A_failed_read_does_not_bring_back_records_whose_acceptance_is_being_written()
+    {
+        await _a.FetchAsync();
+        var write = _bench.HoldNextWrite();
+        var closing = _a.SendAsync(0, 3, [(sbyte)Accept], static request => request.ShareSessionEpoch = -1);
+        _bench.ForcedRead = Task.FromResult(new ShareStateResult(ErrorCode.CoordinatorNotAvailable));
+        var next = _bench.Member("b");
+        await next.FetchAsync(1);
+        _bench.ForcedRead = null;
+        await next.FetchAsync(1);
+        write.SetResult(ErrorCode.None);
+        Assert.Equal(ErrorCode.None, ShareMember.ErrorOf(await closing));
+        Assert.Equal("", await next.FetchAsync());
+    }
+
+    [Fact]
+    public async Task A_partition_that_is_named_twice_has_both_its_acknowledgements_applied()
+    {
+        await _a.FetchAsync();
+        var fetched = await _a.SendAsync(request => request.Topics = [.. Acknowledging(0, 0), .. Acknowledging(1, 1)]);
+        var acknowledged = await _a.SendAsync(2, 2, [1], static request =>
+            request.Topics[0].Partitions.Add(new() { AcknowledgementBatches = [new() { FirstOffset = 3, LastOffset = 3, AcknowledgeTypes = [1] }] }));
+        Assert.Equal(((ErrorCode.None, ErrorCode.None), ErrorCode.None), (ErrorsOf(fetched), ShareMember.ErrorOf(acknowledged)));
+        Assert.Equal(4, _bench.Status.StartOffset);
+    }
+
+    [Theory]
+    [InlineData(0, 500)]
+    [InlineData(1000, 0)]
+    public async Task A_fetch_for_no_bytes_or_no_records_acquires_nothing_and_does_not_wait(int maxBytes, int maxRecords)
+    {
+        var response =
+            await _a.SendAsync(request => (request.MaxBytes, request.MaxRecords, request.MaxWaitMs) = (maxBytes, maxRecords, ShareMember.LongPollMs));
+        Assert.Equal("", ShareMember.Describe(response));
     }
 
     [Theory]

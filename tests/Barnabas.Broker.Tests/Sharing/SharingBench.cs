@@ -57,6 +57,9 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
     /// <summary>What a read returns for a share partition that has not been written yet.</summary>
     public ShareStateResult Initial { get; set; } = new(ErrorCode.None) { StateEpoch = 1, StartOffset = 0 };
 
+    /// <summary>While it is set, reads return this instead of what is stored.</summary>
+    public Task<ShareStateResult>? ForcedRead { get; set; }
+
     /// <summary>Decides the outcome of each write, and when it comes.</summary>
     public Func<Task<ErrorCode>> OnWrite { get; set; } = static () => Task.FromResult(ErrorCode.None);
 
@@ -130,7 +133,7 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
         }
     }
 
-    public Task<ShareStateResult> ReadAsync(SharePartitionKey key, int leaderEpoch) => Task.FromResult(_stored.GetValueOrDefault(key, Initial));
+    public Task<ShareStateResult> ReadAsync(SharePartitionKey key, int leaderEpoch) => ForcedRead ?? Task.FromResult(_stored.GetValueOrDefault(key, Initial));
 
     public async Task<ShareStateResult> WriteAsync(SharePartitionKey key, ShareStateWrite write)
     {
