@@ -24,9 +24,9 @@ public sealed record LoadScenario(string Name, LoadKind Kind, int Partitions, in
         new("e2e-2k", LoadKind.EndToEnd, 4, 10, 1000, 1, 100, 2_000),
         new("members-5k", LoadKind.Heartbeat, 1, 5000, 1, 0, 0),
         new("connect", LoadKind.Connect, 1, 8, 1, 0, 0),
-        new("queue-1", LoadKind.Queue, 1, 1, 1, 10, 100, 1_000),
-        new("queue-16", LoadKind.Queue, 1, 16, 1, 10, 100, 1_000),
-        new("queue-100", LoadKind.Queue, 1, 100, 1, 10, 100, 1_000),
+        new("queue-1", LoadKind.Queue, 1, 1, 1, 10, 100, 400),
+        new("queue-16", LoadKind.Queue, 1, 16, 1, 10, 100, 400),
+        new("queue-100", LoadKind.Queue, 1, 100, 1, 10, 100, 400),
         new("groups-1k", LoadKind.Queue, 1, 1000, 1, 10, 100, 1) { Groups = 1000 },
     ];
 }
