@@ -30,6 +30,9 @@ internal enum QueueAnomaly
     /// <summary>The lag does not reach 0 although nothing fails any more.</summary>
     StuckLag,
 
+    /// <summary>A member has no partition although nothing fails any more.</summary>
+    IdleMember,
+
     /// <summary>A valid request got an error that no client can recover from.</summary>
     UnexpectedError,
 }

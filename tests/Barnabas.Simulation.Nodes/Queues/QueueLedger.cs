@@ -130,7 +130,7 @@ internal sealed class QueueLedger(World world, QueuePlan plan)
         record.HasDeadLetter = true;
         if (!plan.HasDeadLetters || !MayBeDead(record) || record.Confirmed?.Type == AcknowledgeType.Accept)
         {
-            Report(QueueAnomaly.WrongDeadLetter, $"{partition}@{offset} has one after {record.Accepts} accepts and counts up to {record.HighestCount}");
+            Report(QueueAnomaly.WrongDeadLetter, $"{partition}@{offset} has a dead letter after {record.Accepts} accepts, at count {record.HighestCount}");
         }
 
         int? expected = partition.Records().Where(known => plan.CopiesRecords && known.Key == offset).Select(static known => (int?)known.Value).LastOrDefault();

@@ -121,6 +121,11 @@ internal sealed class QueueRun
             group.Ledger.Report(QueueAnomaly.StuckLag, group.FindLag()!);
         }
 
+        if (!_world.Poll(limit, () => group.FindIdleMember() is null))
+        {
+            group.Ledger.Report(QueueAnomaly.IdleMember, $"{group.FindIdleMember()} gets no partition");
+        }
+
         group.CheckAllFinished();
         if (!_world.Poll(limit, () => FindMissing() is null))
         {

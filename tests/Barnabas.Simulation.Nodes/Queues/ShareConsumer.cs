@@ -32,6 +32,8 @@ internal sealed class ShareConsumer
 
     public string Id { get; }
 
+    public bool HasPartitions => _assigned.Length > 0;
+
     /// <summary>Whether it closes its sessions and leaves the group.</summary>
     public bool IsLeaving { get; private set; }
 

@@ -13,7 +13,7 @@ internal sealed class ShareGroup(QueueLedger ledger, QueueSources sources, Machi
     private readonly Client _admin = machines.NewClient();
     private readonly Dictionary<SourcePartition, (long StartOffset, long Lag, long AskedAtMs)> _offsets = [];
     private readonly SortedSet<int> _transactional = [];
-    private int _members;
+    private readonly List<ShareConsumer> _members = [];
     private long _drainsSinceMs = long.MaxValue;
 
     public QueueLedger Ledger => ledger;
@@ -58,7 +58,8 @@ internal sealed class ShareGroup(QueueLedger ledger, QueueSources sources, Machi
                 while (true)
                 {
                     await _admin.PauseAsync(TimeSpan.FromSeconds(1));
-                    await new ShareConsumer($"{Plan.Group}{++_members}", this, machines.NewClient(), machines.NewClient()).RunAsync();
+                    _members.Add(new($"{Plan.Group}{_members.Count + 1}", this, machines.NewClient(), machines.NewClient()));
+                    await _members[^1].RunAsync();
                 }
             });
         }
@@ -74,6 +75,8 @@ internal sealed class ShareGroup(QueueLedger ledger, QueueSources sources, Machi
             ? $"{partition} has lag {seen.Lag} at start offset {seen.StartOffset}"
             : $"{partition} has no offsets")
         .FirstOrDefault();
+
+    public string? FindIdleMember() => _members.Find(static member => member is { IsLeaving: false, HasVanished: false, HasPartitions: false })?.Id;
 
     public void CheckError(ApiKey key, ErrorCode? error, string? message)
     {
