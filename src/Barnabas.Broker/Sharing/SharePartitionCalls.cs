@@ -41,7 +41,7 @@ internal sealed class SharePartitionCalls(SharePartitionLeader leader, SharingCo
     {
         var stored = await context.Store.ReadAsync(leader.Key, leaderEpoch).ConfigureAwait(false);
 
-        // Without an answer the state in memory stays, because a write may be in flight that a new load would miss. If it is outdated, the next write is fenced.
+        // Without an answer the state stays, because a new load could miss a write in flight. If it is outdated, the next write is fenced.
         leader.OnVerified(stored.Error == ErrorCode.None ? stored.StateEpoch == stateEpoch && stored.StartOffset >= 0 : ShareErrors.IsTransient(stored.Error));
     }
 

@@ -9,8 +9,8 @@ using Barnabas.Protocol.History;
 namespace Barnabas.Broker.Sharing;
 
 /// <summary>
-/// Runs one <see cref="SharePartition"/> for one leader epoch and one state epoch: it keeps the timer, wakes fetches, and decides which calls to start. It closes
-/// when it is stale or fenced, or has neither sessions nor work. Thread-safe, with one short lock: every event changes the state under the lock, and
+/// Runs one <see cref="SharePartition"/> for one leader epoch and one state epoch: it keeps the timer, wakes fetches, and decides which calls to start. It
+/// closes when it is stale or fenced, or has neither sessions nor work. Thread-safe, with one short lock: every event changes the state under the lock, and
 /// <see cref="Proceed"/> then does what follows from it without the lock.
 /// </summary>
 internal sealed class SharePartitionLeader
