@@ -28,6 +28,13 @@ internal sealed class SimulatedThread(StreamsBench bench, string id, string proc
 
     public StreamsGroupHeartbeatResponse Beat(Action<StreamsGroupHeartbeatRequest>? change = null, bool losesResponse = false)
     {
+        if (losesResponse && !_told.IsSubsetOf(Running))
+        {
+            // A task that is about to be opened looks like a revoked one in a report. If the response is then lost, the thread opens a task that it no longer
+            // has. The protocol cannot prevent that, and fences the thread's commits instead.
+            Follow();
+        }
+
         StreamsGroupHeartbeatRequest request = new()
         {
             GroupId = StreamsBench.Id,
