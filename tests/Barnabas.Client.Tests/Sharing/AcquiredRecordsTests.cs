@@ -34,19 +34,32 @@ public sealed class AcquiredRecordsTests
     }
 
     [Theory]
-    [InlineData(RecordBatchHeader.Size + 3)]
-    [InlineData(24)]
-    public void A_corrupt_batch_is_rejected_but_not_its_neighbours_even_if_its_last_offset_is_damaged(int damagedByte)
+    [InlineData(RecordBatchHeader.Size + 3, 0x40)]
+    [InlineData(24, 0x40)]
+    [InlineData(26, 0x01)]
+    public void A_corrupt_batch_is_rejected_but_not_its_neighbours_even_if_its_last_offset_is_damaged(int damagedByte, byte flipped)
     {
         byte[] damaged = Batch(1, 2);
-        damaged[damagedByte] ^= 0x40;
+        damaged[damagedByte] ^= flipped;
 
         AcquiredRecords acquired = Read([.. Batch(0), .. damaged, .. Batch(3)], (0, 3, 1));
 
-        Assert.Equal(0, Assert.Single(acquired.Records).Offset);
-        Assert.Equal(["1-2 Reject", "3-3 Release"], Others(acquired));
+        Assert.Equal([0, 3], acquired.Records.Select(static record => record.Offset));
+        Assert.Equal(["1-2 Reject"], Others(acquired));
         Assert.Equal(1, acquired.Failure!.Offset);
         Assert.EndsWith("The records of the batch were rejected.", acquired.Failure.Message);
+    }
+
+    [Fact]
+    public void A_corrupt_batch_that_is_not_acquired_costs_its_neighbours_nothing()
+    {
+        byte[] damaged = Batch(1, 2);
+        damaged[^1] ^= 0x40;
+
+        AcquiredRecords acquired = Read([.. Batch(0), .. damaged, .. Batch(3)], (0, 0, 2), (3, 3, 2));
+
+        Assert.Equal([0, 3], acquired.Records.Select(static record => record.Offset));
+        Assert.Equal((0, null), (acquired.Others.Count, acquired.Failure));
     }
 
     [Fact]

@@ -184,6 +184,7 @@ public sealed class KafkaShareConsumerTests
     [Theory]
     [InlineData(ErrorCode.UnsupportedVersion, "share.version")]
     [InlineData(ErrorCode.GroupAuthorizationFailed, "Read on the group")]
+    [InlineData(ErrorCode.GroupIdNotFound, "is not a share group")]
     [InlineData(ErrorCode.GroupMaxSizeReached, "group.share.max.size")]
     public async Task A_refusal_is_thrown_with_its_remedy_and_the_consumer_recovers(ErrorCode error, string remedy)
     {
@@ -212,6 +213,7 @@ public sealed class KafkaShareConsumerTests
     [Theory]
     [InlineData(ErrorCode.UnknownMemberId, 0)]
     [InlineData(ErrorCode.FencedMemberEpoch, 0)]
+    [InlineData(ErrorCode.GroupIdNotFound, 0)]
     [InlineData(ErrorCode.NotCoordinator, 7)]
     [InlineData(ErrorCode.CoordinatorLoadInProgress, 7)]
     public async Task After_a_failed_heartbeat_the_same_member_repeats_its_subscription(ErrorCode error, int epoch)

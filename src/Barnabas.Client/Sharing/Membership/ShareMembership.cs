@@ -72,13 +72,16 @@ internal sealed class ShareMembership(string group, string memberId, string rack
     {
         if (response.ErrorCode != ErrorCode.None)
         {
-            if (IsFenced(response.ErrorCode))
+            // The group was deleted while this member was cut off. Only the response to a join means that the id belongs to another type of group.
+            ErrorCode error =
+                response.ErrorCode == ErrorCode.GroupIdNotFound && request.MemberEpoch != JoinEpoch ? ErrorCode.UnknownMemberId : response.ErrorCode;
+            if (IsFenced(error))
             {
                 Restart();
             }
 
             OnFailure(nowMs);
-            return ShareErrors.OfGroup(group, response.ErrorCode, response.ErrorMessage);
+            return ShareErrors.OfGroup(group, error, response.ErrorMessage);
         }
 
         if (request.MemberEpoch == LeaveEpoch)

@@ -36,7 +36,7 @@ internal sealed class AcquiredRecords
     /// <summary>The acquired offsets without a record for the application, which the consumer acknowledges by itself.</summary>
     public List<AcknowledgedRange> Others { get; } = [];
 
-    /// <summary>Describes the corrupt batch, if there is one.</summary>
+    /// <summary>Describes the first corrupt batch, if there is one.</summary>
     public RecordDeserializationException? Failure { get; private set; }
 
     private int MaxBatchBytes => _options.MaxBatchBytes ?? FetchedRecords.MaxBatchBytes;
@@ -46,27 +46,28 @@ internal sealed class AcquiredRecords
         try
         {
             var batches = new RecordBatchEnumerator((bytes = LegacyConverter.IsLegacy(bytes.Span) ? LegacyRecords.Convert(bytes, MaxBatchBytes) : bytes).Span);
-            while (Failure is null && batches.MoveNext())
+            while (batches.MoveNext())
             {
                 ReadOnlyMemory<byte> batch = bytes.Slice(batches.Position, batches.CurrentBytes.Length);
                 var following = batches;
-                Read(batch, following.MoveNext() ? following.Current.BaseOffset : long.MaxValue);
+                Read(batch, following.MoveNext() ? following.Current.BaseOffset : null);
             }
 
-            if (Failure is null && batches.Fault is not (RecordBatchFault.None or RecordBatchFault.Incomplete))
+            if (batches.Fault is not (RecordBatchFault.None or RecordBatchFault.Incomplete))
             {
                 throw new InvalidRecordsException($"The data is not a record batch: {batches.Fault}.");
             }
         }
         catch (InvalidRecordsException e)
         {
-            Failure = Damaged(Math.Max(_next, _ranges.FirstOrDefault()?.FirstOffset ?? 0), e, "The records from there on were released for another attempt.");
+            long offset = Math.Max(_next, _ranges.FirstOrDefault()?.FirstOffset ?? 0);
+            Failure ??= Damaged(offset, e, "The records from there on were released for another attempt.");
         }
     }
 
     /// <param name="bytes">One batch.</param>
-    /// <param name="following">The base offset of the next batch, which limits what a damaged header can make the consumer reject.</param>
-    private void Read(ReadOnlyMemory<byte> bytes, long following)
+    /// <param name="following">The base offset of the next batch, if any. It says where a corrupt batch ends, whose own header cannot be trusted.</param>
+    private void Read(ReadOnlyMemory<byte> bytes, long? following)
     {
         var header = new RecordBatchHeader(bytes.Span);
         try
@@ -86,8 +87,13 @@ internal sealed class AcquiredRecords
         catch (InvalidRecordsException e)
         {
             Skip(header.BaseOffset, AcknowledgeType.Release);
-            Skip(Math.Min(header.NextOffset, following), AcknowledgeType.Reject);
-            Failure = Damaged(header.BaseOffset, e, "The records of the batch were rejected.");
+            long end = following ?? header.NextOffset;
+            // A batch that was rejected earlier still travels between its neighbours.
+            if (NextAcquired() < end)
+            {
+                Skip(end, AcknowledgeType.Reject);
+                Failure ??= Damaged(header.BaseOffset, e, "The records of the batch were rejected.");
+            }
         }
     }
 

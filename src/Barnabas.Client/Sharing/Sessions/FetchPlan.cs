@@ -25,7 +25,7 @@ internal static class FetchPlan
         int free = wanted - sessions.Sum(session => session.AskedFor(nowMs));
         ShareSession[] takers =
         [
-            .. active.Where(session => !session.IsFetching && (!isFlowing || session.HadRecords || session.LastFetchMs <= nowMs - TurnMs))
+            .. active.Where(session => !session.IsBusy(nowMs) && (!isFlowing || session.HadRecords || session.LastFetchMs <= nowMs - TurnMs))
                 .OrderBy(static session => session.LastFetchMs),
         ];
         for (int index = 0; index < takers.Length && free > 0; index++)

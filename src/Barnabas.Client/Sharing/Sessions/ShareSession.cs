@@ -22,7 +22,7 @@ internal sealed class ShareSession(int broker, ShareContext context)
     private const int OpenEpoch = 0;
     private const int CloseEpoch = -1;
 
-    /// <summary>If a fetch is this late, its broker may hang, and the other brokers get its share of the records.</summary>
+    /// <summary>If a response is this late, its broker may hang, and the other brokers get its share of the records.</summary>
     private const int OverdueMs = 1000;
 
     private readonly Dictionary<PartitionId, SessionPartition> _partitions = [];
@@ -41,8 +41,6 @@ internal sealed class ShareSession(int broker, ShareContext context)
 
     public IEnumerable<SessionPartition> Partitions => _partitions.Values;
 
-    public bool IsFetching => _call?.Grant is not null;
-
     /// <summary>Whether the last fetch acquired anything.</summary>
     public bool HadRecords { get; private set; }
 
@@ -54,6 +52,9 @@ internal sealed class ShareSession(int broker, ShareContext context)
     private bool HoldsLocks => Partitions.Any(static partition => partition.Locks.Count > 0);
 
     public bool CanFetch(long nowMs) => _notBeforeMs <= nowMs && Partitions.Any(partition => partition.IsFetchable(nowMs));
+
+    /// <summary>Whether a share of the records would be wasted here, because a fetch is in flight or an acknowledgement is overdue.</summary>
+    public bool IsBusy(long nowMs) => _call is { } call && (call.Grant is not null || nowMs >= call.SentMs + OverdueMs);
 
     /// <summary>How many records the fetch in flight may still bring.</summary>
     public int AskedFor(long nowMs) => _call is { Grant: { } grant } call && nowMs < call.SentMs + grant.WaitMs + OverdueMs ? grant.Records : 0;
