@@ -72,4 +72,10 @@ internal static partial class ConsumerServiceLog
 
     [LoggerMessage(23, LogLevel.Warning, "The queue service of {Topics} cannot read, and keeps trying.")]
     public static partial void CannotRead(ILogger logger, Exception failure, string topics);
+
+    [LoggerMessage(24, LogLevel.Warning, "Share group {Group} delivers a record only {Limit} times, so that is used instead of DeadLetterAfter = {After}.")]
+    public static partial void DeliveryLimitIsLower(ILogger logger, string group, int limit, int after);
+
+    [LoggerMessage(25, LogLevel.Information, "DeadLetterAfter cannot be checked against the share.delivery.count.limit of share group {Group}: {Reason}")]
+    public static partial void DeliveryLimitUnknown(ILogger logger, string group, string reason);
 }

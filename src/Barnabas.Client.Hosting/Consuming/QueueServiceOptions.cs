@@ -15,10 +15,10 @@ public sealed record QueueServiceOptions
     public int Concurrency { get; init; } = 1;
 
     /// <summary>
-    /// For how long the lock of a record is renewed while its handler runs. The last lock then runs out, the handler's token is cancelled, and the record is
-    /// delivered again. Zero turns renewals off, and <see cref="Timeout.InfiniteTimeSpan"/> removes the limit.
+    /// How long a handler may take. Then its token is cancelled, and the record fails with a <see cref="TimeoutException"/>, whatever the handler does next.
+    /// Until then the record's lock renews itself. <see cref="Timeout.InfiniteTimeSpan"/> removes the limit.
     /// </summary>
-    public TimeSpan MaxLockRenewal { get; init; } = TimeSpan.FromMinutes(5);
+    public TimeSpan HandlerTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
     /// How long a record whose first delivery has failed is held before it is released. It doubles with every delivery. Meanwhile the record counts against
@@ -43,7 +43,7 @@ public sealed record QueueServiceOptions
 
     /// <summary>
     /// The delivery whose failure moves a record to the <see cref="DeadLetters"/>. Keep it below the group's <c>share.delivery.count.limit</c>, 5 by default,
-    /// so that the record comes back if its dead letter cannot be written.
+    /// so that the record comes back if the service stops before its dead letter is written. If that limit is lower when the service starts, it applies.
     /// </summary>
     public int DeadLetterAfter { get; init; } = 4;
 }

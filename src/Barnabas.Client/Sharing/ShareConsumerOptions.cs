@@ -44,8 +44,8 @@ public sealed record ShareConsumerOptions : ClientOptions
     /// <summary><c>allow.auto.create.topics</c>: whether subscribing to a topic that does not exist creates it, if the broker allows that.</summary>
     public bool AllowAutoCreateTopics { get; init; }
 
-    /// <summary>For how long after its delivery the lock of a record renews itself. Set by the hosted queue service.</summary>
-    internal long AutoRenewMs { get; init; }
+    /// <summary>Whether the lock of a delivery renews itself until it is settled. Set by the hosted queue service, which limits its handlers' time.</summary>
+    internal bool RenewsDeliveries { get; init; }
 
     /// <summary>
     /// Creates options from Kafka's properties, by their dotted names. Logs a warning that names the keys that are unknown or have no effect here.

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming;
@@ -87,17 +88,23 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_stop_releases_a_record_that_waits_for_its_retry_or_whose_handler_outlasts_the_timeout(bool hasFailed)
+    [InlineData("throws")]
+    [InlineData("hangs")]
+    [InlineData("returns when cancelled")]
+    public async Task A_stop_releases_a_record_that_waits_for_its_retry_or_whose_handler_outlasts_the_timeout(string handler)
     {
         await FillAsync(1);
         await StartAsync(
             new() { RetryPause = TimeSpan.FromHours(1), RetryPauseMax = TimeSpan.FromHours(1) },
-            (_, _) => hasFailed ? throw new IOException("down") : new TaskCompletionSource().Task);
+            (_, cancellation) =>
+            {
+                TaskCompletionSource done = new();
+                (handler == "hangs" ? CancellationToken.None : cancellation).Register(done.SetResult);
+                return handler == "throws" ? throw new IOException("down") : done.Task;
+            });
         await AttemptsAsync(1);
 
-        await _host!.StopAsync(new CancellationToken(canceled: !hasFailed)).WaitAsync(Cluster.Bound);
+        await _host!.StopAsync(new CancellationToken(canceled: handler != "throws")).WaitAsync(Cluster.Bound);
         await Ended;
 
         await using var next = _kafka.CreateShareConsumer<string, string>(_group);
@@ -106,7 +113,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_lock_renews_itself_up_to_the_maximum_and_then_the_handler_is_cancelled()
+    public async Task A_lock_renews_itself_until_the_handler_times_out()
     {
         await using KafkaCluster kafka = _kafka = await KafkaCluster.StartAsync(
             ("group.share.record.lock.duration.ms", "600000"),
@@ -119,7 +126,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
             FakeReply.Change<ShareAcknowledgeResponse>(_ => Interlocked.Add(ref renewals, request.IsRenewAck ? 1 : 0)));
         await FillAsync(1);
         await StartAsync(
-            new() { MaxLockRenewal = TimeSpan.FromMinutes(15) },
+            new() { HandlerTimeout = TimeSpan.FromMinutes(15) },
             static (record, cancellation) => record.DeliveryCount == 1 ? new TaskCompletionSource().Task.WaitAsync(cancellation) : Task.CompletedTask,
             options => options with { Time = kafka.Time, RequestTimeoutMs = int.MaxValue / 2, ConnectionsMaxIdleMs = -1 });
         await AttemptsAsync(1);
@@ -131,7 +138,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         }
 
         Assert.Single(_attempts);
-        kafka.Time.Advance(TimeSpan.FromMinutes(11));
+        kafka.Time.Advance(TimeSpan.FromMinutes(4));
         await kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
         Assert.Equal([(0, 1), (0, 2)], _attempts);
         await _host!.StopAsync();
@@ -204,17 +211,61 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_dead_letter_that_its_topic_refuses_stops_the_service_and_the_record_comes_back()
+    public async Task A_dead_letter_that_its_topic_refuses_keeps_its_record_locked_until_it_is_written()
     {
         await FillAsync(1);
-        await _kafka.CreateTopicAsync($"{_topic}.{_group}.dead-letter", 1, ("max.message.bytes", "100"));
-
+        string letters = $"{_topic}.{_group}.dead-letter";
+        await _kafka.CreateTopicAsync(letters, 1, ("max.message.bytes", "100"));
         await StartAsync(new() { Concurrency = 2, DeadLetters = true, DeadLetterAfter = 1 }, static (_, _) => throw new IOException("down"));
+        await Poll.UntilAsync(
+            "the service is degraded",
+            Cluster.Bound,
+            async () => await HealthAsync() is { Status: HealthStatus.Degraded, Description: { } text } && text.Contains($"cannot write to {letters}"));
 
-        Assert.Contains("cannot be moved to", (await Assert.ThrowsAsync<KafkaException>(() => Ended)).Message);
-        await using var next = _kafka.CreateShareConsumer<string, string>(_group);
-        next.Subscribe([_topic]);
-        Assert.Equal(2, Assert.Single(await next.PollAsync(Cluster.Bound)).DeliveryCount);
+        (await _kafka.Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
+        {
+            [ConfigResource.Topic(letters)] = [ConfigAlteration.Set("max.message.bytes", "100000")],
+        })).EnsureSuccess();
+
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        Assert.Single(await _kafka.ReadAsync<string>(letters, 1));
+        Assert.Equal([(0, 1)], _attempts);
+    }
+
+    [Theory]
+    [InlineData("throws")]
+    [InlineData("returns")]
+    [InlineData("blocks")]
+    public async Task A_record_whose_handler_times_out_becomes_a_dead_letter_whatever_the_handler_does_next(string reaction)
+    {
+        await FillAsync(1);
+        using ManualResetEventSlim ended = new();
+        await StartAsync(
+            new() { HandlerTimeout = TimeSpan.FromMilliseconds(50), DeadLetters = true, DeadLetterAfter = 1 },
+            async (_, cancellation) =>
+            {
+                ended.Wait(reaction == "blocks" ? 2 * Cluster.Bound : TimeSpan.Zero, CancellationToken.None);
+                await new TaskCompletionSource().Task.WaitAsync(cancellation)
+                    .ConfigureAwait(reaction == "returns" ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
+            });
+
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        ended.Set();
+
+        var letter = Assert.Single(await _kafka.ReadAsync<string>($"{_topic}.{_group}.dead-letter", 1));
+        Assert.Contains("HandlerTimeout", letter.Headers.GetText("barnabas-exception-message"));
+    }
+
+    [Fact]
+    public async Task A_group_that_gives_up_before_DeadLetterAfter_still_gets_its_dead_letter()
+    {
+        await FillAsync(1);
+        await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", "2"));
+
+        await StartAsync(new() { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        Assert.Equal("2", Assert.Single(await _kafka.ReadAsync<string>($"{_topic}.{_group}.dead-letter", 1)).Headers.GetText("barnabas-attempts"));
     }
 
     [Fact]
@@ -237,7 +288,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
     [InlineData("Topics")]
     [InlineData("Concurrency")]
     [InlineData("DeadLetterAfter")]
-    [InlineData("MaxLockRenewal")]
+    [InlineData("HandlerTimeout")]
     [InlineData("RetryPause")]
     [InlineData("group.id")]
     [InlineData("AddKafkaQueueService")]
@@ -248,7 +299,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
             Topics = named == "Topics" ? [] : ["jobs"],
             Concurrency = named == "Concurrency" ? 0 : 1,
             DeadLetterAfter = named == "DeadLetterAfter" ? 0 : 1,
-            MaxLockRenewal = TimeSpan.FromSeconds(named == "MaxLockRenewal" ? -1 : 0),
+            HandlerTimeout = TimeSpan.FromSeconds(named == "HandlerTimeout" ? 0 : 1),
             RetryPause = TimeSpan.FromSeconds(named == "RetryPause" ? -1 : 0),
         };
         HostApplicationBuilder builder = cluster.NewHost();

@@ -110,11 +110,11 @@ public sealed class ShareMachineTests : IDisposable
     }
 
     [Fact]
-    public void A_delivered_record_renews_itself_up_to_the_maximum()
+    public void A_delivered_record_renews_itself_until_it_is_settled()
     {
-        RecordLock held = StartHolding(1, options: new() { AutoRenewMs = 40_000 })[0];
+        RecordLock held = StartHolding(1, options: new() { RenewsDeliveries = true })[0];
         List<long> renewals = [];
-        while (held.IsOpen && _now < 10 * LockMs)
+        while (held.IsOpen && _now < 2 * LockMs)
         {
             foreach (ShareCall call in Step(1000))
             {
@@ -123,8 +123,8 @@ public sealed class ShareMachineTests : IDisposable
             }
         }
 
-        Assert.Equal([15_000, 30_000], renewals);
-        Assert.Equal(60_000, _now);
+        Assert.Equal([15_000, 30_000, 45_000, 60_000], renewals);
+        Assert.True(held.IsOpen);
     }
 
     [Fact]
@@ -184,6 +184,18 @@ public sealed class ShareMachineTests : IDisposable
         Assert.Equal(1, Assert.Single(Step()).Session.Broker);
         Assert.Empty(Step(500));
         Assert.Equal(2, Assert.Single(Step(1000)).Session.Broker);
+    }
+
+    [Fact]
+    public void A_broker_that_hangs_in_an_acknowledgement_is_passed_over()
+    {
+        Start(brokers: 2, new() { ShareAcquireMode = ShareAcquireMode.RecordLimit });
+        Settle(Acquire(1, 1)[0], isAwaited: true);
+        Assert.Equal(0, Assert.Single(Step()).Session.Broker);
+        _machine.Queue.Wait(1, 1);
+        Reply(Assert.Single(Step(1)));
+
+        Assert.Equal(1, Assert.Single(Step(1000)).Session.Broker);
     }
 
     [Fact]

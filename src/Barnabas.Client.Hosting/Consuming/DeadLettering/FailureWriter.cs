@@ -23,9 +23,15 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
         new ProducerOptions { LingerMs = 0, CompressionType = CompressionCodec.Lz4, MaxRequestSize = LargestRecord, BufferMemory = LargestRecord },
         context.Client));
 
+    /// <summary>Whether a record that its topic refuses is sent again until the topic accepts it, instead of stopping the service.</summary>
+    public bool RetriesRefusals { get; init; }
+
+    /// <summary>The caller disposes the client.</summary>
+    public AdminClient CreateAdmin() => new(Connect(new AdminOptions(), context.Client));
+
     public async Task CreateTopicsAsync(CancellationToken cancellation)
     {
-        var admin = new AdminClient(Connect(new AdminOptions(), context.Client));
+        AdminClient admin = CreateAdmin();
         await using (admin.ConfigureAwait(false))
         {
             FailureTopicCreator creator = new(admin, topics, context.Logger);
@@ -65,7 +71,8 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     }
 
     /// <summary>A client that may not write to any topic gets no producer id, and that missing ACL is reported as one on the cluster.</summary>
-    private static bool IsTransient(KafkaException failure) => failure.Code == ErrorCode.ClusterAuthorizationFailed || TransientFailures.Includes(failure);
+    private bool IsTransient(KafkaException failure) =>
+        failure.Code == ErrorCode.ClusterAuthorizationFailed || TransientFailures.Includes(failure) || (RetriesRefusals && !failure.IsFatal);
 
     private static TOptions Connect<TOptions>(TOptions options, ClientOptions like)
         where TOptions : ClientOptions

@@ -10,15 +10,18 @@ internal sealed class RecordAttempts<TKey, TValue>(HandlerTable<TKey, TValue> ha
 {
     /// <summary>Returns null on success. The exception of a cancelled handler is passed on, because the record is not to blame for it.</summary>
     /// <param name="original">The record as it was in the application's topic.</param>
+    /// <param name="onHandling">Called just before the handler.</param>
     /// <param name="leaving">Ends the wait for a schema registry.</param>
     /// <param name="cancellation">The handler's token.</param>
-    public async Task<RecordFailure?> AttemptAsync(ConsumerRecord<byte[]?, byte[]?> original, CancellationToken leaving, CancellationToken cancellation)
+    public async Task<RecordFailure?> AttemptAsync(
+        ConsumerRecord<byte[]?, byte[]?> original, Action? onHandling, CancellationToken leaving, CancellationToken cancellation)
     {
         ConsumerRecord<TKey, TValue>? record = null;
         try
         {
             var reading = deserializer.DeserializeAsync(original);
             record = reading.IsCompletedSuccessfully ? reading.Result : await AwaitRecordAsync(reading.AsTask(), original, leaving).ConfigureAwait(false);
+            onHandling?.Invoke();
             await (context.Telemetry.IsEnabled ? HandleInSpanAsync(record, cancellation) : handlers.HandleAsync(record, context.Scopes, cancellation))
                 .ConfigureAwait(false);
             return null;

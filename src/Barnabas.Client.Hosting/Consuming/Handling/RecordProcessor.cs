@@ -19,7 +19,7 @@ internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue>
     public async Task<bool> ProcessAsync(Delivery delivery)
     {
         ConsumerRecord<byte[]?, byte[]?> original = topics.Original(delivery.Record);
-        Task<RecordFailure?> AttemptAsync() => handler.AttemptAsync(original, delivery.Leaving, delivery.Cancellation);
+        Task<RecordFailure?> AttemptAsync() => handler.AttemptAsync(original, onHandling: null, delivery.Leaving, delivery.Cancellation);
         try
         {
             for (int attempt = 1; await AttemptAsync().ConfigureAwait(false) is { } failure; attempt++)

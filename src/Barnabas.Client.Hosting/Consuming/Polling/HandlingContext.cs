@@ -35,6 +35,9 @@ internal class HandlingContext(
 
     public ProcessTelemetry Telemetry { get; } = new(client, group);
 
+    /// <summary>The least that <see cref="RetryAsync"/> waits between two calls.</summary>
+    public TimeSpan ShortestPause { get; init; }
+
     /// <summary>The failure of a call that <see cref="RetryAsync"/> is still repeating; null if there is none.</summary>
     public Trouble? Retrying
     {
@@ -70,7 +73,8 @@ internal class HandlingContext(
                     trouble = Replace(trouble, new($"cannot {action}", failure));
                 }
 
-                await Task.Delay(service.PauseAfter(attempt), Time, cancellation).ConfigureAwait(false);
+                TimeSpan pause = service.PauseAfter(attempt);
+                await Task.Delay(pause > ShortestPause ? pause : ShortestPause, Time, cancellation).ConfigureAwait(false);
             }
         }
         finally

@@ -1,3 +1,6 @@
+using System.Globalization;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Handling;
@@ -7,54 +10,107 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Hosting.Consuming.Queues;
 
-/// <summary>Runs the handler of one delivery, and settles it by the outcome. Thread-safe.</summary>
+/// <summary>
+/// Runs the handler of one delivery, and settles it by the outcome. The lock renews itself until then, so that waiting for a schema registry or a dead-letter
+/// topic does not use up the record's deliveries. Thread-safe.
+/// </summary>
 internal sealed class DeliveryProcessor<TKey, TValue>(
     QueueServiceOptions queue, RecordAttempts<TKey, TValue> handler, FailureTopics topics, HandlingContext context) : IAsyncDisposable
 {
-    private readonly FailureWriter? _writer = queue.DeadLetters ? new(topics, context) : null;
+    // Stopping at a refused dead letter would cost the record a delivery at every restart, until the group gives up on it.
+    private readonly FailureWriter? _writer = queue.DeadLetters ? new(topics, context) { RetriesRefusals = true } : null;
+    private int _deadLetterAfter = queue.DeadLetterAfter;
 
     /// <summary>Called once, before the first delivery.</summary>
-    public Task StartAsync(CancellationToken stopping) => _writer?.CreateTopicsAsync(stopping) ?? Task.CompletedTask;
+    public async Task StartAsync(CancellationToken stopping)
+    {
+        if (_writer is null)
+        {
+            return;
+        }
+
+        await _writer.CreateTopicsAsync(stopping).ConfigureAwait(false);
+        if (await DeliveryLimitAsync(_writer.CreateAdmin(), stopping).ConfigureAwait(false) is { } limit && limit < _deadLetterAfter)
+        {
+            ConsumerServiceLog.DeliveryLimitIsLower(context.Logger, context.Group, limit, _deadLetterAfter);
+            _deadLetterAfter = limit;
+        }
+    }
 
     /// <summary>An exception stops the service.</summary>
     public async Task ProcessAsync(Delivery<byte[]?, byte[]?> delivery, CancellationToken stopping)
     {
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(delivery.LockLost, context.Abort);
-        using var leaving = CancellationTokenSource.CreateLinkedTokenSource(cancellation.Token, stopping);
+        using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(delivery.LockLost, context.Abort);
+        using var leaving = CancellationTokenSource.CreateLinkedTokenSource(interrupted.Token, stopping);
+        using var handling = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Time);
+        using CancellationTokenRegistration link = interrupted.Token.Register(handling.Cancel);
         ConsumerRecord<byte[]?, byte[]?> original = topics.Original(delivery.Record);
+        // On another thread, so that a handler that blocks times out too.
+        Task<RecordFailure?> attempt = Task.Run(
+            () => handler.AttemptAsync(original, () => handling.CancelAfter(queue.HandlerTimeout), leaving.Token, handling.Token), CancellationToken.None);
         try
         {
-            if (await handler.AttemptAsync(original, leaving.Token, cancellation.Token).ConfigureAwait(false) is { } failure)
+            await EndOfAsync(attempt, handling.Token).ConfigureAwait(false);
+            RecordFailure? failure = handling.IsCancellationRequested && !interrupted.IsCancellationRequested
+                ? new(new TimeoutException($"The handler has not finished within the HandlerTimeout of {queue.HandlerTimeout}."), IsUnreadable: false)
+                : await attempt.ConfigureAwait(false);
+            if (failure is null)
             {
-                await OnFailureAsync(delivery, original, failure, leaving.Token, cancellation.Token).ConfigureAwait(false);
+                // A handler may return early because its token is cancelled.
+                interrupted.Token.ThrowIfCancellationRequested();
+                delivery.Accept();
             }
             else
             {
-                delivery.Accept();
+                await OnFailureAsync(delivery, original, failure, leaving.Token, stopping).ConfigureAwait(false);
             }
         }
-        catch (Exception e) when (cancellation.IsCancellationRequested || (e is OperationCanceledException && leaving.IsCancellationRequested))
+        catch (Exception e) when (interrupted.IsCancellationRequested || (e is OperationCanceledException && stopping.IsCancellationRequested))
         {
             ConsumerServiceLog.Interrupted(context.Logger, e, original.TopicPartition, original.Offset);
             delivery.Release();
         }
+
+        // A handler that has timed out counts against the concurrency until it returns.
+        await EndOfAsync(attempt, stopping).ConfigureAwait(false);
     }
 
     public ValueTask DisposeAsync() => _writer?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private static async Task EndOfAsync(Task attempt, CancellationToken cancellation) =>
+        await attempt.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Null if the service may not read the group's settings, or the brokers do not report that one. Disposes the client.</summary>
+    private async Task<int?> DeliveryLimitAsync(AdminClient admin, CancellationToken stopping)
+    {
+        await using (admin.ConfigureAwait(false))
+        {
+            var group = ConfigResource.Group(context.Group);
+            var described = (await admin.DescribeConfigsAsync([group], cancellation: stopping).ConfigureAwait(false))[group];
+            if (described.IsSuccess && int.TryParse(described.Value.Find("share.delivery.count.limit")?.Value, CultureInfo.InvariantCulture, out int limit))
+            {
+                return limit;
+            }
+
+            ConsumerServiceLog.DeliveryLimitUnknown(context.Logger, context.Group, described.Error?.Message ?? "The broker does not report it.");
+            return null;
+        }
+    }
 
     private async Task OnFailureAsync(
         Delivery<byte[]?, byte[]?> delivery,
         ConsumerRecord<byte[]?, byte[]?> original,
         RecordFailure failure,
         CancellationToken leaving,
-        CancellationToken cancellation)
+        CancellationToken stopping)
     {
         bool isWorthRetrying = context.Service.IsWorthRetrying(failure.Exception);
         int attempts = topics.EarlierAttempts(delivery.Record) + delivery.DeliveryCount;
-        if (_writer is not null && (!isWorthRetrying || delivery.DeliveryCount >= queue.DeadLetterAfter))
+        if (_writer is not null && (!isWorthRetrying || delivery.DeliveryCount >= _deadLetterAfter))
         {
             string target = topics.DeadLetterTopicOf(original.Topic);
-            await _writer.WriteAsync(target, original, failure, attempts, leaving, cancellation).ConfigureAwait(false);
+            // Goes on if the lock is lost, because this may be the record's last delivery.
+            await _writer.WriteAsync(target, original, failure, attempts, stopping, context.Abort).ConfigureAwait(false);
             ConsumerServiceLog.RecordMoved(context.Logger, LogLevel.Error, failure.Exception, attempts, original.TopicPartition, original.Offset, target);
             // Rejecting it would make a second dead letter if the group has a topic for them.
             delivery.Accept();

@@ -13,6 +13,9 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 /// <summary>Puts a queue service together. The options are resolved and checked when the host starts it. Stateless.</summary>
 internal static class QueueServiceFactory
 {
+    /// <summary>The longest time that a timer accepts.</summary>
+    private const int LongestTimeoutDays = 49;
+
     public static IHostedService Create<TKey, TValue>(
         IServiceProvider services, QueueServiceOptions queue, HandlerTable<TKey, TValue> handlers, Func<ShareConsumerOptions> consumerOptions)
     {
@@ -38,10 +41,14 @@ internal static class QueueServiceFactory
                 KeyDeserializer = null,
                 ValueDeserializer = null,
                 ShareAcquireMode = ShareAcquireMode.RecordLimit,
-                AutoRenewMs = queue.MaxLockRenewal == Timeout.InfiniteTimeSpan ? long.MaxValue / 2 : (long)queue.MaxLockRenewal.TotalMilliseconds,
+                RenewsDeliveries = true,
             });
             ILogger logger = services.GetRequiredService<ILoggerFactory>().CreateLogger($"Barnabas.Client.Hosting.Consuming.{name}");
-            var context = new HandlingContext(service, options, options.GroupId!, services.GetRequiredService<IServiceScopeFactory>(), logger, abort);
+            var context = new HandlingContext(service, options, options.GroupId!, services.GetRequiredService<IServiceScopeFactory>(), logger, abort)
+            {
+                // RetryPause is zero for a group with a back-off, which does not slow down the service's own calls.
+                ShortestPause = TimeSpan.FromSeconds(1),
+            };
             var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, context);
             return new QueueLoop<TKey, TValue>(consumer, [.. queue.Topics, .. topics.Read], queue.Concurrency, processor, context);
         });
@@ -56,7 +63,8 @@ internal static class QueueServiceFactory
             { Concurrency: < 1 } => $"Concurrency is {queue.Concurrency}, but must be 1 or more.",
             { DeadLetterAfter: < 1 } => $"DeadLetterAfter is {queue.DeadLetterAfter}, but must be 1 or more.",
             { RetryPause.Ticks: < 0 } or { RetryPauseMax.Ticks: < 0 } => "RetryPause and RetryPauseMax must not be negative.",
-            { MaxLockRenewal.Ticks: < 0 } when queue.MaxLockRenewal != Timeout.InfiniteTimeSpan => "MaxLockRenewal must not be negative.",
+            { HandlerTimeout.TotalDays: <= 0 or > LongestTimeoutDays } when queue.HandlerTimeout != Timeout.InfiniteTimeSpan =>
+                $"HandlerTimeout is {queue.HandlerTimeout}, but must be above zero and at most {LongestTimeoutDays} days, or Timeout.InfiniteTimeSpan.",
             _ => null,
         };
         if (fault is not null)

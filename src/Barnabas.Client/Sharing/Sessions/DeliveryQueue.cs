@@ -71,7 +71,7 @@ internal sealed class DeliveryQueue(int maxRecords)
     {
         for (int index = locks.Count - 1; index >= 0; index--)
         {
-            locks[index].DeliveredMs = null;
+            locks[index].IsDelivered = false;
             _putBack.Push(locks[index]);
         }
 
@@ -119,7 +119,7 @@ internal sealed class DeliveryQueue(int maxRecords)
         {
             if (held.IsOpen && held.ExpiresMs > nowMs)
             {
-                held.DeliveredMs = LastReadMs = nowMs;
+                (held.IsDelivered, LastReadMs) = (true, nowMs);
                 (taken ??= new(Math.Min(most, _records.Count + 1))).Add(held);
             }
         }

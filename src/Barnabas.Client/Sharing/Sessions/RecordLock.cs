@@ -35,8 +35,8 @@ internal sealed class RecordLock(SessionPartition partition, ConsumerRecord<byte
     /// <summary>When to consider an automatic renewal.</summary>
     public long RenewalDueMs { get; set; }
 
-    /// <summary>When the application got the record; null while it waits in the consumer.</summary>
-    public long? DeliveredMs { get; set; }
+    /// <summary>Whether the application has got the record. Until then it waits in the consumer.</summary>
+    public bool IsDelivered { get; set; }
 
     public CancellationToken Lost => Failure is null ? (_lost ??= new()).Token : _lost?.Token ?? new(canceled: true);
 

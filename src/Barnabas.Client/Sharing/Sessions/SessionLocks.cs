@@ -48,7 +48,7 @@ internal sealed class SessionLocks(ShareContext context)
         }
 
         NextCheckMs = long.MaxValue;
-        bool isReading = lastReadMs > nowMs - Math.Max(DurationMs, context.Options.AutoRenewMs);
+        bool isReading = lastReadMs > nowMs - DurationMs;
         foreach (SessionPartition partition in partitions)
         {
             List<RecordLock> expired = [];
@@ -63,7 +63,7 @@ internal sealed class SessionLocks(ShareContext context)
                 if (held.RenewalDueMs <= nowMs)
                 {
                     held.RenewalDueMs = long.MaxValue;
-                    if (held.IsOpen && (held.DeliveredMs is { } delivered ? nowMs - delivered < context.Options.AutoRenewMs : isReading))
+                    if (held.IsOpen && (held.IsDelivered ? context.Options.RenewsDeliveries : isReading))
                     {
                         partition.QueueRenewal(held);
                     }

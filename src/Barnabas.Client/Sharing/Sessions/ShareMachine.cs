@@ -172,7 +172,7 @@ internal sealed class ShareMachine(ShareContext context)
     {
         foreach (RecordLock held in locks)
         {
-            if (held is { IsOpen: true, DeliveredMs: null } && !held.Partition.IsWanted && !Subscription.Contains(held.Record.Topic))
+            if (held is { IsOpen: true, IsDelivered: false } && !held.Partition.IsWanted && !Subscription.Contains(held.Record.Topic))
             {
                 Settle(held, AcknowledgeType.Release, isAwaited: false, nowMs);
             }
