@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Sharing.DeadLetters;
 
 /// <summary>
 /// Writes ranges of dead letters batch by batch. Only a few ranges are worked on at a time, and one thread reads and decompresses for all of them, which bounds
-/// the memory. The other ranges wait in order. Thread-safe.
+/// the memory. The other ranges wait for their turn. Thread-safe.
 /// </summary>
 internal sealed class DeadLetterWriter(
     PartitionTable partitions,
@@ -27,9 +27,7 @@ internal sealed class DeadLetterWriter(
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Action<Action> _reader = threads.Pool("dead letters", static () => 1);
-    private readonly Lock _gate = new();
-    private readonly Queue<Completion> _waiting = [];
-    private int _active;
+    private readonly DeadLetterTurns _turns = new(MaxActive, threads);
     private volatile bool _isStopped;
 
     public bool IsEnabledFor(string groupId) => DeadLetterSettings.TopicOf(groupId, image()) is not null;
@@ -39,7 +37,7 @@ internal sealed class DeadLetterWriter(
         Attempt attempt = new(range, time.GetTimestamp());
         string? failure;
         Exception? fault = null;
-        await EnterAsync().ConfigureAwait(false);
+        await _turns.EnterAsync(range.Source.GroupId).ConfigureAwait(false);
         try
         {
             failure = await RunAsync(attempt).ConfigureAwait(false);
@@ -50,7 +48,7 @@ internal sealed class DeadLetterWriter(
         }
         finally
         {
-            Leave();
+            _turns.Leave();
         }
 
         if (failure is not null && !_isStopped)
@@ -164,37 +162,6 @@ internal sealed class DeadLetterWriter(
             }
         });
         return filled.Task;
-    }
-
-    private Task EnterAsync()
-    {
-        lock (_gate)
-        {
-            if (_active < MaxActive)
-            {
-                _active++;
-                return Task.CompletedTask;
-            }
-
-            Completion turn = new(threads);
-            _waiting.Enqueue(turn);
-            return turn.Task;
-        }
-    }
-
-    private void Leave()
-    {
-        lock (_gate)
-        {
-            if (_waiting.TryDequeue(out var next))
-            {
-                next.Complete();
-            }
-            else
-            {
-                _active--;
-            }
-        }
     }
 
     private sealed class Attempt(DeadLetterRange range, long started)
