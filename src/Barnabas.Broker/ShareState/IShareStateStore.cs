@@ -24,6 +24,9 @@ internal interface IShareStateStore
     /// <summary>Reads the epochs, the start offset and the count of finished records, and fences nobody. Without state, the start offset is -1.</summary>
     Task<ShareStateResult> SummarizeAsync(SharePartitionKey key);
 
-    /// <summary>Succeeds also if there is no state. Fails with UNKNOWN_TOPIC_OR_PARTITION if the topic was deleted, which deletes its state too.</summary>
-    Task<ShareStateResult> DeleteAsync(SharePartitionKey key);
+    /// <summary>
+    /// Succeeds also if there is no state. Fails with UNKNOWN_TOPIC_OR_PARTITION if the topic was deleted, which deletes its state too. No epoch fences a
+    /// deletion, so <paramref name="isWanted"/> is checked before each attempt, and false ends the call with NOT_COORDINATOR.
+    /// </summary>
+    Task<ShareStateResult> DeleteAsync(SharePartitionKey key, Func<bool> isWanted);
 }

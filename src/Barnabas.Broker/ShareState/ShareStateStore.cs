@@ -28,6 +28,9 @@ internal sealed partial class ShareStateStore(
     /// <summary>Bounds the memory that piles up while coordinators are unavailable.</summary>
     internal const int MaxPending = 100_000;
 
+    /// <summary>Any client that may describe a group can start summaries, so they are refused earlier and leave room for acknowledgements.</summary>
+    internal const int MaxPendingForSummaries = MaxPending / 2;
+
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
@@ -48,24 +51,31 @@ internal sealed partial class ShareStateStore(
 
     public Task<ShareStateResult> SummarizeAsync(SharePartitionKey key) => RunAsync(SummarizeStateApi.Instance, new ShareStateOperation.Summarize(key));
 
-    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key) => RunAsync(DeleteStateApi.Instance, new ShareStateOperation.Delete(key));
+    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key, Func<bool> isWanted) =>
+        RunAsync(DeleteStateApi.Instance, new ShareStateOperation.Delete(key), isWanted);
 
     /// <summary>Ends the retries. Later operations fail at once.</summary>
     public void Dispose() => _stopping.Cancel();
 
-    private async Task<ShareStateResult> RunAsync(IShareStateApi api, ShareStateOperation operation)
+    private async Task<ShareStateResult> RunAsync(IShareStateApi api, ShareStateOperation operation, Func<bool>? isWanted = null)
     {
         try
         {
-            if (Interlocked.Increment(ref _pending) > MaxPending)
+            int limit = operation is ShareStateOperation.Summarize ? MaxPendingForSummaries : MaxPending;
+            if (Interlocked.Increment(ref _pending) > limit)
             {
-                return Abandon(operation, $"More than {MaxPending} operations are waiting for share coordinators.");
+                return Abandon(operation, $"More than {limit} operations are waiting for share coordinators.");
             }
 
             long started = time.GetTimestamp();
             for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
             {
                 _stopping.Token.ThrowIfCancellationRequested();
+                if (isWanted?.Invoke() == false)
+                {
+                    return ShareStateResult.Of(ErrorCode.NotCoordinator);
+                }
+
                 var result = await attempt(api, operation).ConfigureAwait(false);
                 if (!IsTransient(result.Error, operation.Key))
                 {

@@ -6,9 +6,11 @@ namespace Barnabas.Coordination.Groups.Shares;
 /// <summary>The host of a shard that was created without a broker, and so cannot reach a share coordinator.</summary>
 internal sealed class AbsentShareGroupHost : IShareGroupHost
 {
+    private static readonly Task<ShareStateResult> Unavailable = Task.FromResult(new ShareStateResult(ErrorCode.CoordinatorNotAvailable));
+
     public ShareGroupSettings SettingsOf(string groupId) => new();
 
-    public Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) => DeleteAsync(key);
+    public Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) => Unavailable;
 
-    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key) => Task.FromResult(new ShareStateResult(ErrorCode.CoordinatorNotAvailable));
+    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key, Func<bool> isWanted) => Unavailable;
 }

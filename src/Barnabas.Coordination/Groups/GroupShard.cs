@@ -140,7 +140,11 @@ public sealed partial class GroupShard : ICoordinatorShard
         Streams.OnLoaded(decision);
     }
 
-    public void OnUnloaded(Decision decision) => Classic.OnUnloaded(decision);
+    public void OnUnloaded(Decision decision)
+    {
+        Shares.OnUnloaded();
+        Classic.OnUnloaded(decision);
+    }
 
     public void OnTimer(TimerKey timer, Decision decision)
     {

@@ -11,8 +11,12 @@ internal sealed class ShareStateSweep(ShareStateTable table, ShareStateSettings 
     private static readonly TimerKey RewriteTimer = new(1);
     private static readonly TimerKey PruneTimer = new(2);
 
+    /// <summary>The first offset that was needed one interval ago.</summary>
+    private long _neededEarlier;
+
     public void OnLoaded(Decision decision)
     {
+        _neededEarlier = table.FirstNeededOffset();
         decision.SetTimer(RewriteTimer, settings.ColdSnapshotIntervalMs);
         decision.SetTimer(PruneTimer, settings.PruneIntervalMs);
     }
@@ -25,8 +29,10 @@ internal sealed class ShareStateSweep(ShareStateTable table, ShareStateSettings 
             return;
         }
 
-        // Until the snapshots that replace the prefix are committed, another leader may need it.
-        long needed = table.FirstNeededOffset();
+        // Another leader may need the prefix until the snapshots that replace it are committed. Followers also delete it without flushing those, so pruning
+        // stays one interval behind, which gives the snapshots time to reach their disks.
+        long needed = _neededEarlier;
+        _neededEarlier = table.FirstNeededOffset();
         if (needed > 0)
         {
             decision.OnCommitted(_ => deleteBefore(needed));

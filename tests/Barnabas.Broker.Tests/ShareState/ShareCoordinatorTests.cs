@@ -40,7 +40,7 @@ public sealed class ShareCoordinatorTests
             Assert.Equal((3, 8, key.Partition, 2), (summary.StateEpoch, summary.LeaderEpoch, summary.StartOffset, summary.DeliveryCompleteCount));
         }
 
-        await ExpectAsync(ErrorCode.None, two.DeleteAsync);
+        await ExpectAsync(ErrorCode.None, key => two.DeleteAsync(key, static () => true));
         await ExpectAsync(ErrorCode.InvalidRequest, key => three.ReadAsync(key, 8));
 
         async Task ExpectAsync(ErrorCode error, Func<SharePartitionKey, Task<ShareStateResult>> call) =>
@@ -71,8 +71,15 @@ public sealed class ShareCoordinatorTests
         Storage.PartitionLog Log() =>
             cluster.Broker.Partitions.Find(TopicName.ShareGroupState, 0, out var partition) == ErrorCode.None ? partition!.Log : null!;
 
-        Task UntilStartAsync(long offset) =>
-            Wait.UntilAsync(() => Task.FromResult(Log().LogStartOffset >= offset), () => cluster.Time.Advance(TimeSpan.FromMinutes(5)), mostMoves: 1);
+        // Pruning is one interval behind. The summary waits until the coordinator has handled the previous interval.
+        Task UntilStartAsync(long offset) => Wait.UntilAsync(
+            async () =>
+            {
+                await cluster.Broker.ShareState.SummarizeAsync(key);
+                return Log().LogStartOffset >= offset;
+            },
+            () => cluster.Time.Advance(TimeSpan.FromMinutes(5)),
+            mostMoves: 2);
     }
 
     [Fact]

@@ -49,14 +49,14 @@ public sealed class ShareStateStoreTests : IDisposable
     [Fact]
     public async Task Retries_end_after_their_timeout()
     {
-        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await _time.RunAsync(_store.DeleteAsync(Key))).Error);
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await _time.RunAsync(DeleteAsync())).Error);
         Assert.InRange(_time.Elapsed, ShareStateStore.RetryTimeout - TimeSpan.FromSeconds(1), ShareStateStore.RetryTimeout);
     }
 
     [Fact]
     public async Task Retries_end_when_the_broker_stops()
     {
-        var call = _store.DeleteAsync(Key);
+        var call = DeleteAsync();
         _store.Dispose();
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await call).Error);
     }
@@ -66,19 +66,46 @@ public sealed class ShareStateStoreTests : IDisposable
     {
         TaskCompletionSource<ShareStateResult> stuck = new();
         _attempt = () => stuck.Task;
-        var waiting = Enumerable.Range(0, ShareStateStore.MaxPending).Select(_ => _store.DeleteAsync(Key)).ToList();
+        var waiting = Enumerable.Range(0, ShareStateStore.MaxPending).Select(_ => DeleteAsync()).ToList();
 
-        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await _store.DeleteAsync(Key)).Error);
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await DeleteAsync()).Error);
 
         stuck.SetResult(ShareStateResult.Success);
         await Task.WhenAll(waiting);
-        Assert.Equal(ErrorCode.None, (await _store.DeleteAsync(Key)).Error);
+        Assert.Equal(ErrorCode.None, (await DeleteAsync()).Error);
     }
+
+    [Fact]
+    public async Task Summaries_leave_room_for_writes()
+    {
+        TaskCompletionSource<ShareStateResult> stuck = new();
+        _attempt = () => stuck.Task;
+        var summaries = Enumerable.Range(0, ShareStateStore.MaxPending).Select(_ => _store.SummarizeAsync(Key)).ToList();
+
+        _attempt = static () => Task.FromResult(ShareStateResult.Success);
+        Assert.Equal(ErrorCode.None, (await _store.WriteAsync(Key, new(1, 0, 0, 0, []))).Error);
+
+        stuck.SetResult(ShareStateResult.Success);
+        await Task.WhenAll(summaries);
+    }
+
+    [Fact]
+    public async Task A_deletion_that_is_no_longer_wanted_is_not_retried()
+    {
+        int attempts = 0;
+        _attempt = () => Task.FromResult(new ShareStateResult(++attempts == 1 ? ErrorCode.CoordinatorLoadInProgress : ErrorCode.None));
+
+        var result = await _time.RunAsync(_store.DeleteAsync(Key, () => attempts == 0));
+
+        Assert.Equal((ErrorCode.NotCoordinator, 1), (result.Error, attempts));
+    }
+
+    private Task<ShareStateResult> DeleteAsync() => _store.DeleteAsync(Key, static () => true);
 
     private async Task<ErrorCode> AfterAsync(ErrorCode first)
     {
         Queue<ErrorCode> errors = new([first, ErrorCode.None]);
         _attempt = () => Task.FromResult(new ShareStateResult(errors.Dequeue()));
-        return (await _time.RunAsync(_store.DeleteAsync(Key))).Error;
+        return (await _time.RunAsync(DeleteAsync())).Error;
     }
 }

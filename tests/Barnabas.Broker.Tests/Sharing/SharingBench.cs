@@ -162,5 +162,5 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
 
     Task<ShareStateResult> IShareStateStore.SummarizeAsync(SharePartitionKey key) => throw new NotSupportedException();
 
-    Task<ShareStateResult> IShareStateStore.DeleteAsync(SharePartitionKey key) => throw new NotSupportedException();
+    Task<ShareStateResult> IShareStateStore.DeleteAsync(SharePartitionKey key, Func<bool> isWanted) => throw new NotSupportedException();
 }

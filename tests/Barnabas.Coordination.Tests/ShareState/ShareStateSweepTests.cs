@@ -32,12 +32,26 @@ public sealed class ShareStateSweepTests
         _bench.Initialize(Jobs);
         _bench.Write(Jobs, 5);
         _bench.HoldsCommits = true;
-        _bench.Advance(2 * IntervalMs);
+        _bench.Advance(4 * IntervalMs);
         Assert.Equal(3, _bench.Log.Count);
 
         _bench.Unload();
 
         Assert.Empty(_bench.Pruned);
+    }
+
+    [Fact]
+    public void Nothing_is_pruned_until_its_replacement_is_an_interval_old()
+    {
+        _bench.Initialize(Jobs);
+        _bench.Advance(IntervalMs - 1);
+        _bench.Initialize(Jobs, stateEpoch: 2);
+
+        _bench.Advance(IntervalMs);
+        Assert.Empty(_bench.Pruned);
+
+        _bench.Advance(1);
+        Assert.Equal([1], _bench.Pruned);
     }
 
     [Fact]
@@ -61,7 +75,7 @@ public sealed class ShareStateSweepTests
             Assert.Equal(StateFrom(0), StateFrom(bench.Pruned.LastOrDefault()));
         }
 
-        Assert.InRange(bench.Pruned[^1], bench.Log.Count - 30, bench.Log.Count);
+        Assert.InRange(bench.Pruned[^1], bench.Log.Count - 45, bench.Log.Count);
 
         List<string> StateFrom(long offset)
         {
@@ -99,7 +113,7 @@ public sealed class ShareStateSweepTests
         _bench.Restart();
         _bench.FailNextAppend(ErrorCode.CoordinatorNotAvailable);
 
-        _bench.Advance(3 * IntervalMs);
+        _bench.Advance(4 * IntervalMs);
 
         Assert.True(_bench.Log[^1].IsTombstone);
         Assert.Equal(2, _bench.Pruned[^1]);

@@ -38,5 +38,5 @@ internal sealed class BrokerShareGroupHost(CurrentConfiguration configuration, F
             : result;
     }
 
-    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key) => store.DeleteAsync(key);
+    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key, Func<bool> isWanted) => store.DeleteAsync(key, isWanted);
 }

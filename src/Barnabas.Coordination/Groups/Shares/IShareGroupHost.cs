@@ -10,5 +10,6 @@ internal interface IShareGroupHost
     /// <summary>Replaces the state of a share partition with an empty one. With FENCED_STATE_EPOCH the result has the stored epoch, if that is known.</summary>
     Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset);
 
-    Task<ShareStateResult> DeleteAsync(SharePartitionKey key);
+    /// <summary>Deletes the state of a share partition. No attempt starts once <paramref name="isWanted"/>, which runs on any thread, returns false.</summary>
+    Task<ShareStateResult> DeleteAsync(SharePartitionKey key, Func<bool> isWanted);
 }

@@ -22,14 +22,15 @@ internal sealed class ShareMembership
     private readonly IShareGroupHost _host;
     private readonly GroupEvents _events;
     private readonly MetadataHash _hash = new();
+    private readonly ShareStateChanges _state;
     private readonly ShareRebalance _rebalance;
 
     public ShareMembership(GroupTable groups, IShareGroupHost host, GroupEvents events)
     {
         (_groups, _host, _events) = (groups, host, events);
-        ShareStateChanges state = new(groups, host, events);
-        _rebalance = new(state, _hash, events);
-        Offsets = new(groups, state);
+        _state = new(groups, host, events);
+        _rebalance = new(_state, _hash, events);
+        Offsets = new(groups, _state);
     }
 
     public ShareOffsets Offsets { get; }
@@ -59,6 +60,8 @@ internal sealed class ShareMembership
             }
         }
     }
+
+    public void OnUnloaded() => _state.OnUnloaded();
 
     public void OnTimer(TimerKey timer, Decision decision)
     {

@@ -20,8 +20,13 @@ internal sealed class ShareStateChanges(GroupTable groups, IShareGroupHost host,
     /// <summary>The groups with a change in flight, and when it began.</summary>
     private readonly Dictionary<string, long> _busy = new(StringComparer.Ordinal);
 
+    private volatile bool _isUnloaded;
+
     /// <summary>Receives the errors of a change by partition, once its outcome is committed.</summary>
     public delegate void Done(Decision decision, IReadOnlyDictionary<SharePartitionKey, ShareStateResult> failures);
+
+    /// <summary>Ends the retries of deletions. No epoch fences them, so a late one would erase state that the next coordinator has initialized.</summary>
+    public void OnUnloaded() => _isUnloaded = true;
 
     public bool IsBusy(string groupId) => _busy.ContainsKey(groupId);
 
@@ -95,7 +100,7 @@ internal sealed class ShareStateChanges(GroupTable groups, IShareGroupHost host,
         var partitions = Assignment.Of(topics.Select(topic => (topic, group.State.Initialized.Of(topic).Concat(group.State.Initializing.Of(topic))
             .Concat(Enumerable.Range(0, decision.Topics.Find(topic)?.PartitionCount ?? 0)))));
         decision.Append(ShareRecords.State(group.Id, group.State.BeginDeleting(topics)));
-        Call(decision, group.Id, [.. KeysOf(group.Id, partitions)], host.DeleteAsync, OnAnswered, failed);
+        Call(decision, group.Id, [.. KeysOf(group.Id, partitions)], key => host.DeleteAsync(key, () => !_isUnloaded), OnAnswered, failed);
 
         void OnAnswered(Decision next, ShareGroup current, Dictionary<SharePartitionKey, ShareStateResult> failures)
         {

@@ -16,6 +16,8 @@ internal sealed class FakeShareHost : IShareGroupHost
 
     public int Calls { get; private set; }
 
+    public Func<bool>? IsLastDeletionWanted { get; private set; }
+
     public ShareGroupSettings SettingsOf(string groupId) => Settings;
 
     public Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) =>
@@ -23,7 +25,11 @@ internal sealed class FakeShareHost : IShareGroupHost
             ? Task.FromResult(new ShareStateResult(ErrorCode.FencedStateEpoch) { StateEpoch = stored })
             : Call(key, () => States[key] = (stateEpoch, startOffset));
 
-    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key) => Call(key, () => States.Remove(key));
+    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key, Func<bool> isWanted)
+    {
+        IsLastDeletionWanted = isWanted;
+        return Call(key, () => States.Remove(key));
+    }
 
     private Task<ShareStateResult> Call(SharePartitionKey key, Action change)
     {

@@ -113,6 +113,19 @@ public sealed class ShareOffsetsTests
     }
 
     [Fact]
+    public void A_coordinator_that_is_unloaded_withdraws_its_deletions()
+    {
+        _bench.Visit("bar");
+        _bench.Shard.HoldsBackground = true;
+        _bench.SendDelete(ShareBench.Id);
+        Assert.True(_bench.Host.IsLastDeletionWanted!());
+
+        _bench.Shard.Unload();
+
+        Assert.False(_bench.Host.IsLastDeletionWanted());
+    }
+
+    [Fact]
     public void A_topic_whose_deletion_the_coordinator_missed_does_not_keep_the_group()
     {
         _bench.Visit("bar");
