@@ -14,7 +14,6 @@ using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage;
 using Barnabas.Storage.Disk;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
