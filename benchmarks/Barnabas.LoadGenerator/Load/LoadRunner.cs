@@ -54,14 +54,14 @@ public sealed class LoadRunner(Server server, TimeSpan time, TimeSpan warmUp)
 
     private Task<LoadMeasure> MeasureAsync(
         LoadScenario scenario, HeartbeatLoad members, QueueLoad queue, string topic, TimeSpan span, CancellationToken cancellation) => scenario.Kind switch
-    {
-        LoadKind.Produce => new ProduceLoad(server, scenario, topic).RunAsync(span, cancellation),
-        LoadKind.Fetch => new FetchLoad(server, scenario, topic).RunAsync(span, cancellation),
-        LoadKind.Heartbeat => members.RunAsync(span, cancellation),
-        LoadKind.Queue => queue.RunAsync(span, cancellation),
-        LoadKind.Connect => new ConnectLoad(server, scenario).RunAsync(span, cancellation),
-        _ => new EndToEndLoad(server, scenario, topic).RunAsync(span, cancellation),
-    };
+        {
+            LoadKind.Produce => new ProduceLoad(server, scenario, topic).RunAsync(span, cancellation),
+            LoadKind.Fetch => new FetchLoad(server, scenario, topic).RunAsync(span, cancellation),
+            LoadKind.Heartbeat => members.RunAsync(span, cancellation),
+            LoadKind.Queue => queue.RunAsync(span, cancellation),
+            LoadKind.Connect => new ConnectLoad(server, scenario).RunAsync(span, cancellation),
+            _ => new EndToEndLoad(server, scenario, topic).RunAsync(span, cancellation),
+        };
 
     private async Task CreateAsync(string topic, int partitions, CancellationToken cancellation)
     {

@@ -31,7 +31,7 @@ internal sealed class QueueMember(LoadScenario scenario, string group, string id
     public async Task BeatAsync(LoadConnection coordinator, string topic, CancellationToken cancellation)
     {
         var request = new ShareGroupHeartbeatRequest
-            { GroupId = group, MemberId = id, MemberEpoch = _epoch, SubscribedTopicNames = _epoch == 0 ? [topic] : null };
+        { GroupId = group, MemberId = id, MemberEpoch = _epoch, SubscribedTopicNames = _epoch == 0 ? [topic] : null };
         var response = await coordinator.AskUntilAsync(request, HeartbeatVersion, static response => response.ErrorCode, cancellation);
         _epoch = response.MemberEpoch;
         TopicId = response.Assignment?.TopicPartitions is [var assigned] ? assigned.TopicId : TopicId;

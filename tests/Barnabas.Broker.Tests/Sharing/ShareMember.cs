@@ -45,7 +45,12 @@ internal sealed class ShareMember(
     {
         var request = new ShareFetchRequest
         {
-            GroupId = group, MemberId = id, ShareSessionEpoch = Epoch, MinBytes = 1, MaxRecords = 500, BatchSize = 500,
+            GroupId = group,
+            MemberId = id,
+            ShareSessionEpoch = Epoch,
+            MinBytes = 1,
+            MaxRecords = 500,
+            BatchSize = 500,
             Topics = Epoch == 0 ? [new() { TopicId = topicId, Partitions = [new()] }] : [],
         };
         Epoch++;
@@ -64,7 +69,10 @@ internal sealed class ShareMember(
         ShareAcknowledgeRequest.AcknowledgementBatch batch = new() { FirstOffset = first, LastOffset = last, AcknowledgeTypes = types };
         var request = new ShareAcknowledgeRequest
         {
-            GroupId = group, MemberId = id, ShareSessionEpoch = Epoch++, IsRenewAck = types.Contains((sbyte)AcknowledgeType.Renew),
+            GroupId = group,
+            MemberId = id,
+            ShareSessionEpoch = Epoch++,
+            IsRenewAck = types.Contains((sbyte)AcknowledgeType.Renew),
             Topics = [new() { TopicId = topicId, Partitions = [new() { AcknowledgementBatches = [batch] }] }],
         };
         change?.Invoke(request);

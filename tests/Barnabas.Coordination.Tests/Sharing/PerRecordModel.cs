@@ -85,7 +85,11 @@ internal sealed class PerRecordModel
         {
             _records[(int)offset] = new()
             {
-                State = RecordState.Acquired, Count = (short)(this[offset].Count + 1), Size = taken.Count, Holder = holder, Due = now + Settings.LockDurationMs,
+                State = RecordState.Acquired,
+                Count = (short)(this[offset].Count + 1),
+                Size = taken.Count,
+                Holder = holder,
+                Due = now + Settings.LockDurationMs,
             };
         }
 

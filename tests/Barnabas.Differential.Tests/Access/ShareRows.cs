@@ -86,7 +86,10 @@ internal static class ShareRows
 
     private static ShareFetchRequest Fetch(Cell cell) => new()
     {
-        GroupId = Idle, MemberId = cell.Account.Name, MaxRecords = 1, BatchSize = 1,
+        GroupId = Idle,
+        MemberId = cell.Account.Name,
+        MaxRecords = 1,
+        BatchSize = 1,
         Topics = [new() { TopicId = KnownId(cell), Partitions = [new() { PartitionIndex = PartitionOf(cell) }] }],
     };
 

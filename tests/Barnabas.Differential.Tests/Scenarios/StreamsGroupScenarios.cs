@@ -167,7 +167,9 @@ internal static class StreamsGroupScenarios
             await peer.AskAsync(
                 new OffsetCommitRequest
                 {
-                    GroupId = group, MemberId = member, GenerationIdOrMemberEpoch = epoch,
+                    GroupId = group,
+                    MemberId = member,
+                    GenerationIdOrMemberEpoch = epoch,
                     Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition }] }],
                 },
                 9);

@@ -63,7 +63,8 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator groups, Func<
             ? group
             : new()
             {
-                GroupId = group.GroupId, ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                GroupId = group.GroupId,
+                ErrorCode = ErrorCode.TopicAuthorizationFailed,
                 ErrorMessage = "The group uses a topic that the client may not describe.",
             };
 

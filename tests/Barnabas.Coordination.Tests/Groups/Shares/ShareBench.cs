@@ -88,8 +88,12 @@ internal sealed class ShareBench
     public DeleteShareGroupOffsetsResponse DeleteOffsets(params string[] topics) =>
         Shard.Ask<DeleteShareGroupOffsetsResponse>((shard, decision, reply) => shard.Shares.Offsets.Delete(
             decision,
-            new() { GroupId = Id, Topics = [.. topics.Select(
-                static name => new DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic { TopicName = name })] },
+            new()
+            {
+                GroupId = Id,
+                Topics = [.. topics.Select(
+                static name => new DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic { TopicName = name })]
+            },
             reply));
 
     public PendingReply<DeleteGroupsResponse> SendDelete(params string[] ids) =>

@@ -22,7 +22,9 @@ public sealed class RandomStreamsGroupTests
             StreamsBench streams = new(Partitions);
             streams.Settings = new()
             {
-                StandbyReplicas = random.Next(3), AssignmentIntervalMs = 1000 * random.Next(2), InitialRebalanceDelayMs = 3000 * random.Next(2),
+                StandbyReplicas = random.Next(3),
+                AssignmentIntervalMs = 1000 * random.Next(2),
+                InitialRebalanceDelayMs = 3000 * random.Next(2),
             };
             for (int step = 0; step < 300; step++)
             {
