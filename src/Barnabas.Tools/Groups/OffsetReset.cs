@@ -48,6 +48,11 @@ internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminCl
             if (run.Has(flags.Execute) && plan.Count > 0)
             {
                 _ = (await flags.AlterAsync(run, admin, group, plan).ConfigureAwait(false)).EnsureSuccess();
+            }
+
+            // A group without offsets is reset all the same, but not one that the file leaves out.
+            if (run.Has(flags.Execute) && file?.ContainsKey(group) != false)
+            {
                 code = await flags.FinishResetAsync(run, admin, group).ConfigureAwait(false) ? code : ToolRunner.Failure;
             }
 

@@ -146,8 +146,14 @@ internal sealed class StreamsGroupsTool : GroupAdminTool
 
     internal override async Task<bool> FinishResetAsync(Invocation run, IAdminClient admin, string group)
     {
-        var topics = await InternalTopicsAsync(run, admin, [group]).ConfigureAwait(false);
-        return await DeleteTopicsAsync(run, admin, topics[group]).ConfigureAwait(false);
+        var described = await DescribeForDeletionAsync(run, admin, [group]).ConfigureAwait(false);
+        if (described is [{ State: not (GroupState.Empty or GroupState.Dead) }])
+        {
+            Fail(run, $"The internal topics of group '{group}' were kept, because it has become active. Stop the application, and reset it again.");
+            return false;
+        }
+
+        return await DeleteTopicsAsync(run, admin, SelectedTopics(run, described)[group]).ConfigureAwait(false);
     }
 
     internal Task<Outcomes<string, StreamsGroupDescription>> DescribeStreamsAsync(Invocation run, IAdminClient admin, string[] groups) =>
@@ -156,7 +162,8 @@ internal sealed class StreamsGroupsTool : GroupAdminTool
     private protected override async Task<int> DeleteGroupsAsync(Invocation run, IAdminClient admin)
     {
         // The topologies go with the groups, so they are read first.
-        var topics = await InternalTopicsAsync(run, admin, await GroupsAsync(run, admin).ConfigureAwait(false)).ConfigureAwait(false);
+        string[] groups = await GroupsAsync(run, admin).ConfigureAwait(false);
+        var topics = SelectedTopics(run, await DescribeForDeletionAsync(run, admin, groups).ConfigureAwait(false));
         List<string> deleted = [];
         int code = await GroupDeletion.RunAsync(this, run, admin, deleted.Add).ConfigureAwait(false);
         string[] owners = [.. deleted.Where(topics.Contains)];
@@ -210,16 +217,18 @@ internal sealed class StreamsGroupsTool : GroupAdminTool
         return await new OffsetDeletion(this, run, admin).RunAsync(inputs).ConfigureAwait(false);
     }
 
-    /// <summary>The internal topics that the flags select, by group.</summary>
-    private async Task<ILookup<string, string>> InternalTopicsAsync(Invocation run, IAdminClient admin, string[] groups)
+    /// <summary>Describes those of the groups that exist, if the flags ask to delete internal topics.</summary>
+    private async Task<StreamsGroupDescription[]> DescribeForDeletionAsync(Invocation run, IAdminClient admin, string[] groups)
     {
         var described = await DescribeStreamsAsync(run, admin, run.Has(_allInternalTopics) || run.Has(_internalTopic) ? groups : []).ConfigureAwait(false);
-        return described.Values
-            .Where(static group => group.Error?.Code != ErrorCode.GroupIdNotFound)
-            .SelectMany(static group => InternalTopics.Of(group.Value).Select(topic => (group.Value.GroupId, Topic: topic)))
-            .Where(one => run.Has(_allInternalTopics) || run.All(_internalTopic).Contains(one.Topic))
-            .ToLookup(static one => one.GroupId, static one => one.Topic);
+        return [.. described.Values.Where(static group => group.Error?.Code != ErrorCode.GroupIdNotFound).Select(static group => group.Value)];
     }
+
+    /// <summary>The internal topics that the flags select, by group.</summary>
+    private ILookup<string, string> SelectedTopics(Invocation run, StreamsGroupDescription[] groups) => groups
+        .SelectMany(static group => InternalTopics.Of(group).Select(topic => (group.GroupId, Topic: topic)))
+        .Where(one => run.Has(_allInternalTopics) || run.All(_internalTopic).Contains(one.Topic))
+        .ToLookup(static one => one.GroupId, static one => one.Topic);
 
     /// <returns>Whether all of them are gone.</returns>
     private async Task<bool> DeleteTopicsAsync(Invocation run, IAdminClient admin, IEnumerable<string> topics)

@@ -82,6 +82,17 @@ public sealed class StreamsGroupsToolTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_reset_deletes_the_internal_topics_of_a_group_without_offsets()
+    {
+        await StartAsync("counter");
+        (await RunAsync("--delete-offsets --group counter --all-input-topics")).Succeeded();
+
+        (await RunAsync("--reset-offsets --group counter --all-input-topics --to-earliest --execute --delete-all-internal-topics")).Succeeded();
+
+        await Wait.UntilAsync(async () => await TopicsAsync() is ["in", "other"]);
+    }
+
+    [Fact]
     public async Task Mistakes_change_nothing()
     {
         await StartAsync("counter");
