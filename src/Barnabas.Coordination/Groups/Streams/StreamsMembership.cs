@@ -150,7 +150,11 @@ internal sealed class StreamsMembership(GroupTable groups, IGroupConfiguration c
         }
 
         NoteShutdown(decision, report);
-        decision.Reply(reply, new(new StreamsRebalance(decision, report, topology, configured, settings, events).Run(), configured.MissingTopics));
+        StreamsGroupHeartbeatResponse response = new StreamsRebalance(decision, report, topology, configured, settings, events).Run();
+
+        // Topics are created with the sender's rights, which must not serve a topology that somebody else has chosen.
+        bool sharesTopology = (report.Request.Topology?.Epoch ?? report.Recorded!.TopologyEpoch) == topology.Epoch;
+        decision.Reply(reply, new(response, sharesTopology ? configured.MissingTopics : []));
         return null;
     }
 

@@ -81,6 +81,33 @@ public sealed class StreamsHeartbeatTests
     }
 
     [Fact]
+    public void A_member_with_an_older_topology_does_not_create_the_topics_of_the_newer_one()
+    {
+        Assert.Equal(["planted"], Join("stranger", epoch: 1, "planted"));
+        Assert.Empty(Join("owner", epoch: 0, "app-changelog"));
+
+        Assert.Empty(Beat("owner"));
+        Assert.Equal(["planted"], Beat("stranger"));
+
+        IEnumerable<string> Join(string id, int epoch, string changelog)
+        {
+            var topology = StreamsBench.WordCount();
+            (topology.Epoch, topology.Subtopologies[1].StateChangelogTopics[0].Name) = (epoch, changelog);
+            return Created(new() { MemberId = id, RebalanceTimeoutMs = 30_000, Topology = topology, ActiveTasks = [], StandbyTasks = [], WarmupTasks = [] });
+        }
+
+        IEnumerable<string> Beat(string id) => Created(new() { MemberId = id, MemberEpoch = _streams.Group.Members[id].Epoch });
+
+        IEnumerable<string> Created(StreamsGroupHeartbeatRequest request)
+        {
+            request.GroupId = StreamsBench.Id;
+            var (response, missing) = _streams.Send(request);
+            Assert.Equal(ErrorCode.None, response.ErrorCode);
+            return missing.Select(static topic => topic.Name);
+        }
+    }
+
+    [Fact]
     public void Invalid_heartbeats_leave_no_group()
     {
         Action<StreamsGroupHeartbeatRequest>[] invalid =
