@@ -120,7 +120,7 @@ internal sealed class StreamsGroup(string id) : Group(id)
     }
 
     /// <summary>An empty group subscribes to nothing, so that its offsets can expire.</summary>
-    public override bool IsSubscribedTo(string topic) => !IsEmpty && Topology?.Readers.Contains(topic) == true;
+    public override bool IsSubscribedTo(string topic) => !IsEmpty && Topology?.Readers.ContainsKey(topic) == true;
 
     public override ErrorCode CheckOffsetCommit(string memberId, string? instanceId, int memberEpoch, bool isTransactional, short apiVersion)
     {
@@ -156,10 +156,14 @@ internal sealed class StreamsGroup(string id) : Group(id)
             return ErrorCode.None;
         }
 
-        bool hasOwnedSince = (Topology?.Readers[topic] ?? [])
-            .Select(subtopology => new TaskId(subtopology, partition))
-            .Any(task => memberEpoch >= (member.Assigned.EpochOf(task) ?? member.PendingRevocation.EpochOf(task)));
-        return hasOwnedSince ? ErrorCode.None : ErrorCode.StaleMemberEpoch;
+        if (Topology?.Readers.GetValueOrDefault(topic) is not { } subtopology)
+        {
+            return ErrorCode.StaleMemberEpoch;
+        }
+
+        TaskId task = new(subtopology, partition);
+        int? ownedSince = member.Assigned.EpochOf(task) ?? member.PendingRevocation.EpochOf(task);
+        return memberEpoch >= ownedSince ? ErrorCode.None : ErrorCode.StaleMemberEpoch;
     }
 
     private void Forget(StreamsMember member)

@@ -38,6 +38,23 @@ public sealed class StreamsOffsetTests
             new (string? Id, int Epoch)[] { (null, -1), ("a", a.Epoch), ("a", 2), ("c", 2) }.Select(one => _streams.Group.CheckOffsetFetch(one.Id, one.Epoch)));
     }
 
+    [Fact]
+    public void Of_several_subtopologies_that_read_a_topic_only_the_last_permits_commits_with_an_older_epoch()
+    {
+        _streams.Bench.ChangeTopics(static topics => topics.With("in", 1));
+        foreach (string id in (string[])["a", "b", "c"])
+        {
+            _streams.Join(id, change: static request => request.Topology!.Subtopologies =
+                [new() { SubtopologyId = "1", SourceTopics = ["in"] }, new() { SubtopologyId = "0", SourceTopics = ["in"] }]);
+            _streams.Settle();
+        }
+
+        Assert.Equal([ErrorCode.StaleMemberEpoch, ErrorCode.IllegalGeneration], Commits(OwnerOf("0_0").Id, OwnerOf("0_0").Epoch - 1));
+        Assert.Equal([ErrorCode.None, ErrorCode.None], Commits(OwnerOf("1_0").Id, OwnerOf("1_0").Epoch - 1));
+
+        SimulatedThread OwnerOf(string task) => _streams.Threads.Single(thread => StreamsBench.Text(thread.Running) == task);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

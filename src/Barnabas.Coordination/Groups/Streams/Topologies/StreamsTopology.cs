@@ -15,16 +15,35 @@ internal sealed class StreamsTopology(StreamsGroupTopologyValue record)
     /// <summary>Sorted by id.</summary>
     public IReadOnlyList<Subtopology> Subtopologies { get; } = [.. record.Subtopologies.OrderBy(static part => part.SubtopologyId, StringComparer.Ordinal)];
 
-    /// <summary>The ids of the subtopologies that read each topic.</summary>
-    public ILookup<string, string> Readers { get; } = record.Subtopologies
+    /// <summary>
+    /// The id of the subtopology that reads each topic. Kafka Streams gives a topic one reader. If a client names several, the last one counts, as in Kafka,
+    /// so that checking a committed partition takes constant time.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> Readers { get; } = InKafkasOrder(record.Subtopologies)
         .SelectMany(static part => InputsOf(part).Select(topic => (Topic: topic, Id: part.SubtopologyId)))
-        .ToLookup(static input => input.Topic, static input => input.Id, StringComparer.Ordinal);
+        .Reverse()
+        .DistinctBy(static input => input.Topic, StringComparer.Ordinal)
+        .ToDictionary(StringComparer.Ordinal);
 
     /// <summary>The topics that must exist. Kafka's metadata hash covers the same ones.</summary>
     public IEnumerable<string> RequiredTopics =>
         Subtopologies.SelectMany(static part => InputsOf(part).Concat(part.StateChangelogTopics.Select(static topic => topic.Name)));
 
     public static IEnumerable<string> InputsOf(Subtopology part) => part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(static topic => topic.Name));
+
+    /// <summary>Kafka visits subtopologies in the order of a Java <c>HashMap</c> of their ids.</summary>
+    public static List<Subtopology> InKafkasOrder(List<Subtopology> parts)
+    {
+        uint buckets = 16;
+        while (parts.Count > buckets / 4 * 3)
+        {
+            buckets *= 2;
+        }
+
+        return [.. parts.OrderBy(part => BucketOf(part.SubtopologyId.Aggregate(0u, static (hash, c) => unchecked((31 * hash) + c))))];
+
+        uint BucketOf(uint hash) => (hash ^ (hash >> 16)) & (buckets - 1);
+    }
 
     public static StreamsTopology Of(StreamsGroupHeartbeatRequest.TopologyData topology) => new(new()
     {

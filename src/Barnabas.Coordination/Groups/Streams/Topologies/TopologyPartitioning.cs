@@ -17,14 +17,17 @@ internal sealed class TopologyPartitioning
 
     private readonly StreamsTopology _topology;
     private readonly ITopicCatalog _topics;
+
+    /// <summary>A repartition topic takes its count from those inputs of its writer that are known by then, so the order matters.</summary>
     private readonly List<Subtopology> _parts;
+
     private readonly Dictionary<string, int> _decided = new(StringComparer.Ordinal);
 
     /// <summary>The repartition topics whose partition count the application has chosen.</summary>
     private readonly Dictionary<string, int> _fixed = new(StringComparer.Ordinal);
 
     private TopologyPartitioning(StreamsTopology topology, ITopicCatalog topics) =>
-        (_topology, _topics, _parts) = (topology, topics, InKafkasOrder(topology.Record.Subtopologies));
+        (_topology, _topics, _parts) = (topology, topics, StreamsTopology.InKafkasOrder(topology.Record.Subtopologies));
 
     private IEnumerable<TopicInfo> RepartitionTopics => _parts.SelectMany(static part => part.RepartitionSourceTopics);
 
@@ -32,23 +35,6 @@ internal sealed class TopologyPartitioning
     {
         TopologyPartitioning partitioning = new(topology, topics);
         return partitioning.CheckSources() ?? partitioning.DecideRepartitions() ?? partitioning.Copartition() ?? partitioning.Finish();
-    }
-
-    /// <summary>
-    /// A repartition topic takes its count from those inputs of its writer that are known by then, so the order matters. Kafka's is that of a Java
-    /// <c>HashMap</c> of the ids.
-    /// </summary>
-    private static List<Subtopology> InKafkasOrder(List<Subtopology> parts)
-    {
-        uint buckets = 16;
-        while (parts.Count > buckets / 4 * 3)
-        {
-            buckets *= 2;
-        }
-
-        return [.. parts.OrderBy(part => BucketOf(part.SubtopologyId.Aggregate(0u, static (hash, c) => unchecked((31 * hash) + c))))];
-
-        uint BucketOf(uint hash) => (hash ^ (hash >> 16)) & (buckets - 1);
     }
 
     private static string Summarize(IEnumerable<string> names)
