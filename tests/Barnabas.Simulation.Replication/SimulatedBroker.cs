@@ -256,6 +256,12 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
             return;
         }
 
+        if (partition.Role.IsLeader)
+        {
+            // The change of another partition may have woken a fetch, which has committed records here in this very step.
+            _cluster.Ledgers[index].Observe(this, partition);
+        }
+
         Trace(assigned.Leader == Id ? "leads" : $"follows {assigned.Leader}", index, assigned.LeaderEpoch);
         if (assigned.Leader == Id)
         {
