@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Configuration;
 
-/// <summary>Warnings about configuration keys that have no effect.</summary>
+/// <summary>Warnings about configuration keys that have no effect or are in conflict.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class ConfigurationLog
 {
@@ -17,6 +17,14 @@ public static partial class ConfigurationLog
         if (configuration.KeysNotActedOn is { Count: > 0 } notActedOn)
         {
             KeysNotActedOn(logger, string.Join(", ", notActedOn));
+        }
+    }
+
+    internal static void WarnOfGroupConflicts(ILogger logger, BrokerConfiguration configuration)
+    {
+        if (string.Join("; ", GroupConfigurationRules.Warnings(configuration)) is { Length: > 0 } conflicts)
+        {
+            GroupConflicts(logger, conflicts);
         }
     }
 
@@ -51,6 +59,9 @@ public static partial class ConfigurationLog
             TopicKeysDropped(logger, topic, string.Join(", ", added));
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Correct these settings of share and Streams groups, which Apache Kafka would refuse: {Conflicts}")]
+    private static partial void GroupConflicts(ILogger logger, string conflicts);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "A dynamic value cannot be used on this node: {Error}")]
     private static partial void DynamicValueInvalid(ILogger logger, string error);

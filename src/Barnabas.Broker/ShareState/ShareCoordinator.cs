@@ -6,7 +6,6 @@ using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.Records;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
@@ -48,7 +47,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
             {
                 LoadBufferSize = Setting(configuration, "load.buffer.size"),
                 CommitTimeoutMs = (int)WriteTimeout.TotalMilliseconds,
-                Compression = (CompressionCodec)Setting(configuration, "state.topic.compression.codec"),
+                Compression = GroupConfigurationRules.ShareStateCodec(configuration),
                 RunElsewhere = _elsewhere,
                 Loaded = metrics.OnLoaded,
                 Answers = threads,

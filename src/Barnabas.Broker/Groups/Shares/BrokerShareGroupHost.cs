@@ -15,10 +15,12 @@ internal sealed class BrokerShareGroupHost(CurrentConfiguration configuration, F
     {
         BrokerConfiguration broker = configuration.Value;
         var own = image().Configurations.Of(new(ConfigResourceType.Group, groupId));
+        int sessionTimeoutMs = Int("share.session.timeout.ms", "group.share.session.timeout.ms");
+        int heartbeatIntervalMs = Int("share.heartbeat.interval.ms", "group.share.heartbeat.interval.ms");
         return new()
         {
-            SessionTimeoutMs = Int("share.session.timeout.ms", "group.share.session.timeout.ms"),
-            HeartbeatIntervalMs = Int("share.heartbeat.interval.ms", "group.share.heartbeat.interval.ms"),
+            SessionTimeoutMs = sessionTimeoutMs,
+            HeartbeatIntervalMs = GroupConfigurationRules.HeartbeatIntervalWithin(sessionTimeoutMs, heartbeatIntervalMs),
             AssignmentIntervalMs = Int("share.assignment.interval.ms", "group.share.assignment.interval.ms"),
             MaxSize = (int)broker.Value("group.share.max.size")!,
             InitializeRetryIntervalMs = (int)broker.Value("group.share.initialize.retry.interval.ms")!,

@@ -8,10 +8,11 @@ internal static class StreamsGroupConfiguration
 {
     public static StreamsGroupSettings Of(IReadOnlyDictionary<string, string>? own, BrokerConfiguration broker)
     {
+        int sessionTimeoutMs = Read<int>("streams.session.timeout.ms");
         return new()
         {
-            SessionTimeoutMs = Read<int>("streams.session.timeout.ms"),
-            HeartbeatIntervalMs = Read<int>("streams.heartbeat.interval.ms"),
+            SessionTimeoutMs = sessionTimeoutMs,
+            HeartbeatIntervalMs = GroupConfigurationRules.HeartbeatIntervalWithin(sessionTimeoutMs, Read<int>("streams.heartbeat.interval.ms")),
             AssignmentIntervalMs = Read<int>("streams.assignment.interval.ms"),
             InitialRebalanceDelayMs = Read<int>("streams.initial.rebalance.delay.ms"),
             StandbyReplicas = Math.Min(Read<int>("streams.num.standby.replicas"), (int)broker.Value("group.streams.max.standby.replicas")!),
