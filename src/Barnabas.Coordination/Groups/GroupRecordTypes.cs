@@ -22,7 +22,8 @@ public static class GroupRecordTypes
         CoordinatorRecordType.Of<ConsumerGroupTargetAssignmentMemberKey, ConsumerGroupTargetAssignmentMemberValue>(ConsumerGroupTargetAssignmentMemberKey.RecordType),
         CoordinatorRecordType.Of<ConsumerGroupCurrentMemberAssignmentKey, ConsumerGroupCurrentMemberAssignmentValue>(ConsumerGroupCurrentMemberAssignmentKey.RecordType),
         CoordinatorRecordType.Of<ConsumerGroupRegularExpressionKey, ConsumerGroupRegularExpressionValue>(ConsumerGroupRegularExpressionKey.RecordType),
-        .. ShareRecords.Types,
-        .. StreamsRecords.Types,
+
+        // Earlier releases did not read these values, and so opened partitions that have them in any format.
+        .. ShareRecords.Types.Concat(StreamsRecords.Types).Select(static type => type with { IsSkippable = true }),
     ]);
 }

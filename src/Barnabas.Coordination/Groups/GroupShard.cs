@@ -133,6 +133,8 @@ public sealed partial class GroupShard : ICoordinatorShard
 
     public void OnLoaded(Decision decision)
     {
+        ShareReplay.OnLoaded(Groups);
+        StreamsReplay.OnLoaded(Groups);
         Classic.OnLoaded(decision);
         Consumers.OnLoaded(decision);
         Shares.OnLoaded(decision);

@@ -12,6 +12,12 @@ internal static partial class CoordinatorLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} holds records of types that this version does not know; they were passed over: {Types}")]
     public static partial void UnknownTypes(ILogger logger, string partition, string types);
 
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Skipped {Count} records of share or Streams groups in {Partition}, because their values have an unknown format. The first is at offset "
+            + "{Offset} and has type {Type}. Other groups are not affected. Check the offsets of these groups before their members start")]
+    public static partial void UnreadableValues(ILogger logger, string partition, long count, long offset, short type);
+
     [LoggerMessage(Level = LogLevel.Error, Message = "The coordinator of {Partition} cannot be loaded in epoch {Epoch}; its groups are without one")]
     public static partial void LoadFailed(ILogger logger, Exception failure, string partition, int epoch);
 

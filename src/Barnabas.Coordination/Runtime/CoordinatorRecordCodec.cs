@@ -39,8 +39,8 @@ public sealed class CoordinatorRecordCodec(IEnumerable<CoordinatorRecordType> ty
     }
 
     /// <summary>
-    /// Decodes a record. Returns false if its type is unknown, which means that a newer version wrote it and that it must be skipped. Byte fields of
-    /// the messages are slices of the arguments.
+    /// Decodes a record. Returns false if it must be skipped: its type is unknown, which means that a newer version wrote it, or its type is skippable and
+    /// its value cannot be decoded. Byte fields of the messages are slices of the arguments.
     /// </summary>
     /// <param name="key">The key's bytes.</param>
     /// <param name="value">The value's bytes; null for a tombstone.</param>
@@ -65,11 +65,20 @@ public sealed class CoordinatorRecordCodec(IEnumerable<CoordinatorRecordType> ty
             return true;
         }
 
-        var valueReader = new MessageReader(valueBytes);
-        short version = valueReader.ReadInt16();
-        var valueMessage = type.NewValue();
-        valueMessage.Decode(ref valueReader, version);
-        record = new(number, keyMessage, valueMessage, version);
-        return true;
+        try
+        {
+            var valueReader = new MessageReader(valueBytes);
+            short version = valueReader.ReadInt16();
+            var valueMessage = type.NewValue();
+            valueMessage.Decode(ref valueReader, version);
+            record = new(number, keyMessage, valueMessage, version);
+            return true;
+        }
+        catch (ProtocolException) when (type.IsSkippable)
+        {
+            return false;
+        }
     }
+
+    internal bool Knows(short number) => _types.ContainsKey(number);
 }

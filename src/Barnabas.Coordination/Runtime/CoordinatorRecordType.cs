@@ -16,6 +16,9 @@ public sealed record CoordinatorRecordType(
     short HighestValueVersion,
     Func<IMessage> NewValue)
 {
+    /// <summary>Whether a value that cannot be decoded is skipped, instead of failing the load of the partition.</summary>
+    internal bool IsSkippable { get; init; }
+
     public static CoordinatorRecordType Of<TKey, TValue>(short number)
         where TKey : IMessageType<TKey>, new()
         where TValue : IMessageType<TValue>, new() =>

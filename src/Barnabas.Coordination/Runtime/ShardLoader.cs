@@ -23,6 +23,9 @@ internal sealed class ShardLoader(ICoordinatorShard shard, ICoordinatorLog log, 
     /// <summary>The numbers of unknown record types, written by a newer version, that were skipped.</summary>
     public IReadOnlyCollection<short> UnknownTypes => _unknownTypes;
 
+    /// <summary>The records of known types that were skipped because their values cannot be decoded; null if there were none.</summary>
+    public (long Count, long FirstOffset, short FirstType)? Unreadable { get; private set; }
+
     /// <summary>Reads until the end. If it is cancelled, the shard cannot be used.</summary>
     /// <exception cref="CoordinatorLoadException">The log cannot be read, or contains something that no coordinator writes.</exception>
     public void Load(CancellationToken cancellation)
@@ -142,6 +145,10 @@ internal sealed class ShardLoader(ICoordinatorShard shard, ICoordinatorLog log, 
         if (codec.TryDecode(record.Key ?? ReadOnlyMemory<byte>.Empty, value, out short number, out var known))
         {
             shard.Replay(known, record.Offset, producerId, producerEpoch);
+        }
+        else if (codec.Knows(number))
+        {
+            Unreadable = Unreadable is { } earlier ? earlier with { Count = earlier.Count + 1 } : (1, record.Offset, number);
         }
         else
         {

@@ -160,6 +160,11 @@ internal sealed class ShardLoop<TShard>
             CoordinatorLog.UnknownTypes(_logger, _log.Name, string.Join(", ", loader.UnknownTypes));
         }
 
+        if (loader.Unreadable is var (count, offset, type))
+        {
+            CoordinatorLog.UnreadableValues(_logger, _log.Name, count, offset, type);
+        }
+
         _options.Loaded?.Invoke(_clock.ElapsedMs);
         _appender.OnLoaded();
         _topics = _latestTopics();

@@ -86,8 +86,9 @@ internal sealed class ShareRebalance(ShareStateChanges state, MetadataHash hash,
         return epoch;
     }
 
+    /// <summary>A target without a member does not count. It remains if the load has skipped the member's other records.</summary>
     private static bool HasUnassigned(ShareGroup group, CatalogTopic[] topics) =>
-        topics.Any(topic => group.State.Initialized.Of(topic.Id).Except(group.Targets.Values.SelectMany(target => target.Of(topic.Id))).Any());
+        topics.Any(topic => group.State.Initialized.Of(topic.Id).Except(group.Members.Keys.SelectMany(id => group.TargetOf(id).Of(topic.Id))).Any());
 
     /// <summary>A group in which nobody has a partition does not wait, and neither does one whose wall clock was set back.</summary>
     private static long UntilAssignmentMs(Decision decision, ShareGroup group, ShareGroupSettings settings)

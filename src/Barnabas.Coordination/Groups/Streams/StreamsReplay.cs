@@ -14,6 +14,16 @@ internal sealed class StreamsReplay(GroupTable groups)
 {
     private StreamsGroup? _expected;
 
+    /// <summary>If the record of a group's epoch was skipped, the group continues from the highest epoch in its other records.</summary>
+    public static void OnLoaded(GroupTable groups)
+    {
+        foreach (StreamsGroup group in groups.All.OfType<StreamsGroup>())
+        {
+            int epoch = group.Members.Values.Select(static member => member.Epoch).Append(group.AssignmentEpoch).Max();
+            group.Metadata = epoch > group.Epoch ? new() { Epoch = epoch } : group.Metadata;
+        }
+    }
+
     /// <summary>Makes the decision's records fill this new group, so that it keeps the state that is not recorded.</summary>
     public void Expect(StreamsGroup group, Decision decision)
     {
