@@ -257,6 +257,37 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_handler_that_ignores_its_timeout_degrades_the_service_until_it_returns()
+    {
+        await FillAsync(1);
+        TaskCompletionSource proceed = new();
+        await StartAsync(new() { HandlerTimeout = TimeSpan.FromMilliseconds(50), RetryIf = static _ => false }, (_, _) => proceed.Task);
+
+        await Poll.UntilAsync(
+            "the service is degraded",
+            Cluster.Bound,
+            async () => await HealthAsync() is { Status: HealthStatus.Degraded, Description: { } text } && text.Contains($"{_topic}-0 at offset 0"));
+        proceed.SetResult();
+
+        await Poll.UntilAsync("the service is healthy", Cluster.Bound, async () => (await HealthAsync()).Status == HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task The_failure_of_an_unreadable_record_does_not_advise_seeking()
+    {
+        await FillAsync(1);
+        TaskCompletionSource<Exception> failed = new();
+        HostApplicationBuilder builder = cluster.NewHost();
+        builder.Services.AddSingleton(_attempts).AddKafkaQueueService<NumberHandler, string, int>(
+            new() { Topics = [_topic], RetryIf = failure => !failed.TrySetResult(failure) },
+            options => options with { BootstrapServers = _kafka.BootstrapServers, GroupId = _group });
+        await (_host = builder.Build()).StartAsync();
+
+        var unreadable = Assert.IsType<RecordDeserializationException>(await failed.Task.WaitAsync(Cluster.Bound));
+        Assert.EndsWith("Check the service's deserializers, and the producer of the record.", unreadable.Message);
+    }
+
+    [Fact]
     public async Task A_group_that_gives_up_before_DeadLetterAfter_still_gets_its_dead_letter()
     {
         await FillAsync(1);

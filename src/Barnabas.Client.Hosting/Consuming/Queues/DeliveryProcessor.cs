@@ -1,10 +1,13 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Handling;
 using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Sharing;
 using Microsoft.Extensions.Logging;
 
@@ -19,7 +22,13 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
 {
     // Stopping at a refused dead letter would cost the record a delivery at every restart, until the group gives up on it.
     private readonly FailureWriter? _writer = queue.DeadLetters ? new(topics, context) { RetriesRefusals = true } : null;
+    private readonly ConcurrentDictionary<Task, string> _overdue = [];
     private int _deadLetterAfter = queue.DeadLetterAfter;
+
+    /// <summary>Null unless handlers still run after their records were settled.</summary>
+    public Trouble? Trouble => _overdue.Values is { Count: > 0 } records
+        ? new($"waits for {records.Count} of its {queue.Concurrency} handlers, which were cancelled but have not returned, such as that of {records.First()}")
+        : null;
 
     /// <summary>Called once, before the first delivery.</summary>
     public async Task StartAsync(CancellationToken stopping)
@@ -72,7 +81,12 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
         }
 
         // A handler that has timed out counts against the concurrency until it returns.
-        await EndOfAsync(attempt, stopping).ConfigureAwait(false);
+        if (!attempt.IsCompleted)
+        {
+            _overdue[attempt] = $"{original.TopicPartition} at offset {original.Offset}";
+            await EndOfAsync(attempt, stopping).ConfigureAwait(false);
+            _overdue.TryRemove(attempt, out _);
+        }
     }
 
     public ValueTask DisposeAsync() => _writer?.DisposeAsync() ?? ValueTask.CompletedTask;
@@ -104,6 +118,11 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
         CancellationToken leaving,
         CancellationToken stopping)
     {
+        if (failure is { IsUnreadable: true, Exception: RecordDeserializationException unreadable })
+        {
+            failure = failure with { Exception = unreadable.WithRemedy("Check the service's deserializers, and the producer of the record.") };
+        }
+
         bool isWorthRetrying = context.Service.IsWorthRetrying(failure.Exception);
         int attempts = topics.EarlierAttempts(delivery.Record) + delivery.DeliveryCount;
         if (_writer is not null && (!isWorthRetrying || delivery.DeliveryCount >= _deadLetterAfter))

@@ -22,7 +22,7 @@ internal sealed class QueueLoop<TKey, TValue>(
         context.Retrying
         ?? (Volatile.Read(ref _refusal) is { } refusal && IsRecent(refusal) ? new($"cannot read: {refusal.Failure.Message.TrimEnd('.')}", refusal.Failure)
             : consumer.MembershipFailure is { } reason ? new($"cannot reach its group: {reason.TrimEnd('.')}")
-            : null);
+            : processor.Trouble);
 
     public async Task RunAsync(CancellationToken stopping)
     {
