@@ -89,6 +89,11 @@ internal sealed class SharePartitionCalls(SharePartitionLeader leader, SharingCo
         // An attempt may end at once, and the next must not deepen the stack.
         await context.Threads.Yield().ConfigureAwait(false);
         bool hasTopic = context.DeadLetters.IsEnabledFor(leader.Key.GroupId);
+        if (!hasTopic)
+        {
+            context.Dropped.Report(leader.Key.GroupId);
+        }
+
         var reason = range.IsRejected ? DeadLetterReason.Rejected : DeadLetterReason.DeliveryLimitReached;
         var outcome = await context.DeadLetters.WriteAsync(new(leader.Key, range.First, range.Last, range.DeliveryCount, reason)).ConfigureAwait(false);
         long next = Math.Clamp(outcome.NextOffset, range.First, range.Last + 1);

@@ -265,7 +265,7 @@ internal sealed class SharePartitionLeader
         (ShareStateWrite Write, List<TaskCompletionSource<ApiError>>? Waiting)? write = null;
         RecordRange? deadLetters = null;
         WaitingFetch? woken;
-        bool reads, isLoaded, isUnused;
+        bool reads, isLoaded, isUnused, hasDropped = false;
         lock (_gate)
         {
             (reads, isLoaded) = (_needsRead && !_isReading && _sessions > 0, _state is not null);
@@ -275,10 +275,16 @@ internal sealed class SharePartitionLeader
                 long now = _context.Time.MonotonicMs;
                 _timer.FireBy(state.NextDueMs, now);
                 (write, deadLetters) = (_writes.TryBegin(state, _timer, now), _deadLetters.TryBegin(state, _timer, now));
+                (hasDropped, state.HasDropped) = (state.HasDropped, false);
             }
 
             woken = TakeFetchToWake();
             isUnused = IsUnused;
+        }
+
+        if (hasDropped)
+        {
+            _context.Dropped.Report(Key.GroupId);
         }
 
         if (reads && isLoaded)

@@ -12,12 +12,16 @@ namespace Barnabas.Broker.Sharing;
 /// </summary>
 internal sealed class SharePoll(RequestContext request, ShareSession session, SharePollLimits limits, TimeProvider time)
 {
+    /// <summary>After this many reads that acquired nothing, as in a run of aborted records, the poll reads only on threads that serve no sockets.</summary>
+    private const int MaxEmptyReads = 8;
+
     [ThreadStatic]
     private static List<LogBatch>? _batches;
 
     private PolledPartition[] _partitions = [];
     private long _records;
     private long _bytes;
+    private long _emptyReads;
     private WaitingFetch? _wait;
     private volatile bool _isExpired;
     private volatile bool _isCancelled;
@@ -50,7 +54,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
                 bool isLast = _isExpired;
                 if (!TryRead(isLast))
                 {
-                    await request.RunUnordered(() => Read(isLast)).ConfigureAwait(false);
+                    await request.RunUnordered(() => Read(isLast, isAside: true)).ConfigureAwait(false);
                 }
 
                 EndTurns();
@@ -127,14 +131,14 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
         }
     }
 
-    /// <summary>Returns false if it would have to wait for the disk. What has been acquired until then is kept.</summary>
+    /// <summary>Returns false if it would have to wait for the disk, or takes too long for this thread. What has been acquired until then is kept.</summary>
     private bool TryRead(bool isLast)
     {
         using (DiskWaits.Refuse())
         {
             try
             {
-                return Read(isLast);
+                return Read(isLast, isAside: false);
             }
             catch (DiskWaitException)
             {
@@ -143,7 +147,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
         }
     }
 
-    private bool Read(bool isLast)
+    private bool Read(bool isLast, bool isAside)
     {
         if (!isLast && _records == 0 && limits.MinBytes > 1 && !HasMinBytes())
         {
@@ -155,7 +159,13 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
             bool again = partition.Deliveries is null;
             while (again && !_isCancelled)
             {
+                if (_emptyReads >= MaxEmptyReads && !isAside)
+                {
+                    return false;
+                }
+
                 again = Plan(partition) is { Delivery: not null } plan && TryAcquire(partition, plan);
+                _emptyReads += again ? 1 : 0;
             }
         }
 

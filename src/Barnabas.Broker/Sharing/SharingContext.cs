@@ -23,6 +23,8 @@ internal sealed record SharingContext(
 {
     public ShareMetrics Metrics { get; } = new();
 
+    public DroppedRecords Dropped { get; } = new(Image, Logger);
+
     /// <summary>Returns a group's current settings, which are the known ones unless its configuration has changed.</summary>
     public ShareGroupSettings SettingsOf(string groupId, ShareGroupSettings? known)
     {

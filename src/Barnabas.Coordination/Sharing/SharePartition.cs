@@ -61,6 +61,9 @@ internal sealed class SharePartition
     /// <summary>Whether nothing is locked, delayed or left to write, so that dropping this instance loses nothing.</summary>
     public bool IsIdle => !IsWriting && !NeedsWrite && NextDueMs == RecordRange.Never && NextDeadLetters is null;
 
+    /// <summary>Whether records were given up on without a dead letter since the owner last cleared this.</summary>
+    public bool HasDropped { get; set; }
+
     public ReadOnlySpan<RecordRange> Ranges => _ranges.All;
 
     /// <summary>Whether there is a record to deliver, if the log can be read up to <paramref name="readableEnd"/>.</summary>
@@ -139,7 +142,7 @@ internal sealed class SharePartition
                     AcknowledgeType.Gap => RecordState.Archived,
                     AcknowledgeType.Accept => RecordState.Acknowledged,
                     AcknowledgeType.Release => AfterRelease(range),
-                    AcknowledgeType.Reject => GivenUp,
+                    AcknowledgeType.Reject => GiveUp(),
                     _ => null,
                 };
                 awaitsWrite |= range.Next is not null;
@@ -266,9 +269,13 @@ internal sealed class SharePartition
         Compact();
     }
 
-    private RecordState GivenUp => Settings.HasDeadLetters ? RecordState.Archiving : RecordState.Archived;
+    private RecordState GiveUp()
+    {
+        HasDropped |= !Settings.HasDeadLetters;
+        return Settings.HasDeadLetters ? RecordState.Archiving : RecordState.Archived;
+    }
 
-    private RecordState AfterRelease(in RecordRange range) => range.DeliveryCount >= Settings.DeliveryLimit ? GivenUp : RecordState.Available;
+    private RecordState AfterRelease(in RecordRange range) => range.DeliveryCount >= Settings.DeliveryLimit ? GiveUp() : RecordState.Available;
 
     private void TakeAway(ref RecordRange range) => (range.Next, range.Holder, range.DueMs) = (AfterRelease(range), null, RecordRange.Never);
 

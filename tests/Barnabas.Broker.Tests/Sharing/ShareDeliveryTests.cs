@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Barnabas.Broker.Sharing.DeadLetters;
+using Barnabas.Metadata.Features;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
@@ -189,6 +190,66 @@ public sealed class ShareDeliveryTests : IDisposable
         Assert.All(
             _bench.DeadLetterAttempts, static range => Assert.Equal((0L, 1L, DeadLetterReason.Rejected), (range.FirstOffset, range.LastOffset, range.Reason)));
         Assert.Equal([new(0, 1, 4, 1)], _bench.Writes.Last().Batches);
+    }
+
+    [Theory]
+    [InlineData("dlq.mail", 1, true, 1)]
+    [InlineData("dlq.mail", 1, false, 1)]
+    [InlineData("dlq.mail", 2, true, 0)]
+    [InlineData("", 1, true, 0)]
+    public async Task A_group_is_warned_once_if_share_version_costs_it_dead_letters(string topic, short version, bool rejects, int warnings)
+    {
+        _bench.Configure(("errors.deadletterqueue.topic.name", topic), ("share.delivery.count.limit", "2"));
+        _bench.Image = _bench.Image with
+        {
+            Features = _bench.Image.Features with { Levels = _bench.Image.Features.Levels.SetItem(FeatureName.ShareVersion, version) },
+        };
+        _bench.HasDeadLetters = version == 2;
+        _bench.Append(3);
+        await _a.FetchAsync();
+        Assert.Equal(ErrorCode.None, await _a.AcknowledgeAsync(0, 2, Accept, Release, Release));
+        Assert.Empty(_bench.Log.Texts);
+
+        for (int offset = 1; offset <= 2; offset++)
+        {
+            Assert.Equal($"{offset}-{offset}#2", await _a.FetchAsync(1));
+            Assert.Equal(ErrorCode.None, await _a.AcknowledgeAsync(offset, offset, rejects ? Reject : Release));
+        }
+
+        Assert.Equal(warnings, _bench.Log.Texts.Count(static line => line.Contains("upgrade --feature share.version=2")));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(100)]
+    public async Task A_long_run_of_aborted_records_is_skipped_off_the_thread_of_the_request(int recordsPerBatch)
+    {
+        const int Batches = 300;
+        _bench.Configure(("share.isolation.level", "read_committed"), ("share.partition.max.record.locks", "100"));
+        for (int i = 0; i < Batches; i++)
+        {
+            using var batch = new RecordBatchBuilder(new() { ProducerId = 7, ProducerEpoch = 0, BaseSequence = i * recordsPerBatch, IsTransactional = true });
+            for (int j = 0; j < recordsPerBatch; j++)
+            {
+                batch.Append(1, null, new byte[1]);
+            }
+
+            Append(batch.ToArray());
+        }
+
+        Append(ControlRecords.EndTransactionBatch(new(ControlRecordType.Abort, 0), 7, 0, timestamp: 1));
+        TaskCompletionSource resume = new();
+        _bench.HoldDiskThreadsUntil(resume.Task);
+
+        var polling = _a.PollAsync(recordsPerBatch);
+        long skippedHere = _bench.Status.StartOffset;
+        resume.SetResult();
+
+        // The marker is the first offset that is not aborted.
+        Assert.Equal($"{Batches * recordsPerBatch}-{Batches * recordsPerBatch}#1", await polling);
+        Assert.InRange(skippedHere, 0, 10 * recordsPerBatch);
+
+        void Append(byte[] batch) => Assert.Equal(ErrorCode.None, _bench.Partition.AppendAsCoordinator(batch, _bench.Partition.LeaderEpoch).ErrorCode);
     }
 
     [Fact]

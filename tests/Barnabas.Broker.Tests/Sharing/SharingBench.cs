@@ -5,6 +5,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing;
 using Barnabas.Broker.Sharing.DeadLetters;
+using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata.Features;
@@ -16,7 +17,6 @@ using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Disk;
 using Barnabas.Threading;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.Sharing;
 
@@ -25,22 +25,26 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
 {
     public const string Group = "mailers";
 
+    private const int DiskThreadCount = 2;
+
     private readonly ShareFetchHandler _fetch;
     private readonly ShareAcknowledgeHandler _acknowledge;
     private readonly ConcurrentDictionary<SharePartitionKey, ShareStateResult> _stored = [];
-    private readonly DiskThreads _diskThreads = new(Threads.System, "disk", static () => 2);
+    private readonly DiskThreads _diskThreads = new(Threads.System, "disk", static () => DiskThreadCount);
 
     public SharingBench(params (string Key, string Value)[] broker)
     {
         Partition = Disk.Add("mail");
         var configuration = BrokerConfiguration.Unchecked(broker.ToDictionary(static pair => pair.Key, static pair => pair.Value));
-        var context = new SharingContext(Disk.Partitions, this, this, () => Image, configuration, Threads.System, _diskThreads, Disk.Time, NullLogger.Instance);
+        var context = new SharingContext(Disk.Partitions, this, this, () => Image, configuration, Threads.System, _diskThreads, Disk.Time, Log);
         (Leaders, Metrics) = (new(context), context.Metrics);
         Sessions = new(Leaders, context);
         (_fetch, _acknowledge) = (new(Sessions, context, new(() => Image), default), new(Sessions, context, new(() => Image)));
     }
 
     public SlowDisk Disk { get; } = new();
+
+    public LogLines Log { get; } = new();
 
     public Partition Partition { get; }
 
@@ -97,6 +101,14 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
             return held.Task;
         };
         return held;
+    }
+
+    public void HoldDiskThreadsUntil(Task released)
+    {
+        for (int i = 0; i < DiskThreadCount; i++)
+        {
+            _ = _diskThreads.Run(() => released.Wait(ShareMember.Bound));
+        }
     }
 
     /// <summary>Resets the offsets as an operator does.</summary>

@@ -18,9 +18,10 @@ internal static class DeadLetterSettings
     private const int FirstShareVersion = 2;
 
     /// <summary>Returns the group's dead-letter topic, or null if it has none or the cluster's <c>share.version</c> is too low.</summary>
-    public static string? TopicOf(string groupId, MetadataImage image) =>
-        OfGroup(groupId, GroupTopic, image)?.Trim() is { Length: > 0 } topic
-        && image.Features.LevelOf(FeatureName.ShareVersion) >= FirstShareVersion ? topic : null;
+    public static string? TopicOf(string groupId, MetadataImage image) => NamedTopic(groupId, image) is { } topic && AreAvailable(image) ? topic : null;
+
+    /// <summary>Returns the dead-letter topic that the group names in vain, because the cluster's <c>share.version</c> is too low; otherwise null.</summary>
+    public static string? IgnoredTopicOf(string groupId, MetadataImage image) => AreAvailable(image) ? null : NamedTopic(groupId, image);
 
     public static bool CopiesRecords(string groupId, MetadataImage image) => IsTrue(OfGroup(groupId, GroupCopies, image));
 
@@ -59,6 +60,11 @@ internal static class DeadLetterSettings
         var log = broker.ForTopic(image.Configurations.OfTopic(topic)).Log;
         return Math.Min(log.MaxMessageBytes, log.SegmentBytes);
     }
+
+    private static bool AreAvailable(MetadataImage image) => image.Features.LevelOf(FeatureName.ShareVersion) >= FirstShareVersion;
+
+    private static string? NamedTopic(string groupId, MetadataImage image) =>
+        OfGroup(groupId, GroupTopic, image)?.Trim() is { Length: > 0 } topic ? topic : null;
 
     private static string? OfGroup(string groupId, string key, MetadataImage image) =>
         image.Configurations.Of(new(ConfigResourceType.Group, groupId)).GetValueOrDefault(key);
