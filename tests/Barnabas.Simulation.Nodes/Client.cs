@@ -15,6 +15,7 @@ internal sealed class Client
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(TimeoutMs);
 
     private readonly Process _process;
+    private readonly SimulatedNetwork _network;
     private readonly SimulatedTime _time;
     private readonly BrokerLinkOptions _options;
     private readonly BrokerLink[] _links;
@@ -23,7 +24,8 @@ internal sealed class Client
     {
         Name = $"client{number}";
         Random = random;
-        _process = new Process(world, 100 + number, Name, new Random(random.Next()));
+        _process = new Process(world, 100 + number, Name, new Random(random.Next())) { IsClient = true };
+        _network = network;
         _time = new SimulatedTime(_process);
         _options = new BrokerLinkOptions
         {
@@ -80,6 +82,13 @@ internal sealed class Client
         _links[node] = NewLink(node + 1);
         Start(() => link.DisposeAsync().AsTask());
     }
+
+    /// <summary>
+    /// Call it when a broker is found to lead in a new epoch. An old connection may end at a replaced process with the same id, and a request on it would go
+    /// back to a deposed leader. Requests of producers and group members have no leader epoch, so that process would answer from its old state, as Apache
+    /// Kafka does.
+    /// </summary>
+    public void OnNewLeader(int brokerId) => _network.DisconnectClientsFromReplaced(Node.NameOf(brokerId));
 
     private BrokerLink NewLink(int id) => new(new BrokerNode(id, Node.NameOf(id), Node.ClientPort), _options, new Random(Random.Next()));
 

@@ -286,6 +286,7 @@ internal sealed class Node
         if (_process is { } process && _broker is not null && _replaced is null && !IsLosingPower)
         {
             Log("is frozen, and replaced by another process");
+            process.IsReplaced = true;
             _network.TakeAddresses(process);
             (_replaced, _process, _broker, _disk) = (process, null, null, _disk.AfterPowerCut(_random));
             KeepFrozen(process);

@@ -18,6 +18,11 @@ internal sealed class Process(World world, int number, string name, Random rando
 
     public World World { get; } = world;
 
+    public bool IsClient { get; init; }
+
+    /// <summary>Whether another process has taken its id and its addresses. It keeps its connections.</summary>
+    public bool IsReplaced { get; set; }
+
     public bool IsOver { get; private set; }
 
     /// <summary>Until this time none of its code runs, as after SIGSTOP.</summary>

@@ -68,6 +68,18 @@ internal sealed class SimulatedNetwork(World world, Random random, Settings sett
         }
     }
 
+    /// <summary>Breaks the connections of clients to a replaced process of a node. Other nodes keep theirs.</summary>
+    public void DisconnectClientsFromReplaced(string host)
+    {
+        foreach (var end in _transports.FindAll(end => end.IsOpen && end.Owner.IsClient && IsReplaced(end.PeerOwner)))
+        {
+            world.Trace.Line(world.Now, "network", $"{end.Owner.Name} loses its connection to the replaced process of {host}");
+            end.Break();
+        }
+
+        bool IsReplaced(Process server) => server is { IsReplaced: true, IsOver: false } && server.Name == host;
+    }
+
     /// <summary>Closes everything that a process had open, as its operating system does when it has been killed.</summary>
     public void End(Process process)
     {

@@ -26,6 +26,10 @@ internal sealed class SimulatedTransport : Transport
 
     public Process Owner { get; }
 
+    public Process PeerOwner => _peer.Owner;
+
+    public bool IsOpen => !_isClosed && !_isBroken;
+
     public override EndPoint? LocalEndPoint { get; }
 
     public override EndPoint? RemoteEndPoint { get; }
@@ -90,6 +94,9 @@ internal sealed class SimulatedTransport : Transport
 
     /// <summary>The process is gone: tells the other end.</summary>
     public void Reset() => _outgoing.Send(_peer.OnReset);
+
+    /// <summary>Breaks this end at once, so that it sends nothing more.</summary>
+    public void Break() => OnReset();
 
     private void OnReceived(byte[] bytes)
     {

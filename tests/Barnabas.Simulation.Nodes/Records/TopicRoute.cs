@@ -67,6 +67,11 @@ internal sealed class TopicRoute(Client client, TopicPlan topic)
         {
             // Like a real client, it never goes back to an earlier leader, which would judge sequence numbers by its old log.
             bool isKnown = Id == found.TopicId;
+            foreach (var partition in found.Partitions.Where(told => !isKnown || _partitions[told.PartitionIndex].LeaderEpoch < told.LeaderEpoch))
+            {
+                client.OnNewLeader(partition.LeaderId);
+            }
+
             _partitions = [.. found.Partitions.OrderBy(static partition => partition.PartitionIndex)
                 .Select((partition, index) => isKnown && _partitions[index].LeaderEpoch > partition.LeaderEpoch ? _partitions[index] : partition)];
             Id = found.TopicId;

@@ -85,6 +85,7 @@ internal sealed class Routes
                 {
                     client.Log($"{Node.NameOf(partition.LeaderId)} leads {topic.Name}-{partition.PartitionIndex} in epoch {partition.LeaderEpoch}");
                     _leaders[key] = (partition.LeaderId - 1, partition.LeaderEpoch);
+                    client.OnNewLeader(partition.LeaderId);
                 }
             }
         }
