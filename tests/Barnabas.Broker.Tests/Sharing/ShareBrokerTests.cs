@@ -138,6 +138,7 @@ public sealed class ShareBrokerTests
         await cluster.CreateTopicAsync(Topic);
         var leader = await cluster.LeaderAsync(new(Topic, 0));
         var other = cluster.Nodes.Single(node => node != leader).Broker;
+        await Wait.UntilAsync(() => Task.FromResult(other.Image.Topics.Find(Topic) is not null));
         await using var connection = await KafkaConnection.ConnectAsync("127.0.0.1", other.Listeners[0].Port, new(), TimeProvider.System);
         var member = Member(other, connection, "a");
         var (fetched, acknowledged) = (await member.SendAsync(), await member.SendAsync(0, 0, [1]));
