@@ -76,8 +76,10 @@ internal sealed class Ledger(IReadOnlyList<SimulatedNode> nodes, VoterState form
         Voter[] added = [.. after.Voters.Where(voter => !before.Contains(voter.Key))];
         int removed = before.Voters.Count(voter => !after.Contains(voter.Key));
         Require(added.Length + removed <= 1, $"node {leader.Id} replaced the voters {before} by {after} in one step");
+
+        // Later leaders may have committed other changes since. A deposed leader that does not know it yet can commit nothing that conflicts with them.
         Require(
-            VotersAt(EndOffset).Voters.Voters.Select(voter => voter.Id).SequenceEqual(before.Ids),
+            leader.Disk.LastVoterChange is not { } last || (last.EndOffset <= EndOffset && At(last.BaseOffset) == last),
             $"node {leader.Id} changed the voters to {after} before its last change to {before} was committed");
         foreach (Voter voter in added)
         {

@@ -17,6 +17,10 @@ public sealed class SimulationTests
     [Fact]
     public void A_disk_is_not_replaced_while_a_truncated_voter_change_that_needs_it_can_return() => Assert.Null(Cluster.Run(48174076).Failure);
 
+    /// <summary>Node 3 has replaced node 2 as the leader and removed it. Node 2 does not know that yet, and appends a change that is never committed.</summary>
+    [Fact]
+    public void A_deposed_leader_changes_the_voters_without_harm() => Assert.Null(Cluster.Run(275169838).Failure);
+
     /// <summary>The followers miss the leader after their fetch timeout, and an election may take twice the time that is configured for it.</summary>
     [Fact]
     public void A_dead_leader_is_replaced_within_Kafkas_time_limits()
