@@ -27,7 +27,7 @@ internal sealed class Faults(SimulatedCluster cluster, Random random)
                 cluster.Trace.Add(broker.Id, "pauses");
                 broker.Pause(random.Next(2 * cluster.Settings.SessionTimeout));
                 break;
-            case 5 when broker.IsRunning:
+            case 5 when broker.IsRunning && (broker.KnowsItsEpoch || cluster.MayCrash(broker.Id)):
                 cluster.Trace.Add(broker.Id, "leaves");
                 broker.Leave();
                 break;

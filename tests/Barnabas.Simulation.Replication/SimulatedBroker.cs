@@ -21,6 +21,7 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
     private Membership _membership = null!;
     private OwnRegistration _registration = null!;
     private MetadataReader _metadata = null!;
+    private long _previousEpoch;
 
     public BrokerDisk Disk { get; private set; } = new(new SimulatedClock(cluster.Events, static _ => { }));
 
@@ -34,6 +35,9 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
     public long RegisteredEpoch => _cluster.Mistake == Mistake.BorrowBrokerEpoch ? Image.Cluster.Broker(Id)?.Epoch ?? -1 : _registration.Epoch;
 
     public bool HasJoined => IsRunning && _membership.HasJoined;
+
+    /// <summary>If not, the controller may have registered it anyway, and would then take even a clean stop for a crash.</summary>
+    public bool KnowsItsEpoch => _registration.EpochAtStop(_membership.BrokerEpoch, OwnRegistration.NoEpoch) != OwnRegistration.NoEpoch;
 
     public Guid Incarnation => _membership.Incarnation;
 
@@ -58,7 +62,8 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
         _logs = new(this, _cluster, storage);
         _table = new();
         Requests = new(this, _cluster, _table, storage, new Random(random.Next()));
-        _membership = new(this, _cluster, new Random(random.Next()), Disk.CleanEpoch);
+        _previousEpoch = Disk.CleanEpoch;
+        _membership = new(this, _cluster, new Random(random.Next()), _previousEpoch);
         _registration = new(Id, _membership.Incarnation, _ => Post(Exit));
         var gate = new RegistrationGate(_registration, waits: true).Before(this);
         _metadata = new(this, _cluster, new Random(random.Next()), change =>
@@ -128,7 +133,7 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
 
         bool isClean = _logs.Close();
         WriteCheckpoints();
-        Disk.CleanEpoch = isClean ? _membership.BrokerEpoch : -1;
+        Disk.CleanEpoch = isClean ? _registration.EpochAtStop(_membership.BrokerEpoch, _previousEpoch) : -1;
         Forget();
     }
 

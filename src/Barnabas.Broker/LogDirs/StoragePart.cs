@@ -18,6 +18,7 @@ internal sealed class StoragePart : NodePart
     {
         (_node, Context) = (node, context);
         Logs = OpenLogs(node.Configuration, context);
+        BrokerEpoch = Logs.PreviousBrokerEpoch;
         Cordon(node.Current.Value);
         node.Current.Changed += Cordon;
     }
@@ -32,8 +33,8 @@ internal sealed class StoragePart : NodePart
     /// <summary>The replicas that this broker cannot serve, although their directory is online.</summary>
     public WithdrawnReplicas Withdrawn { get; } = new();
 
-    /// <summary>The epoch that a clean shutdown writes to disk.</summary>
-    public long BrokerEpoch { get; set; } = -1;
+    /// <summary>The epoch that a clean shutdown or a failed start writes to disk.</summary>
+    public long BrokerEpoch { get; set; }
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
         [new DescribeLogDirsHandler(Logs, () => _node.Current.Value), .. site.IsOfController ? [new AssignReplicasToDirsHandler(site.Controller)] : Array.Empty<IApiHandler>()];
@@ -81,7 +82,7 @@ internal sealed class StoragePart : NodePart
             Logs.RestoreHighWatermark(log);
         }
 
-        Logs.Shutdown(Logs.PreviousBrokerEpoch);
+        Logs.Shutdown(BrokerEpoch);
     }
 
     private LogManager OpenLogs(BrokerConfiguration configuration, StorageContext storage)

@@ -22,6 +22,14 @@ internal sealed class OwnRegistration(int brokerId, Guid incarnation, Action<Bro
     /// <summary>Whether another process has registered with the same id since. This is final.</summary>
     public bool IsReplaced { get; private set; }
 
+    /// <summary>
+    /// The epoch for the clean-shutdown marker. Unless it is that of the broker's latest registration, the controller assumes a crash, and the broker is no
+    /// longer an eligible leader replica (KIP-966). So a registration counts even if its response was lost and only the metadata shows it.
+    /// </summary>
+    /// <param name="confirmed">The epoch in the latest response to a registration, or <see cref="NoEpoch"/>.</param>
+    /// <param name="previous">The epoch in the marker that this process found, which stays valid until it registers.</param>
+    public long EpochAtStop(long confirmed, long previous) => Math.Max(confirmed, Epoch) is var latest and not NoEpoch ? latest : previous;
+
     public void OnMetadataChange(MetadataChange change)
     {
         // A registration in ZooKeeper has no incarnation id until a controller admits the broker. There, BrokerPresence guards the id.

@@ -1,6 +1,12 @@
 using System.Collections.Concurrent;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Metadata.Images;
+using Barnabas.Storage.Directories;
 using Barnabas.Testing;
+using Barnabas.Testing.Disks;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Tests.Membership;
@@ -45,6 +51,20 @@ public sealed class CleanStopTests : ILoggerFactory, ILogger
         await Wait.UntilAsync(() => Task.FromResult(kafka.Node(3).Broker.Image.Topics.Partition("orders", 0)!.Leader == 2));
     }
 
+    /// <summary>With any other epoch, the controller would take the next registration for one after a crash.</summary>
+    [Fact]
+    public async Task Start_that_fails_after_the_registration_leaves_the_new_epoch()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var disk = new MemoryDisk(TimeProvider.System);
+
+        await Assert.ThrowsAsync<BrokerStartException>(
+            () => site.StartBrokerAsync(1, adjust: options => options with { Disk = disk, Witness = new FailsOnceRegistered() }));
+
+        await QuorumSite.UntilAsync(() => site.Controller.Image.Cluster.Broker(1) is not null);
+        Assert.Equal(site.Controller.Image.Cluster.Broker(1)!.Epoch, CleanShutdownFile.ReadBrokerEpoch(disk, Path.GetFullPath(QuorumSite.DataDirectory)));
+    }
+
     ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
 
     void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
@@ -57,4 +77,15 @@ public sealed class CleanStopTests : ILoggerFactory, ILogger
         _log.Enqueue(formatter(state, exception));
 
     public void Dispose() => _log.Clear();
+
+    private sealed class FailsOnceRegistered : IMetadataPublisher
+    {
+        public void OnMetadataChange(MetadataChange change)
+        {
+            if (change.Image.Cluster.Broker(1) is not null)
+            {
+                throw new IOException("The start fails here.");
+            }
+        }
+    }
 }

@@ -32,6 +32,10 @@ public sealed class ReplicationSimulationTests
     [Fact]
     public void Seed_1063_a_follower_forgets_a_transaction_that_was_never_committed() => Assert.Null(SimulatedCluster.Run(1063, hasMoves: true).Failure);
 
+    [Fact]
+    public void Seed_275140201_a_broker_that_stops_without_a_response_to_its_registration_stays_eligible() =>
+        Assert.Null(SimulatedCluster.Run(275140201).Failure);
+
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_mistake_is_noticed(string name)
