@@ -29,19 +29,23 @@ public sealed class PartitionLog
     private readonly LogCompaction _compaction;
     private readonly LogClosing _closing;
     private readonly (long Checkpointed, long Local) _loadedStart;
+    private readonly long _loadedGapStart;
+    private readonly bool _hasGapOfUnknownAge;
 
     private PartitionLog(PartitionLogOptions options, LoadedLog loaded)
     {
         _state = new LogState(options, loaded);
         _flusher = new LogFlusher(_state, loaded.IsAsClosed);
         _writer = new LogWriter(_state, _flusher);
-        _appends = new LogAppends(_state, _writer, _flusher);
         _truncation = new LogTruncation(_state, _writer, _flusher, loaded.Gap, loaded.AnyGap);
+        _appends = new LogAppends(_state, _writer, _flusher, _truncation);
         _compaction = new LogCompaction(_state, _flusher);
         _closing = new LogClosing(_state, _flusher, _compaction);
         Relocation = new LogRelocation(_state, _writer, _flusher, _compaction);
         Recovery = loaded.Recovery;
         _loadedStart = (options.LogStartOffset, LogStartOffset);
+        _loadedGapStart = loaded.Gap?.Start ?? 0;
+        _hasGapOfUnknownAge = loaded.AnyGap.HasValue && !loaded.Gap.HasValue && !options.HasRecoveryPoint;
     }
 
     public TopicPartition TopicPartition => _state.TopicPartition;
@@ -65,6 +69,19 @@ public sealed class PartitionLog
 
     /// <summary>Where recovery begins at the next start: at <see cref="RecoveryPoint"/> or just before it.</summary>
     internal long RecoveryStart => _flusher.RecoveryStart;
+
+    /// <summary>
+    /// The recovery point for the checkpoint, or null for none. The next start has to find an unsettled gap again, and must not take a gap for lost records
+    /// only because the log has got its first entry.
+    /// </summary>
+    internal long? RecoveryPointToCheckpoint =>
+        HasUnsettledGap ? Math.Min(RecoveryStart, _loadedGapStart) : _hasGapOfUnknownAge && RecoveryStart == 0 ? null : RecoveryStart;
+
+    /// <summary>Whether records may be missing after a power loss, and <see cref="SettleGap"/> has not been called yet.</summary>
+    internal bool HasUnsettledGap => _truncation.HasGap;
+
+    /// <summary>Whether the log refused records when it last looked at its checkpoints. Never waits.</summary>
+    internal bool HadOutdatedCheckpoint => _state.HadOutdatedCheckpoint;
 
     /// <summary>The high watermark that <see cref="UpdateHighWatermark"/> last set; before the first call, the log start offset.</summary>
     public long HighWatermark => _state.HighWatermark;

@@ -62,6 +62,29 @@ public sealed class LeaderEpochTests
         Assert.Equal([new(1, 0)], fixture.Log.Epochs.Entries);
     }
 
+    [Theory]
+    [InlineData(6, 4)]
+    [InlineData(6, 6)]
+    [InlineData(8, 8)]
+    public void Deleted_records_that_were_never_compared_with_the_leader_do_not_return_after_a_crash(long start, long shared)
+    {
+        using var fixture = new LogFixture();
+        Copy(fixture, (7, 0, 2), (7, 2, 2), (7, 4, 2), (7, 6, 2));
+        fixture.Log.UpdateHighWatermark(8);
+        fixture.Log.DeleteRecords(start);
+
+        // An unclean election has chosen a leader that never had epoch 7.
+        fixture.Log.Follow(11);
+        Assert.Equal(ErrorCode.None, fixture.Log.TruncateTo(shared, leaderEpoch: 11));
+        Copy(fixture, (3, shared, 2));
+
+        fixture.Log.CloseHandles();
+        PartitionLog log = fixture.Open(clean: false, logStartOffset: 0);
+        Assert.Equal([shared, shared + 1], LogFixture.ReadAll(log).Select(static record => record.Offset));
+        Assert.Equal([new(3, shared)], log.Epochs.Entries);
+        log.CloseHandles();
+    }
+
     [Fact]
     public void Append_that_fails_leaves_no_epochs()
     {

@@ -139,12 +139,13 @@ public sealed class LogMaintenanceTests : IDisposable
         using (LogManager first = Open())
         {
             Fill(first, 0, OneBatchPerSegment, batches: 2).Flush();
-            if (hasRecoveryPoint)
-            {
-                first.CheckpointRecoveryPoints();
-            }
-
+            first.CheckpointRecoveryPoints();
             Fill(first, 0, OneBatchPerSegment);
+        }
+
+        if (!hasRecoveryPoint)
+        {
+            File.Delete(_root.Combine("recovery-point-offset-checkpoint"));
         }
 
         SharedFile.WriteAllBytes(_root.Combine("t-0", "00000000000000000002.log"), []);
@@ -157,6 +158,34 @@ public sealed class LogMaintenanceTests : IDisposable
         _background.ToList().ForEach(static work => work());
         Assert.Equal(policy == CleanupPolicy.Compact, log.RecoveryPoint == 5);
         Assert.Equal(end + 3, Fill(manager, 0, OneBatchPerSegment).LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Gap_in_a_log_that_was_never_flushed_is_cut_off_even_after_a_stop_without_metadata(bool stops)
+    {
+        LoseSecondOfThreeSegments();
+        if (stops)
+        {
+            Open().Shutdown(1);
+        }
+
+        using LogManager manager = Open();
+
+        Assert.Equal(1, Fill(manager, 0, OneBatchPerSegment, batches: 0).LogEndOffset);
+    }
+
+    [Fact]
+    public void Gap_in_a_log_without_a_recovery_point_stays_after_a_second_crash()
+    {
+        LoseSecondOfThreeSegments();
+        File.Delete(_root.Combine("recovery-point-offset-checkpoint"));
+        Open().Dispose();
+
+        using LogManager manager = Open();
+
+        Assert.Equal(3, Fill(manager, 0, OneBatchPerSegment, batches: 0).LogEndOffset);
     }
 
     /// <summary>Apache Kafka starts a follower's segment with the first batch that it gets, so a topic that was once compacted has gaps between segments.</summary>
@@ -292,6 +321,16 @@ public sealed class LogMaintenanceTests : IDisposable
 
     private void ThrowFor(PartitionLog log) =>
         _disk.Using = path => _ = path.StartsWith(log.DirectoryPath, StringComparison.Ordinal) ? throw new InvalidOperationException("Unexpected.") : 0;
+
+    private void LoseSecondOfThreeSegments()
+    {
+        using (LogManager first = Open())
+        {
+            Fill(first, 0, OneBatchPerSegment, batches: 3);
+        }
+
+        SharedFile.WriteAllBytes(_root.Combine("t-0", "00000000000000000001.log"), []);
+    }
 
     private void Tick(LogManager manager, long afterMs)
     {

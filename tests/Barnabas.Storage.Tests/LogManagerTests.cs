@@ -273,7 +273,7 @@ public sealed class LogManagerTests : IDisposable
         Fill(manager, partition, 4);
 
         manager.Tick(Now + 29_999);
-        Assert.False(File.Exists(_root.Combine("a", "recovery-point-offset-checkpoint")));
+        Assert.Equal("0\n1\nt 0 0\n", File.ReadAllText(_root.Combine("a", "recovery-point-offset-checkpoint")));
         manager.Tick(Now + 30_000);
         Assert.Equal("0\n1\nt 0 3\n", File.ReadAllText(_root.Combine("a", "recovery-point-offset-checkpoint")));
         log.DeleteRecords(1);

@@ -106,7 +106,7 @@ public sealed class OutdatedCheckpointsTests : IDisposable
         using (LogManager manager = Open())
         {
             PartitionLog log = FillAndDeleteMost(manager);
-            _disk.Using = RefuseCheckpoints;
+            _disk.Using = FaultyDisk.RefuseCheckpoints;
             log.TruncateFullyAndStartAt(0);
             Assert.Equal(ErrorCode.KafkaStorageError, log.AppendAsFollower(Batch.Of()).ErrorCode);
 
@@ -129,7 +129,7 @@ public sealed class OutdatedCheckpointsTests : IDisposable
         }
 
         File.WriteAllBytes(_root.Combine("a", "t-0", "00000000000000000000.log"), []);
-        _disk.Using = RefuseCheckpoints;
+        _disk.Using = FaultyDisk.RefuseCheckpoints;
         using (LogManager recovered = Open())
         {
             Assert.Equal(ErrorCode.KafkaStorageError, recovered.Get(Partition)!.AppendAsFollower(Batch.Of()).ErrorCode);
@@ -141,6 +141,34 @@ public sealed class OutdatedCheckpointsTests : IDisposable
 
         using LogManager again = Open();
         Assert.Equal((5, 0), (again.Get(Partition)!.LogEndOffset, again.HighWatermarks.GetValueOrDefault(Partition)));
+    }
+
+    [Theory]
+    [InlineData("cleaner-offset-checkpoint", true)]
+    [InlineData("cleaner-offset-checkpoint", false)]
+    [InlineData("replication-offset-checkpoint", true)]
+    [InlineData("recovery-point-offset-checkpoint", true)]
+    public void Entry_beyond_the_end_that_a_start_could_not_rewrite_is_gone_before_the_log_grows(string checkpoint, bool isClean)
+    {
+        using (LogManager manager = Open())
+        {
+            Fill(manager, 3);
+            if (isClean)
+            {
+                manager.Shutdown(1);
+            }
+        }
+
+        File.WriteAllText(_root.Combine("a", checkpoint), "0\n1\nt 0 5\n");
+        _disk.Using = FaultyDisk.RefuseCheckpoints;
+        using LogManager again = Open();
+        Assert.Equal(ErrorCode.KafkaStorageError, again.Get(Partition)!.AppendAsLeader(Batch.Of(), 0).ErrorCode);
+
+        _disk.Using = null;
+        PartitionLog log = again.GetOrCreate(Partition, Guid.Empty, KeyedLog.Config);
+
+        Assert.DoesNotContain("t 0 5", File.ReadAllText(_root.Combine("a", checkpoint)));
+        Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(), 0).ErrorCode);
     }
 
     [Fact]
@@ -199,14 +227,6 @@ public sealed class OutdatedCheckpointsTests : IDisposable
 
         using LogManager again = Open();
         Assert.Equal((5, 0), (again.Get(Partition)!.LogEndOffset, again.HighWatermarks.GetValueOrDefault(Partition)));
-    }
-
-    private static void RefuseCheckpoints(string path)
-    {
-        if (path.EndsWith("-offset-checkpoint.tmp", StringComparison.Ordinal))
-        {
-            throw FaultyDisk.Full();
-        }
     }
 
     private static PartitionLog FillAndDeleteMost(LogManager manager)

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
@@ -122,6 +123,31 @@ public sealed class PowerCutTests
         });
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void New_log_gets_no_hole(bool isCheckpointRefused)
+    {
+        var partition = new TopicPartition("topic", 0);
+        var topicId = Guid.NewGuid();
+        for (int seed = 0; seed < 40; seed++)
+        {
+            var disk = new PowerCutDisk(TimeProvider.System);
+            using LogManager manager = OpenManager(new FaultyDisk(disk) { Using = isCheckpointRefused ? FaultyDisk.RefuseCheckpoints : null });
+            PartitionLog log = manager.GetOrCreate(partition, topicId, Config);
+            for (int segment = 0; segment < 3; segment++)
+            {
+                log.AppendAsLeader(Batch.Of(2), 0);
+                Assert.Equal(ErrorCode.None, log.Roll());
+            }
+
+            using LogManager next = OpenManager(disk.AfterPowerCut(new Random(seed)));
+            log = next.GetOrCreate(partition, topicId, Config);
+
+            Assert.Equal(Enumerable.Range(0, (int)log.LogEndOffset), LogFixture.ReadAll(log).Select(static record => (int)record.Offset));
+        }
+    }
+
     [Fact]
     public void Truncated_records_do_not_return()
     {
@@ -231,13 +257,6 @@ public sealed class PowerCutTests
 
             Assert.Equal(2, next.Get(partition)!.LogStartOffset);
         }
-
-        static LogManager OpenManager(PowerCutDisk disk) => LogManager.Open(new LogManagerOptions
-        {
-            LogDirectories = ["/data/logs"],
-            Context = new StorageContext(TimeProvider.System, new Random(1)) { Disk = disk, Background = static _ => { } },
-            RecoveryThreadsPerDirectory = 1,
-        });
     }
 
     [Fact]
@@ -265,6 +284,13 @@ public sealed class PowerCutTests
 
         Assert.NotEqual(0, survivals);
     }
+
+    private static LogManager OpenManager(IDisk disk) => LogManager.Open(new LogManagerOptions
+    {
+        LogDirectories = ["/data/logs"],
+        Context = new StorageContext(TimeProvider.System, new Random(1)) { Disk = disk, Background = static _ => { } },
+        RecoveryThreadsPerDirectory = 1,
+    });
 
     private static PartitionLog Open(PowerCutDisk disk) => PartitionLog.Open(new PartitionLogOptions
     {
@@ -294,14 +320,18 @@ public sealed class PowerCutTests
         {
             var disk = new PowerCutDisk(_clock);
 
-            // Before a log has a recovery point, nobody can tell records that are missing from those that compaction took.
             using (LogManager first = Open(disk))
             {
                 PartitionLog log = first.GetOrCreate(Partition, TopicId, Config);
                 Append(log, disk);
                 Append(log, disk);
-                log.Flush();
-                first.CheckpointRecoveryPoints();
+
+                // The other lives begin with a log that is in no checkpoint yet.
+                if (seed % 7 != 2)
+                {
+                    log.Flush();
+                    first.CheckpointRecoveryPoints();
+                }
             }
 
             for (int cut = 0; cut < CutsInALife; cut++)

@@ -83,6 +83,9 @@ public sealed record StorageContext
     /// <summary>Whether the checkpoints in a log directory still have higher offsets for a partition, because they could not be rewritten.</summary>
     internal Func<TopicPartition, string, bool> HasOutdatedCheckpoint { get; init; } = static (_, _) => false;
 
+    /// <summary>Adds a partition to the recovery points of a log directory, unless it is there already. Returns false if that is not possible.</summary>
+    internal Func<TopicPartition, string, bool> TryListRecoveryPoint { get; init; } = static (_, _) => true;
+
     /// <summary>Called when a log gets work that is due at a certain time: a file to delete, or a <c>flush.ms</c>.</summary>
     internal Action OnTimedWork { get; init; } = static () => { };
 

@@ -306,7 +306,7 @@ internal sealed class LogLoader
     /// were compacted before the topic's policy changed. A future log is new, and may not have a recovery point yet.
     /// </summary>
     private bool MayBeLost(LogSegment segment, long start, long end) =>
-        (_options.RecoveryPoint > 0 || _options.Directory.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal))
+        (_options.HasRecoveryPoint || _options.Directory.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal))
         && start >= Math.Max(_options.RecoveryPoint, _options.CleanedUpTo)
         && segment.CanHold(end - 1)
         && segment != _compacted;

@@ -32,6 +32,13 @@ public sealed record PartitionLogOptions
     /// <summary>Whether the log was closed cleanly, so that it needs no recovery.</summary>
     public bool HadCleanShutdown { get; init; }
 
+    /// <summary>Whether the checkpoint names the log. A <see cref="RecoveryPoint"/> of 0 then means that nothing was flushed, not that it is unknown.</summary>
+    internal bool HasRecoveryPoint
+    {
+        get => field || RecoveryPoint > 0;
+        init;
+    }
+
     /// <summary>The fingerprint of leader epochs that are known to fit the batches. Others are checked.</summary>
     internal long? CheckedEpochs { get; init; }
 

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
 
@@ -7,7 +8,7 @@ namespace Barnabas.Storage.Logs;
 /// Handles an append from the first checks to the flush that <c>flush.messages</c> requires. Takes the append lock, so it must not be called under that lock.
 /// Thread-safe.
 /// </summary>
-internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher flusher)
+internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher flusher, LogTruncation truncation)
 {
     /// <summary>
     /// How long an append that must not wait for the disk waits for the append lock. Other appends hold the lock for less time, so a longer wait
@@ -59,6 +60,12 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             if (leaderEpoch is { } epoch && state.Role != new LogRole(IsLeader: false, epoch))
             {
                 return OutdatedRole();
+            }
+
+            // Formats 0 and 1 never have epochs.
+            if (BatchFrame.TryParse(batches.Span, out BatchFrame first) && first.LeaderEpoch >= 0 && truncation.DropDeletedRecords() != ErrorCode.None)
+            {
+                return AppendResult.Failed(ErrorCode.KafkaStorageError, $"The deleted records of {state.TopicPartition} could not be removed from the disk.");
             }
 
             result = _follower.Append(batches[..validBytes]);

@@ -21,6 +21,9 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     private volatile bool _directoryChanged = true;
     private bool _stopped;
 
+    /// <summary>Whether the checkpoint is known to have a recovery point for this log. Guarded by the append lock.</summary>
+    private bool _isListed;
+
     /// <summary>
     /// The log end offset while the files are as a clean shutdown leaves them, or while the log has never had a
     /// record. Otherwise -1 or an offset below the log end.
@@ -70,7 +73,8 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// <summary>
     /// Called under the append lock before a segment is created. If a checkpoint from before a truncation would make recovery begin with that segment, the
     /// active one is flushed first, because nothing would check it after a power loss. All earlier ones have been flushed, by this rule or before the
-    /// truncation. A compacted log always flushes its records first, because recovery could not tell the lost end of a segment from compaction.
+    /// truncation. A compacted log always flushes its records first, because recovery could not tell the lost end of a segment from compaction. Neither
+    /// could it in a log without a recovery point, so the checkpoint gets one now.
     /// </summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public void OnRolling(long baseOffset)
@@ -83,7 +87,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
             state.Context.Disk.SyncDirectory(state.Directory);
             state.RecoveryPoint = state.LogEndOffset;
         }
-        else if (state.Config.IsCompacted && state.RecoveryPoint < state.LogEndOffset)
+        else if (state.RecoveryPoint < state.LogEndOffset && (state.Config.IsCompacted || !TryListRecoveryPoint()))
         {
             state.Segments.Active.Sync(indexes: false);
             state.Context.Disk.SyncDirectory(state.Directory);
@@ -166,6 +170,9 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
             return state.Guarded(() => Sync(segments, offset));
         }
     }
+
+    private bool TryListRecoveryPoint() =>
+        _isListed = _isListed || state.Context.TryListRecoveryPoint(state.TopicPartition, Path.GetDirectoryName(state.Directory)!);
 
     private long StartFor(long recoveryPoint) => recoveryPoint > _syncedSegmentBase ? recoveryPoint - 1 : recoveryPoint;
 

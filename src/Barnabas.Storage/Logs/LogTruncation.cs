@@ -104,6 +104,26 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         }
     }
 
+    /// <summary>
+    /// Removes the segments of a follower that has only deleted records and no epoch, before it appends. Nothing has compared those records with the leader's,
+    /// so after an unclean election they may be of another history. A crash would bring them back, because the log start offset is saved only now and then.
+    /// </summary>
+    public ErrorCode DropDeletedRecords()
+    {
+        SegmentSet segments = state.Segments;
+        long end = state.LogEndOffset;
+        return state.LogStartOffset < end || segments.First.BaseOffset == end || state.Epochs.Entries.Count > 0 || !state.IsWritable
+            ? ErrorCode.None
+            : RemoveBelow(end);
+    }
+
+    private ErrorCode RemoveBelow(long end) => state.Guarded(() =>
+    {
+        writer.RollAt(end);
+        RemoveFirst(state.Segments.Count - 1);
+        state.Context.Disk.SyncDirectory(state.Directory);
+    });
+
     /// <summary>Drops an epoch in which this replica was the leader but wrote nothing. The next records may be of an earlier epoch. Cannot fail.</summary>
     public ErrorCode DropEmptyEpochs()
     {
@@ -202,6 +222,13 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
     private void RemoveFrom(long offset)
     {
         SegmentSet segments = state.Segments;
+        if (offset <= state.LogStartOffset && segments.First.BaseOffset < offset)
+        {
+            // Only deleted records would be left. See DropDeletedRecords.
+            RemoveAll(offset);
+            return;
+        }
+
         int keep = segments.Floor(offset) + 1;
 
         // A full disk fails here, while nothing has changed.
@@ -244,6 +271,8 @@ internal sealed class LogTruncation(LogState state, LogWriter writer, LogFlusher
         LogSegment first = state.NewSegment(offset);
         try
         {
+            // The new segment must not survive a power loss together with old ones.
+            state.Context.Disk.SyncDirectory(state.Directory);
             first.Create(state.Config.Preallocate ? state.Config.SegmentBytes : 0);
         }
         finally

@@ -96,6 +96,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
                             Context = context,
                             Config = config,
                             RecoveryPoint = recoveryPoint,
+                            HasRecoveryPoint = recoveryPoints.ContainsKey(partition),
                             LogStartOffset = logStarts.GetValueOrDefault(partition),
                             CleanedUpTo = cleanedUpTo.GetValueOrDefault(partition),
                             HadCleanShutdown = directory.HadCleanShutdown,

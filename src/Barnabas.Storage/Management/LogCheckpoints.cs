@@ -59,6 +59,25 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
         }
     }
 
+    /// <inheritdoc cref="StorageContext.TryListRecoveryPoint"/>
+    public bool TryListRecoveryPoint(TopicPartition partition, string directoryPath)
+    {
+        if (Array.Find(directories, candidate => candidate.DirectoryPath == directoryPath) is not { IsOnline: true } directory)
+        {
+            return false;
+        }
+
+        lock (_writing)
+        {
+            if (!directory.IsNamed(LogDirectory.RecoveryPointFile, partition))
+            {
+                guarded(directory, () => Write(directory, LogDirectory.RecoveryPointFile));
+            }
+
+            return directory.IsNamed(LogDirectory.RecoveryPointFile, partition);
+        }
+    }
+
     /// <summary>Called after recovery. A high watermark beyond the end of its log would cover the records that replace the lost ones.</summary>
     public void LimitHighWatermarks(Func<TopicPartition, long> endOf)
     {
@@ -98,12 +117,13 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
         }
     }
 
-    public void RefreshOutdated()
+    /// <summary>Retries the rewrites that have failed, for one partition or for all.</summary>
+    public void RefreshOutdated(TopicPartition? only = null)
     {
         lock (_writing)
         {
             _outdated.RemoveWhere(static entry => !entry.Directory.IsOnline);
-            foreach (var (partition, directory) in _outdated.ToArray())
+            foreach (var (partition, directory) in _outdated.Where(entry => only is null || entry.Partition == only).ToArray())
             {
                 TryRefresh(partition, directory);
             }
@@ -114,7 +134,7 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
 
     private static long? OffsetOf(PartitionLog log, string name) => name switch
     {
-        LogDirectory.RecoveryPointFile => log.RecoveryStart,
+        LogDirectory.RecoveryPointFile => log.RecoveryPointToCheckpoint,
         LogDirectory.HighWatermarkFile => log.HighWatermark,
         LogDirectory.CleanerOffsetFile => log.CleanedUpTo > 0 ? log.CleanedUpTo : null,
         LogDirectory.CheckedEpochsFile => log.Epochs.Fingerprint(log.LogEndOffset),

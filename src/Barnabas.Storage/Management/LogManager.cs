@@ -38,6 +38,7 @@ public sealed class LogManager : IDisposable
             OnDirectoryFailure = OnFailure,
             OnOffsetsLowered = OnOffsetsLowered,
             HasOutdatedCheckpoint = (partition, path) => _checkpoints!.IsOutdated(partition, path),
+            TryListRecoveryPoint = (partition, path) => _checkpoints!.TryListRecoveryPoint(partition, path),
             OnTimedWork = () => _upkeep!.OnTimedWork(),
         };
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
@@ -129,6 +130,12 @@ public sealed class LogManager : IDisposable
         }
 
         log.UpdateConfig(config);
+        if (log.HadOutdatedCheckpoint)
+        {
+            // The disk was full during the load, and a broker that is still starting does not tick yet.
+            _checkpoints.RefreshOutdated(partition);
+        }
+
         if (log.SettleGap(isOnlyReplica) != ErrorCode.None)
         {
             throw new IOException($"{log.DirectoryPath} is missing records after a power loss, and could not be truncated at the gap. Check the disk and its free space.");
@@ -255,7 +262,10 @@ public sealed class LogManager : IDisposable
         }
 
         CheckpointRecoveryPoints();
-        foreach (LogDirectory directory in _directories.Where(directory => directory.IsOnline))
+
+        // A start after a clean shutdown looks for no gaps.
+        LogDirectory[] withGaps = [.. AllLogs.Where(static log => log.HasUnsettledGap).Select(DirectoryOf)];
+        foreach (LogDirectory directory in _directories.Where(directory => directory.IsOnline).Except(withGaps))
         {
             Guarded(directory, () => directory.WriteCleanShutdown(brokerEpoch));
         }
@@ -302,17 +312,12 @@ public sealed class LogManager : IDisposable
             CheckpointRecoveryPoints();
             _checkpoints.Write(LogDirectory.CleanerOffsetFile);
             _checkpoints.LimitHighWatermarks(partition => Get(partition)?.LogEndOffset ?? long.MaxValue);
-
-            // On a full disk, those writes have failed.
-            foreach (PartitionLog log in _logs.Values.Where(log => _checkpoints.IsBeyondEnd(log, DirectoryOf(log))))
-            {
-                log.OnOffsetsLowered();
-            }
         }
-        else if (_logs.Values.Any(log => log.CleanedUpTo == 0 && DirectoryOf(log).IsNamed(LogDirectory.CleanerOffsetFile, log.TopicPartition)))
+
+        // A full disk may have refused those writes, or the ones before a clean shutdown. Such an entry would look right again once its log has grown.
+        foreach (PartitionLog log in AllLogs.Where(log => _checkpoints.IsBeyondEnd(log, DirectoryOf(log))))
         {
-            // The entry is beyond the end of its log. It would look right again once the log has grown.
-            _checkpoints.Write(LogDirectory.CleanerOffsetFile);
+            log.OnOffsetsLowered();
         }
     }
 

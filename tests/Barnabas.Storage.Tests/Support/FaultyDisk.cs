@@ -3,14 +3,14 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Storage.Tests.Support;
 
-/// <summary>A real disk, under the rules of Windows, with a limited number of bytes to write, or that fails. Sharing one budget over all files.</summary>
-internal sealed class FaultyDisk : IDisk
+/// <summary>A disk that fails, or has a limited number of bytes to write for all its files. By default a real one, under the rules of Windows.</summary>
+internal sealed class FaultyDisk(IDisk? below = null) : IDisk
 {
     private const int NoSpace = 28;
     private const int IoError = 5;
     private const int TooManyFiles = 24;
 
-    private IDisk _disk = new WindowsDisk(FileDisk.Instance);
+    private IDisk _disk = below ?? new WindowsDisk(FileDisk.Instance);
     private int _nowOpen;
     private int _mostOpen;
 
@@ -61,6 +61,15 @@ internal sealed class FaultyDisk : IDisk
     public List<string> Hints { get; } = [];
 
     public static IOException Full() => new("No space left on device", NoSpace);
+
+    /// <summary>For <see cref="Using"/>: the disk is full for the checkpoints of a log directory.</summary>
+    public static void RefuseCheckpoints(string path)
+    {
+        if (path.EndsWith("-offset-checkpoint.tmp", StringComparison.Ordinal))
+        {
+            throw Full();
+        }
+    }
 
     /// <summary>Leaves only the rules of the system that the test runs on.</summary>
     public void DropWindowsRules() => _disk = FileDisk.Instance;
