@@ -6,7 +6,7 @@
 # The options are those of compare.sh, such as --rounds, --seconds, --warm-up and --peer. The cluster must have one node.
 set -euo pipefail
 
-loads=(--scenarios queue-1,queue-16,queue-100 --warm-up 12)
+loads=(--scenarios queue-1,queue-16,queue-100 --warm-up 30)
 case ${1:-} in
     -h | --help) exec sed -n '/^# Usage/,/^set /s/^# //p' "$0" ;;
     groups) loads=(--scenarios groups-1k --warm-up 15 --seconds 10 --rounds 2) && shift ;;
