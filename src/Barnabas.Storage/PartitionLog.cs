@@ -30,7 +30,7 @@ public sealed class PartitionLog
     private readonly LogClosing _closing;
     private readonly (long Checkpointed, long Local) _loadedStart;
     private readonly long _loadedGapStart;
-    private readonly bool _hasGapOfUnknownAge;
+    private readonly bool _mayHaveOldGap;
 
     private PartitionLog(PartitionLogOptions options, LoadedLog loaded)
     {
@@ -45,7 +45,7 @@ public sealed class PartitionLog
         Recovery = loaded.Recovery;
         _loadedStart = (options.LogStartOffset, LogStartOffset);
         _loadedGapStart = loaded.Gap?.Start ?? 0;
-        _hasGapOfUnknownAge = loaded.AnyGap.HasValue && !loaded.Gap.HasValue && !options.HasRecoveryPoint;
+        _mayHaveOldGap = !options.HasRecoveryPoint && !loaded.Gap.HasValue && (options.HadCleanShutdown ? loaded.Segments.Count > 1 : loaded.AnyGap.HasValue);
     }
 
     public TopicPartition TopicPartition => _state.TopicPartition;
@@ -72,10 +72,10 @@ public sealed class PartitionLog
 
     /// <summary>
     /// The recovery point for the checkpoint, or null for none. The next start has to find an unsettled gap again, and must not take a gap for lost records
-    /// only because the log has got its first entry.
+    /// only because the log has got its first entry. A start after a clean shutdown looks for no gaps, so there may be one between any two segments.
     /// </summary>
     internal long? RecoveryPointToCheckpoint =>
-        HasUnsettledGap ? Math.Min(RecoveryStart, _loadedGapStart) : _hasGapOfUnknownAge && RecoveryStart == 0 ? null : RecoveryStart;
+        HasUnsettledGap ? Math.Min(RecoveryStart, _loadedGapStart) : _mayHaveOldGap && RecoveryStart == 0 ? null : RecoveryStart;
 
     /// <summary>Whether records may be missing after a power loss, and <see cref="SettleGap"/> has not been called yet.</summary>
     internal bool HasUnsettledGap => _truncation.HasGap;

@@ -188,6 +188,71 @@ public sealed class LogMaintenanceTests : IDisposable
         Assert.Equal(3, Fill(manager, 0, OneBatchPerSegment, batches: 0).LogEndOffset);
     }
 
+    /// <summary>That start rebuilds an index, so the log does not count as flushed, but it looks for no gaps.</summary>
+    [Fact]
+    public void Gap_stays_after_a_crash_that_follows_a_clean_start_without_a_recovery_point_and_an_index()
+    {
+        using (LogManager first = Open())
+        {
+            Fill(first, 0, OneBatchPerSegment, batches: 3);
+            first.Shutdown(1);
+        }
+
+        SharedFile.WriteAllBytes(_root.Combine("t-0", "00000000000000000001.log"), []);
+        File.Delete(_root.Combine("t-0", "00000000000000000001.index"));
+        File.Delete(_root.Combine("recovery-point-offset-checkpoint"));
+        using (LogManager second = Open())
+        {
+            second.CheckpointRecoveryPoints();
+        }
+
+        using LogManager manager = Open();
+
+        Assert.Equal(3, Fill(manager, 0, OneBatchPerSegment, batches: 0).LogEndOffset);
+    }
+
+    /// <summary>One lock covers the checkpoints of all directories, so a disk that hangs would stop the appends on every other one.</summary>
+    [Fact]
+    public void First_roll_of_a_log_with_a_recovery_point_does_not_wait_for_a_checkpoint()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Fill(manager, 0, LogConfig.Default);
+        manager.CheckpointRecoveryPoints();
+        var roller = new Thread(() => log.Roll());
+        bool hasRolled = false;
+        _disk.Using = path =>
+        {
+            if (path.EndsWith("replication-offset-checkpoint.tmp", StringComparison.Ordinal))
+            {
+                _disk.Using = null;
+                roller.Start();
+                hasRolled = roller.Join(TimeSpan.FromSeconds(20));
+            }
+        };
+
+        manager.CheckpointHighWatermarks();
+        roller.Join();
+
+        Assert.True(hasRolled);
+        Assert.True(File.Exists(_root.Combine("t-0", "00000000000000000003.log")));
+    }
+
+    [Fact]
+    public void First_rolls_of_many_logs_write_the_recovery_points_once()
+    {
+        using LogManager manager = Open();
+        PartitionLog[] logs = [.. Enumerable.Range(0, 10).Select(partition => Fill(manager, partition, LogConfig.Default))];
+        int uses = 0;
+        _disk.Using = path => uses += path.Contains("recovery-point-offset-checkpoint", StringComparison.Ordinal) ? 1 : 0;
+
+        logs[0].Roll();
+        int byFirst = uses;
+        Assert.All(logs[1..], static log => Assert.Equal(ErrorCode.None, log.Roll()));
+
+        Assert.NotEqual(0, byFirst);
+        Assert.Equal(byFirst, uses);
+    }
+
     /// <summary>Apache Kafka starts a follower's segment with the first batch that it gets, so a topic that was once compacted has gaps between segments.</summary>
     [Theory]
     [InlineData(new long[] { 2, 4 }, new long[] { 8, 9 })]

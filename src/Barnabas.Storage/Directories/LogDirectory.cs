@@ -30,6 +30,9 @@ public sealed class LogDirectory
     /// <summary>The entries of each checkpoint, as last read or written.</summary>
     private readonly Dictionary<string, Dictionary<TopicPartition, long>> _entries = [];
 
+    /// <summary>Held while <see cref="_entries"/> changes after the load, and never while waiting for the disk.</summary>
+    private readonly Lock _changingEntries = new();
+
     /// <summary>The checkpoints whose last write succeeded. One that was only read may not be durable yet.</summary>
     private readonly HashSet<string> _written = [];
     private IDisposable? _lock;
@@ -129,7 +132,7 @@ public sealed class LogDirectory
     internal void WriteCheckpoint(string name, List<KeyValuePair<TopicPartition, long>> offsets)
     {
         string path = Path.Combine(DirectoryPath, name);
-        Dictionary<TopicPartition, long> entries = _entries[name] = _entries.GetValueOrDefault(name) ?? [];
+        Dictionary<TopicPartition, long> entries = _entries.GetValueOrDefault(name) ?? [];
         if (_written.Remove(name) && entries.Count == offsets.Count && offsets.TrueForAll(IsKnown) && _context.Disk.FileExists(path))
         {
             // Checkpoints are how an idle broker notices that a disk has failed or become read-only.
@@ -139,8 +142,12 @@ public sealed class LogDirectory
         else
         {
             CheckpointFile.WriteOffsets(_context.Disk, path, offsets);
-            entries.Clear();
-            offsets.ForEach(pair => entries[pair.Key] = pair.Value);
+            lock (_changingEntries)
+            {
+                entries.Clear();
+                offsets.ForEach(pair => entries[pair.Key] = pair.Value);
+                _entries[name] = entries;
+            }
         }
 
         _written.Add(name);
@@ -157,8 +164,14 @@ public sealed class LogDirectory
         }
     }
 
-    /// <summary>Whether a checkpoint on the disk has an entry for a partition.</summary>
-    internal bool IsNamed(string name, TopicPartition partition) => _entries.GetValueOrDefault(name)?.ContainsKey(partition) == true;
+    /// <summary>Whether a checkpoint on the disk has an entry for a partition. May be called during a write.</summary>
+    internal bool IsNamed(string name, TopicPartition partition)
+    {
+        lock (_changingEntries)
+        {
+            return _entries.GetValueOrDefault(name)?.ContainsKey(partition) == true;
+        }
+    }
 
     /// <summary>Whether a checkpoint on the disk has an entry above an offset for a partition.</summary>
     internal bool IsAbove(string name, TopicPartition partition, long offset) => _entries.GetValueOrDefault(name)?.GetValueOrDefault(partition) > offset;

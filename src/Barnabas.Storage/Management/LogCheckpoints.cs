@@ -67,6 +67,12 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
             return false;
         }
 
+        // Appends wait for this, and the lock may be held by a write to another disk that hangs.
+        if (directory.IsNamed(LogDirectory.RecoveryPointFile, partition))
+        {
+            return true;
+        }
+
         lock (_writing)
         {
             if (!directory.IsNamed(LogDirectory.RecoveryPointFile, partition))
