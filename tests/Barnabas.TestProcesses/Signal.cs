@@ -17,9 +17,33 @@ public static class Signal
     public static void SendTerminate(int pid) => _ = Kill(pid, Terminate);
 
     /// <summary>Freezes the process: its connections stay open, and nothing answers on them.</summary>
-    public static void SendStop(int pid) => _ = Kill(pid, Stop);
+    /// <remarks>Waits for the effect, because the other threads run on until the one that got the signal is scheduled.</remarks>
+    public static void SendStop(int pid)
+    {
+        if (Kill(pid, Stop) == 0 && !SpinWait.SpinUntil(() => !HasActiveThread(pid), TimeSpan.FromMinutes(1)))
+        {
+            throw new TimeoutException($"Process {pid} still runs a minute after SIGSTOP.");
+        }
+    }
 
     public static void SendContinue(int pid) => _ = Kill(pid, Continue);
+
+    private static bool HasActiveThread(int pid)
+    {
+        string threads = $"/proc/{pid}/task";
+        try
+        {
+            // The state follows the thread's name, which is in parentheses.
+            return Directory.EnumerateDirectories(threads)
+                .Select(static thread => File.ReadAllText(Path.Combine(thread, "stat")))
+                .Any(static stat => stat[stat.LastIndexOf(')') + 2] is 'R' or 'S');
+        }
+        catch (IOException)
+        {
+            // A thread has just ended, so look again unless the whole process is gone.
+            return Directory.Exists(threads);
+        }
+    }
 
     [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
     private static extern int Kill(int pid, int signal);
