@@ -32,6 +32,9 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Whether the partition is among the <see cref="FollowerChecks"/>. Guarded by the lock.</summary>
     private bool _awaitsCheck;
 
+    /// <summary>Where the log ended when this leader epoch began. Guarded by the lock.</summary>
+    private long _inheritedEnd;
+
     public PartitionRole Role => _role;
 
     public long HighWatermark => Volatile.Read(ref _highWatermark);
@@ -65,12 +68,14 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
                 var log = partition.Log;
                 long start = log.Epochs.Entries is [.., var last] && last.Epoch == registration.LeaderEpoch ? last.StartOffset : log.LogEndOffset;
                 _leading = new(context.BrokerId, registration.LeaderEpoch, start) { BrokerEpochsMayFall = context.BrokerEpochsMayFall };
-                _leading.OnAppended(log.LogEndOffset);
+                _leading.OnAppended(Durability.EndOf(partition));
+                _inheritedEnd = log.LogEndOffset;
                 _role = new(context.BrokerId, registration.LeaderEpoch, IsLeader: true) { EpochStart = start };
             }
 
             _leading!.Apply(registration, context.Time.MonotonicMs);
         });
+        FlushInherited();
         return isNew;
     }
 
@@ -243,8 +248,12 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
     }
 
-    /// <summary>Removes followers from the ISR that have been behind for too long.</summary>
-    public void CheckFollowers() => Change(_ => _awaitsCheck = false, mayShrink: true);
+    /// <summary>Removes followers from the ISR that have been behind for too long, and repeats a flush that has failed.</summary>
+    public void CheckFollowers()
+    {
+        Change(_ => _awaitsCheck = false, mayShrink: true);
+        FlushInherited();
+    }
 
     /// <summary>Handles the controller's response to a proposed ISR. Returns whether it has to be proposed again.</summary>
     public bool OnIsrAnswer(IsrChange change, ErrorCode error, ImmutableArray<int> isr, int partitionEpoch)
@@ -297,6 +306,22 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
     }
 
+    /// <summary>Records from before this leader epoch may still lack their flush, and no append need come to make up for it.</summary>
+    private void FlushInherited()
+    {
+        LeaderState? owing;
+        long end;
+        lock (_gate)
+        {
+            (owing, end) = (_leading?.End < _inheritedEnd ? _leading : null, _inheritedEnd);
+        }
+
+        if (owing is not null)
+        {
+            _ = Durability.FlushAsync(partition.Log, () => Change(_ => owing.OnAppended(end)));
+        }
+    }
+
     /// <summary>Changes the leader's state and applies the consequences: more records may be committed, and the ISR may have to change.</summary>
     private void Change(Action<LeaderState?> change, bool mayShrink = false)
     {
@@ -344,7 +369,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Called under the lock. A deletion also needs checks, because it stops waiting for a follower that has been fenced.</summary>
     private void RequestCheckIfUnsettled(LeaderState leading)
     {
-        if (!_awaitsCheck && leading.IsReplicated && (!leading.IsSettled || _deletions.Count > 0))
+        if (!_awaitsCheck && (leading.End < _inheritedEnd || (leading.IsReplicated && (!leading.IsSettled || _deletions.Count > 0))))
         {
             _awaitsCheck = true;
             context.Checks?.Add(partition);

@@ -30,6 +30,9 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>Whether the log has records above <see cref="Offset"/> that the next fetch must not confirm yet, because their flush has failed.</summary>
     public bool NeedsFlush { get; set; }
 
+    /// <summary>Whether the records that need a flush are from before this leader epoch, so that the leader may have others.</summary>
+    public bool HasInheritedUnflushed { get; set; }
+
     /// <summary>Whether it is suspended because it is throttled or the replica is withdrawn.</summary>
     public bool IsResting { get; set; }
 

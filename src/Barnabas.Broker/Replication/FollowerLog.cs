@@ -13,11 +13,15 @@ internal static class FollowerLog
     public static FollowedPartition Begin(Partition partition, int leaderEpoch)
     {
         long? unconfirmed = UnconfirmedIn(partition, from: 0);
+        long durable = Durability.EndOf(partition);
+        bool needsFlush = durable < partition.Log.LogEndOffset;
         return new(partition.TopicId, partition.Id.Partition, leaderEpoch)
         {
-            Offset = unconfirmed ?? partition.Log.LogEndOffset,
+            Offset = unconfirmed ?? durable,
             UnconfirmedFrom = unconfirmed,
-            LastEpoch = LastEpochIn(partition),
+            NeedsFlush = needsFlush,
+            HasInheritedUnflushed = needsFlush,
+            LastEpoch = partition.Log.Epochs.EpochOf(durable - 1),
             LogStart = partition.Log.LogStartOffset,
         };
     }
@@ -35,9 +39,11 @@ internal static class FollowerLog
             // The response repeats records that the log has already. Its high watermark counts, because a session sends that only once.
             var flushed = partition.Log.Flush();
             followed.NeedsFlush = flushed != ErrorCode.None;
+            long committed = followed.HasInheritedUnflushed ? Math.Min(data.HighWatermark, followed.Offset) : data.HighWatermark;
+            followed.HasInheritedUnflushed &= followed.NeedsFlush;
             return followed.NeedsFlush || data.DivergingEpoch.EndOffset >= 0
                 ? flushed
-                : partition.AppendAsFollower(default, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
+                : partition.AppendAsFollower(default, followed.LeaderEpoch, committed, data.LogStartOffset);
         }
 
         if (data.DivergingEpoch.EndOffset >= 0)
@@ -55,6 +61,11 @@ internal static class FollowerLog
         }
 
         var records = data.Records.IsNull ? default : data.Records.Memory;
+        if (MayHideDivergence(partition, followed, records.Span, data))
+        {
+            return partition.TruncateAsFollower(partition.HighWatermark, followed.LeaderEpoch);
+        }
+
         return followed.UnconfirmedFrom is { } from ? Confirm(partition, followed, from, records, data) : Append(partition, followed, records, data);
     }
 
@@ -152,6 +163,26 @@ internal static class FollowerLog
     {
         long end = partition.Log.LogEndOffset;
         return leaderStart >= end && Math.Max(partition.HighWatermark, partition.Log.LogStartOffset) < end && LastEpochIn(partition) != followed.LeaderEpoch ? end : null;
+    }
+
+    /// <summary>
+    /// A leader that copied a compacted log knows only the epochs of the batches that were left, so it may take an epoch for longer than it was, and miss that
+    /// the logs have diverged. Unless its next batch continues this log's last epoch, the records above the high watermark have to be copied again. Dropping them
+    /// is safe, because a replica that ends below the leader's high watermark is in neither the ISR nor the ELR.
+    /// </summary>
+    private static bool MayHideDivergence(Partition partition, FollowedPartition followed, ReadOnlySpan<byte> records, FetchResponse.PartitionData data)
+    {
+        long end = partition.Log.LogEndOffset;
+        if (partition.HighWatermark >= end || data.HighWatermark <= end || data.LogStartOffset >= end)
+        {
+            return false;
+        }
+
+        int lastEpoch = LastEpochIn(partition);
+        var next = FetchedBatches.StartOfFirst(records);
+
+        // A gap also shows compaction that has been switched off since.
+        return lastEpoch >= 0 && lastEpoch != (next?.Epoch ?? followed.LeaderEpoch) && (partition.Log.Config.IsCompacted || next?.Offset > end);
     }
 
     /// <summary>An epoch that began without records does not count: the leader need not know it.</summary>

@@ -244,6 +244,46 @@ public sealed class FollowerLogTests : IDisposable
         Assert.Equal((3, 3, 1), (_partition.Log.LogEndOffset, followed.Offset, followed.LastEpoch));
     }
 
+    [Theory]
+    [InlineData(3, 9, 10, 3)] // The leader's log may have had another epoch at offset 3.
+    [InlineData(1, 9, 10, 10)] // The same leader wrote both.
+    [InlineData(3, 5, 5, 6)] // The follower may be in the ISR.
+    public void Follower_copies_records_again_that_a_compacted_leader_cannot_vouch_for(int nextEpoch, long nextOffset, long highWatermark, long end)
+    {
+        _partition.Configure(new() { CleanupPolicy = CleanupPolicy.Compact }, minInSyncReplicas: 1);
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        Take(followed, highWatermark: 3, [.. Batch(0, 3, epoch: 1), .. Batch(3, 2, epoch: 1)]);
+
+        Take(followed, highWatermark, Batch(nextOffset, 1, epoch: nextEpoch));
+
+        Assert.Equal((end, end), (_partition.Log.LogEndOffset, followed.Offset));
+    }
+
+    [Fact]
+    public void Follower_reports_records_to_a_new_leader_only_after_their_flush()
+    {
+        AppendWithoutDueFlush();
+
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        Assert.Equal(0, followed.Offset);
+        Take(followed, highWatermark: 3, Batch(0, 3));
+
+        // The leader has not compared the epochs of these records yet.
+        Assert.Equal((3, 3, 0), (followed.Offset, _partition.Log.RecoveryPoint, _partition.HighWatermark));
+    }
+
+    [Fact]
+    public async Task New_leader_flushes_records_before_it_commits_them()
+    {
+        AppendWithoutDueFlush();
+        var flushedAtCommit = new TaskCompletionSource<long>();
+        _partition.HighWatermarkMoved += () => flushedAtCommit.TrySetResult(_partition.Log.RecoveryPoint);
+
+        _partition.Lead(new() { Replicas = [2], Directories = [Guid.Empty], Isr = [2], Leader = 2, LeaderEpoch = Epoch + 1, PartitionEpoch = 2 });
+
+        Assert.Equal(3, await flushedAtCommit.Task.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
+    }
+
     /// <summary>Messages of format 1, each in a batch of its own.</summary>
     private static byte[] Old(long offset, int count) => LegacyConverter.DownConvert(Batch(offset, count), magic: 1, fetchOffset: 0, maxBytes: 1000);
 
@@ -272,6 +312,13 @@ public sealed class FollowerLogTests : IDisposable
     {
         Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(Old(0, 5), Epoch, highWatermark: 2, logStart: 0));
         return FollowerLog.Begin(_partition, Epoch);
+    }
+
+    /// <summary>Leaves the log as a failed flush does.</summary>
+    private void AppendWithoutDueFlush()
+    {
+        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(Batch(0, 3, epoch: 1), Epoch, highWatermark: 0, logStart: 0));
+        _partition.Configure(new() { FlushMessages = 1 }, minInSyncReplicas: 1);
     }
 
     private void Take(FollowedPartition followed, long highWatermark, byte[] records)

@@ -36,6 +36,12 @@ public sealed class ReplicationSimulationTests
     public void Seed_275140201_a_broker_that_stops_without_a_response_to_its_registration_stays_eligible() =>
         Assert.Null(SimulatedCluster.Run(275140201).Failure);
 
+    [Fact]
+    public void Seed_21455247_compaction_does_not_hide_a_divergence() => Assert.Null(SimulatedCluster.Run(21455247, hasMoves: true).Failure);
+
+    [Fact]
+    public void Seed_21455864_a_new_epoch_does_not_commit_a_record_whose_flush_failed() => Assert.Null(SimulatedCluster.Run(21455864, hasMoves: true).Failure);
+
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_mistake_is_noticed(string name)

@@ -1,0 +1,28 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.Partitions;
+
+/// <summary>
+/// Records stay in a log if the flush that <c>flush.messages</c> requires fails, as on a full disk. A change of leader must not make them count as stored.
+/// </summary>
+internal static class Durability
+{
+    /// <summary>Returns the offset up to which the records are as durable as configured, or committed already.</summary>
+    public static long EndOf(Partition partition)
+    {
+        var log = partition.Log;
+        long end = log.LogEndOffset;
+        long flushed = log.RecoveryPoint;
+        return end - flushed < log.Config.FlushMessages ? end : Math.Min(end, Math.Max(flushed, partition.HighWatermark));
+    }
+
+    /// <summary>Flushes a log in the background, and calls <paramref name="then"/> if that succeeds.</summary>
+    public static async Task FlushAsync(PartitionLog log, Action then)
+    {
+        if (await log.FlushAsync().ConfigureAwait(false) == ErrorCode.None)
+        {
+            then();
+        }
+    }
+}
