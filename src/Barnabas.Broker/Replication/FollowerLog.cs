@@ -167,7 +167,7 @@ internal static class FollowerLog
 
     /// <summary>
     /// A leader that copied a compacted log knows only the epochs of the batches that were left, so it may take an epoch for longer than it was, and miss that
-    /// the logs have diverged. Unless its next batch continues this log's last epoch, the records above the high watermark have to be copied again. Dropping them
+    /// the logs have diverged. Unless its next batch continues this log's last epoch, the records above the high watermark are copied again. Dropping them
     /// is safe, because a replica that ends below the leader's high watermark is in neither the ISR nor the ELR.
     /// </summary>
     private static bool MayHideDivergence(Partition partition, FollowedPartition followed, ReadOnlySpan<byte> records, FetchResponse.PartitionData data)
