@@ -37,10 +37,9 @@ internal static class FollowerLog
         if (followed.NeedsFlush)
         {
             // The response repeats records that the log has already. Its high watermark counts, because a session sends that only once.
-            var flushed = partition.Log.Flush();
-            followed.NeedsFlush = flushed != ErrorCode.None;
-            long committed = followed.HasInheritedUnflushed ? Math.Min(data.HighWatermark, followed.Offset) : data.HighWatermark;
-            followed.HasInheritedUnflushed &= followed.NeedsFlush;
+            // Above the fetch offset it says nothing about inherited records, and compaction may hide a divergence below: see MayHideDivergence.
+            long committed = followed.HasInheritedUnflushed && data.HighWatermark > followed.Offset ? partition.HighWatermark : data.HighWatermark;
+            var flushed = RepeatFlush(partition, followed);
             return followed.NeedsFlush || data.DivergingEpoch.EndOffset >= 0
                 ? flushed
                 : partition.AppendAsFollower(default, followed.LeaderEpoch, committed, data.LogStartOffset);
@@ -85,14 +84,26 @@ internal static class FollowerLog
             followed.UnconfirmedFrom = leaderStart;
         }
 
-        return leaderStart > partition.Log.LogEndOffset ? partition.StartOverAsFollower(leaderStart, followed.LeaderEpoch) : ErrorCode.None;
+        // Without its flush, the follower would ask for the deleted offset again.
+        return leaderStart > partition.Log.LogEndOffset ? partition.StartOverAsFollower(leaderStart, followed.LeaderEpoch)
+            : followed.NeedsFlush ? RepeatFlush(partition, followed)
+            : ErrorCode.None;
     }
 
     /// <summary>Moves the fetch position after the log has changed.</summary>
     public static void Proceed(FetchPlan plan, Partition partition, FollowedPartition followed)
     {
         followed.UnconfirmedFrom = followed.UnconfirmedFrom is { } from ? UnconfirmedIn(partition, from) : null;
-        plan.Move(followed, followed.UnconfirmedFrom ?? partition.Log.LogEndOffset, LastEpochIn(partition), partition.Log.LogStartOffset);
+        long end = followed.NeedsFlush ? Durability.EndOf(partition) : partition.Log.LogEndOffset;
+        plan.Move(followed, followed.UnconfirmedFrom ?? end, partition.Log.Epochs.EpochOf(end - 1), partition.Log.LogStartOffset);
+    }
+
+    private static ErrorCode RepeatFlush(Partition partition, FollowedPartition followed)
+    {
+        var error = partition.Log.Flush();
+        followed.NeedsFlush = error != ErrorCode.None;
+        followed.HasInheritedUnflushed &= followed.NeedsFlush;
+        return error;
     }
 
     private static ErrorCode Append(Partition partition, FollowedPartition followed, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data)

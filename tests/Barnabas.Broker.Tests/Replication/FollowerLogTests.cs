@@ -273,6 +273,46 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
+    public void New_fetcher_does_not_report_records_whose_flush_has_failed()
+    {
+        AppendWithoutDueFlush();
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+
+        // A fetcher does this before its first request.
+        Proceed(followed);
+
+        Assert.Equal((0, -1), (followed.Offset, followed.LastEpoch));
+    }
+
+    [Fact]
+    public void Follower_flushes_before_it_moves_past_the_start_of_the_leaders_log()
+    {
+        AppendWithoutDueFlush();
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+
+        Assert.Equal(ErrorCode.None, FollowerLog.AlignStart(_partition, followed, leaderStart: 2));
+        Proceed(followed);
+
+        Assert.Equal((3, 3), (followed.Offset, _partition.Log.RecoveryPoint));
+    }
+
+    [Fact]
+    public void Repeated_flush_does_not_commit_records_that_a_compacted_leader_cannot_vouch_for()
+    {
+        byte[] flushed = [.. Batch(0, 3, epoch: 1), .. Batch(3, 2, epoch: 1)];
+        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(flushed, Epoch, highWatermark: 3, logStart: 0));
+        Assert.Equal(ErrorCode.None, _partition.Log.Flush());
+        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(Batch(5, 1, epoch: 1), Epoch, highWatermark: 3, logStart: 0));
+        _partition.Configure(new() { CleanupPolicy = CleanupPolicy.Compact, FlushMessages = 1 }, minInSyncReplicas: 1);
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+
+        Take(followed, highWatermark: 10, Batch(9, 1, epoch: 3));
+        Take(followed, highWatermark: 10, Batch(9, 1, epoch: 3));
+
+        Assert.Equal((3, 3), (_partition.Log.LogEndOffset, _partition.HighWatermark));
+    }
+
+    [Fact]
     public async Task New_leader_flushes_records_before_it_commits_them()
     {
         AppendWithoutDueFlush();
