@@ -59,6 +59,12 @@ internal static class FollowerLog
             return truncated;
         }
 
+        if (followed.Offset > partition.Log.LogEndOffset)
+        {
+            // A truncation failed after it had dropped records, so the fetch offset has not moved. Appending this response would leave a hole.
+            return partition.TruncateAsFollower(partition.Log.LogEndOffset, followed.LeaderEpoch);
+        }
+
         var records = data.Records.IsNull ? default : data.Records.Memory;
         if (MayHideDivergence(partition, followed, records.Span, data))
         {

@@ -107,6 +107,7 @@ public sealed class FollowerLogTests : IDisposable
         FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
 
         FollowerLog.Take(_partition, followed, new() { HighWatermark = 5, LogStartOffset = 1, DivergingEpoch = new() { Epoch = Epoch - 1, EndOffset = 1 } });
+        Proceed(followed);
         FollowerLog.Take(_partition, followed, new() { HighWatermark = 5, LogStartOffset = 1, Records = new(Batch(1, 4)) });
 
         Assert.Equal((1, 5, lastStableOffset), (_partition.Log.LogStartOffset, _partition.Log.LogEndOffset, _partition.Log.LastStableOffset));

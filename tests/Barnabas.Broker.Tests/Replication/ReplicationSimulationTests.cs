@@ -42,6 +42,9 @@ public sealed class ReplicationSimulationTests
     [Fact]
     public void Seed_21455864_a_new_epoch_does_not_commit_a_record_whose_flush_failed() => Assert.Null(SimulatedCluster.Run(21455864, hasMoves: true).Failure);
 
+    [Fact]
+    public void Seed_6_a_truncation_that_fails_on_a_full_disk_leaves_no_hole() => Assert.Null(SimulatedCluster.Run(6, hasMoves: true).Failure);
+
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_mistake_is_noticed(string name)
