@@ -170,7 +170,10 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     /// <summary>
     /// Called when a request got no response. It is unknown whether the leader applied it to the session, so the next request closes that and opens another.
     /// </summary>
-    public void OnFailure()
+    public void OnFailure() => Reopen();
+
+    /// <summary>Makes the next request open a new session, whose first response has the high watermark of every partition.</summary>
+    public void Reopen()
     {
         _sessionEpoch = FirstEpoch;
         ForgetSession();

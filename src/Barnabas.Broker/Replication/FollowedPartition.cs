@@ -33,6 +33,9 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>Whether the records that need a flush are from before this leader epoch, so that the leader may have others.</summary>
     public bool HasInheritedUnflushed { get; set; }
 
+    /// <summary>Whether it could not use the leader's last high watermark, which a fetch session does not send again.</summary>
+    public bool NeedsHighWatermark { get; set; }
+
     /// <summary>Whether it is suspended because it is throttled or the replica is withdrawn.</summary>
     public bool IsResting { get; set; }
 

@@ -39,6 +39,7 @@ internal static class FollowerLog
             // The response repeats records that the log has already. Its high watermark counts, because a session sends that only once.
             // Above the fetch offset it says nothing about inherited records, and compaction may hide a divergence below: see MayHideDivergence.
             long committed = followed.HasInheritedUnflushed && data.HighWatermark > followed.Offset ? partition.HighWatermark : data.HighWatermark;
+            followed.NeedsHighWatermark = committed < data.HighWatermark;
             var flushed = RepeatFlush(partition, followed);
             return followed.NeedsFlush || data.DivergingEpoch.EndOffset >= 0
                 ? flushed
@@ -102,6 +103,11 @@ internal static class FollowerLog
         followed.UnconfirmedFrom = followed.UnconfirmedFrom is { } from ? UnconfirmedIn(partition, from) : null;
         long end = followed.NeedsFlush ? Durability.EndOf(partition) : partition.Log.LogEndOffset;
         plan.Move(followed, followed.UnconfirmedFrom ?? end, partition.Log.Epochs.EpochOf(end - 1), partition.Log.LogStartOffset);
+        if (followed.NeedsHighWatermark)
+        {
+            followed.NeedsHighWatermark = false;
+            plan.Reopen();
+        }
     }
 
     private static ErrorCode RepeatFlush(Partition partition, FollowedPartition followed)

@@ -274,6 +274,23 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
+    public void Follower_opens_a_new_session_to_get_the_high_watermark_that_it_could_not_use()
+    {
+        AppendWithoutDueFlush();
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        var plan = new FetchPlan(new() { BrokerId = 2, BrokerEpoch = static () => 1 });
+        plan.Add(followed);
+        plan.Next(nowMs: 0);
+        plan.OnAnswer(new() { SessionId = 7 });
+
+        FollowerLog.Take(_partition, followed, new() { HighWatermark = 3, Records = new(Batch(0, 3)) });
+        FollowerLog.Proceed(plan, _partition, followed);
+
+        var next = plan.Next(nowMs: 0)!;
+        Assert.Equal((0, 3), (next.SessionEpoch, next.Topics[0].Partitions[0].FetchOffset));
+    }
+
+    [Fact]
     public void New_fetcher_does_not_report_records_whose_flush_has_failed()
     {
         AppendWithoutDueFlush();
