@@ -109,7 +109,10 @@ internal sealed class FetchPlan(FetchPlanOptions options)
 
         bool isFull = _sessionEpoch == FirstEpoch;
         // The leader serves partitions in this order until the response is full. In a session the leader itself makes sure that none of them starves.
-        var named = _changed.Where(partition => partition.IsChanged && IsFollowed(partition)).OrderBy(partition => isFull ? partition.LastMove : 0).ToArray();
+        var named = _changed.Where(partition => partition.IsChanged && IsFollowed(partition))
+            .Distinct()
+            .OrderBy(partition => isFull ? partition.LastMove : 0)
+            .ToArray();
         if (_inSession == 0 && named.Length == 0)
         {
             _changed.Clear();

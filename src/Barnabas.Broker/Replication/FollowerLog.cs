@@ -37,7 +37,7 @@ internal static class FollowerLog
         if (followed.NeedsFlush)
         {
             // The response repeats records that the log has already. Its high watermark counts, because a session sends that only once.
-            // Above the fetch offset it says nothing about inherited records, and compaction may hide a divergence below: see MayHideDivergence.
+            // Above the fetch offset it says nothing about inherited records, because the leader has not compared their epochs yet.
             long committed = followed.HasInheritedUnflushed && data.HighWatermark > followed.Offset ? partition.HighWatermark : data.HighWatermark;
             followed.NeedsHighWatermark = committed < data.HighWatermark;
             var flushed = RepeatFlush(partition, followed);
@@ -67,11 +67,6 @@ internal static class FollowerLog
         }
 
         var records = data.Records.IsNull ? default : data.Records.Memory;
-        if (MayHideDivergence(partition, followed, records.Span, data))
-        {
-            return partition.TruncateAsFollower(partition.HighWatermark, followed.LeaderEpoch);
-        }
-
         return followed.UnconfirmedFrom is { } from ? Confirm(partition, followed, from, records, data) : Append(partition, followed, records, data);
     }
 
@@ -186,26 +181,6 @@ internal static class FollowerLog
     {
         long end = partition.Log.LogEndOffset;
         return leaderStart >= end && Math.Max(partition.HighWatermark, partition.Log.LogStartOffset) < end && LastEpochIn(partition) != followed.LeaderEpoch ? end : null;
-    }
-
-    /// <summary>
-    /// A leader that copied a compacted log knows only the epochs of the batches that were left, so it may take an epoch for longer than it was, and miss that
-    /// the logs have diverged. Unless its next batch continues this log's last epoch, the records above the high watermark are copied again. Dropping them
-    /// is safe, because a replica that ends below the leader's high watermark is in neither the ISR nor the ELR.
-    /// </summary>
-    private static bool MayHideDivergence(Partition partition, FollowedPartition followed, ReadOnlySpan<byte> records, FetchResponse.PartitionData data)
-    {
-        long end = partition.Log.LogEndOffset;
-        if (partition.HighWatermark >= end || data.HighWatermark <= end || data.LogStartOffset >= end)
-        {
-            return false;
-        }
-
-        int lastEpoch = LastEpochIn(partition);
-        var next = FetchedBatches.StartOfFirst(records);
-
-        // A gap also shows compaction that has been switched off since.
-        return lastEpoch >= 0 && lastEpoch != (next?.Epoch ?? followed.LeaderEpoch) && (partition.Log.Config.IsCompacted || next?.Offset > end);
     }
 
     /// <summary>An epoch that began without records does not count: the leader need not know it.</summary>

@@ -51,10 +51,6 @@ internal static class FetchedBatches
         }
     }
 
-    /// <summary>Returns the base offset and leader epoch of the first batch, or null if there is none in the current format.</summary>
-    public static (long Offset, int Epoch)? StartOfFirst(ReadOnlySpan<byte> batches) =>
-        BatchFrame.TryParse(batches, out BatchFrame frame) && frame.Magic == RecordBatchHeader.CurrentMagic ? (frame.BaseOffset, frame.LeaderEpoch) : null;
-
     /// <summary>Whether the bytes begin with a complete batch.</summary>
     public static bool HasBatch(ReadOnlySpan<byte> bytes) => BatchFrame.TryParse(bytes, out BatchFrame frame) && frame.Size <= bytes.Length;
 

@@ -245,21 +245,6 @@ public sealed class FollowerLogTests : IDisposable
         Assert.Equal((3, 3, 1), (_partition.Log.LogEndOffset, followed.Offset, followed.LastEpoch));
     }
 
-    [Theory]
-    [InlineData(3, 9, 10, 3)] // The leader's log may have had another epoch at offset 3.
-    [InlineData(1, 9, 10, 10)] // The same leader wrote both.
-    [InlineData(3, 5, 5, 6)] // The follower may be in the ISR.
-    public void Follower_copies_records_again_that_a_compacted_leader_cannot_vouch_for(int nextEpoch, long nextOffset, long highWatermark, long end)
-    {
-        _partition.Configure(new() { CleanupPolicy = CleanupPolicy.Compact }, minInSyncReplicas: 1);
-        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
-        Take(followed, highWatermark: 3, [.. Batch(0, 3, epoch: 1), .. Batch(3, 2, epoch: 1)]);
-
-        Take(followed, highWatermark, Batch(nextOffset, 1, epoch: nextEpoch));
-
-        Assert.Equal((end, end), (_partition.Log.LogEndOffset, followed.Offset));
-    }
-
     [Fact]
     public void Follower_reports_records_to_a_new_leader_only_after_their_flush()
     {
@@ -312,22 +297,6 @@ public sealed class FollowerLogTests : IDisposable
         Proceed(followed);
 
         Assert.Equal((3, 3), (followed.Offset, _partition.Log.RecoveryPoint));
-    }
-
-    [Fact]
-    public void Repeated_flush_does_not_commit_records_that_a_compacted_leader_cannot_vouch_for()
-    {
-        byte[] flushed = [.. Batch(0, 3, epoch: 1), .. Batch(3, 2, epoch: 1)];
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(flushed, Epoch, highWatermark: 3, logStart: 0));
-        Assert.Equal(ErrorCode.None, _partition.Log.Flush());
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(Batch(5, 1, epoch: 1), Epoch, highWatermark: 3, logStart: 0));
-        _partition.Configure(new() { CleanupPolicy = CleanupPolicy.Compact, FlushMessages = 1 }, minInSyncReplicas: 1);
-        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
-
-        Take(followed, highWatermark: 10, Batch(9, 1, epoch: 3));
-        Take(followed, highWatermark: 10, Batch(9, 1, epoch: 3));
-
-        Assert.Equal((3, 3), (_partition.Log.LogEndOffset, _partition.HighWatermark));
     }
 
     [Fact]
