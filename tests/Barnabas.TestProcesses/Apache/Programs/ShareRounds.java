@@ -50,14 +50,13 @@ public class ShareRounds {
         }
     }
 
+    /** Polls only once. Each poll may start a fetch, and records that a surplus fetch acquires lose a delivery when the consumer closes. */
     private static ConsumerRecords<String, String> poll(KafkaShareConsumer<String, String> consumer) {
-        for (int attempt = 0; attempt < 60; attempt++) {
-            ConsumerRecords<String, String> records = consumer.poll(Duration.ofSeconds(1));
-            if (!records.isEmpty()) {
-                return records;
-            }
+        ConsumerRecords<String, String> records = consumer.poll(Duration.ofMinutes(1));
+        if (records.isEmpty()) {
+            throw new IllegalStateException("No record arrived within a minute.");
         }
-        throw new IllegalStateException("No record arrived within a minute.");
+        return records;
     }
 
     private static void commit(KafkaShareConsumer<String, String> consumer) {
