@@ -59,7 +59,8 @@ public sealed class GrowingTests : IAsyncDisposable
         await Poll.UntilAsync("every partition on three nodes", Bound, async () => (await RunAsync("reassign-partitions", 1, "--list")).Out.StartsWith("No ", StringComparison.Ordinal));
 
         await RunAsync("configs", 1, "--alter --entity-type brokers --entity-default --add-config min.insync.replicas=2");
-        Assert.Contains("min.insync.replicas=2", (await RunAsync("topics", 1, "--describe --topic grown")).Out);
+        await Poll.UntilAsync("the broker has the new default", Bound, async () =>
+            (await RunAsync("topics", 1, "--describe --topic grown")).Out.Contains("min.insync.replicas=2", StringComparison.Ordinal));
 
         await first.StopAsync();
         Directory.Delete(Path.Combine(_directory.Path, "data"), recursive: true);
