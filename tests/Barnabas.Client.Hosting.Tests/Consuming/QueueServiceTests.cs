@@ -138,7 +138,9 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         }
 
         Assert.Single(_attempts);
-        kafka.Time.Advance(TimeSpan.FromMinutes(4));
+
+        // The response to the last renewal may be on its way, so stay within the lock of the first, which ends at 16 minutes.
+        kafka.Time.Advance(TimeSpan.FromMinutes(3.5));
         await kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
         Assert.Equal([(0, 1), (0, 2)], _attempts);
         await _host!.StopAsync();
