@@ -246,6 +246,19 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
+    public void Truncation_that_failed_after_it_dropped_records_leaves_no_hole()
+    {
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        Take(followed, highWatermark: 0, [.. Batch(0, 3), .. Batch(3, 2)]);
+
+        // After an error, the fetch offset stays where it was.
+        Assert.Equal(ErrorCode.None, _partition.TruncateAsFollower(3, Epoch));
+        Take(followed, highWatermark: 0, Batch(5, 1));
+
+        Assert.Equal((3, 3), (_partition.Log.LogEndOffset, followed.Offset));
+    }
+
+    [Fact]
     public void Follower_reports_records_to_a_new_leader_only_after_their_flush()
     {
         AppendWithoutDueFlush();
