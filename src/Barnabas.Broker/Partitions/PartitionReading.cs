@@ -36,7 +36,7 @@ internal static class PartitionReading
             return FetchPartitionResult.Failed(ErrorCode.InvalidRequest);
         }
 
-        if (asked.LastFetchedEpoch >= 0 && Diverges(partition, asked, out var diverging))
+        if (asked.LastFetchedEpoch >= 0 && Divergence.Of(partition, asked, isFollower) is { } diverging)
         {
             return diverging;
         }
@@ -109,25 +109,6 @@ internal static class PartitionReading
         var found = partition.Log.FetchOffsetByTimestamp(timestamp);
         bool isRecord = timestamp is not (ListOffsetsTimestamp.Earliest or ListOffsetsTimestamp.EarliestLocal);
         return isRecord && found.Offset >= bound ? TimestampOffset.None with { ErrorCode = uncertain } : found;
-    }
-
-    /// <summary>Whether the fetcher's log has diverged from this one at or before its fetch offset (KIP-595).</summary>
-    private static bool Diverges(Partition partition, FetchedPartition asked, out FetchPartitionResult result)
-    {
-        var log = partition.Log;
-        var end = log.OffsetForLeaderEpoch(asked.LastFetchedEpoch);
-        if (end.Epoch < 0 || asked.FetchOffset < log.LogStartOffset)
-        {
-            result = FetchPartitionResult.Failed(ErrorCode.OffsetOutOfRange);
-            return true;
-        }
-
-        bool diverges = end.Epoch < asked.LastFetchedEpoch || end.EndOffset < asked.FetchOffset;
-        result = !diverges ? default : new(ErrorCode.None, partition.HighWatermark, log.LastStableOffset, log.LogStartOffset, RecordData.Empty)
-        {
-            DivergingEpoch = (end.Epoch, end.EndOffset),
-        };
-        return diverges;
     }
 
     /// <summary>Reads records and, for read_committed, the aborted transactions among them; null for other readers.</summary>

@@ -37,6 +37,9 @@ public sealed class ReplicationSimulationTests
         Assert.Null(SimulatedCluster.Run(275140201).Failure);
 
     [Fact]
+    public void Seed_21455247_a_gap_at_the_start_of_the_log_does_not_hide_a_divergence() => Assert.Null(SimulatedCluster.Run(21455247, hasMoves: true).Failure);
+
+    [Fact]
     public void Seed_21455864_a_new_epoch_does_not_commit_a_record_whose_flush_failed() => Assert.Null(SimulatedCluster.Run(21455864, hasMoves: true).Failure);
 
     [Fact]
