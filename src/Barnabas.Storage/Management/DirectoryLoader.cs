@@ -21,7 +21,8 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
     {
         long started = context.Time.GetTimestamp();
         var partitions = new List<(TopicPartition Partition, string Name)>();
-        foreach (string name in context.Disk.Directories(directory.DirectoryPath))
+        string[] names = [.. context.Disk.Directories(directory.DirectoryPath)];
+        foreach (string name in names)
         {
             if (name.EndsWith(PartitionDirectoryName.Deleted, StringComparison.Ordinal))
             {
@@ -53,9 +54,9 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
             }
         }
 
-        if (!directory.HadCleanShutdown && partitions.Count > 0)
+        if (!directory.HadCleanShutdown && names.Length > 0)
         {
-            // Sync all existing names once. Only directories that are created later then need a sync with their first records.
+            // Sync all existing names once, also those of removed logs. Only directories that are created later then need a sync with their first records.
             context.Disk.SyncDirectory(directory.DirectoryPath);
         }
 

@@ -448,6 +448,11 @@ public sealed class LogManager : IDisposable
         }
 
         directory.DeletedNames.Sync();
+        foreach (LogDirectory other in _directories.Where(other => other != directory && other.IsOnline))
+        {
+            // Otherwise a power loss could bring back an earlier log of the partition there, and a start refuses to choose between the two.
+            Guarded(other, other.DeletedNames.Sync);
+        }
     }
 
     /// <summary>Like <see cref="ClaimName"/>, for a new log or copy, which must not inherit the checkpoints of an earlier one.</summary>

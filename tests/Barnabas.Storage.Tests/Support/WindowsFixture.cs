@@ -62,6 +62,13 @@ internal sealed class WindowsFixture : IDisposable
         Start(held);
     }
 
+    /// <summary>Starts again as after kill -9: nothing is lost, but nothing has been synced either.</summary>
+    public void Kill()
+    {
+        Manager.Dispose();
+        Start();
+    }
+
     public void Dispose() => Manager.Dispose();
 
     private void Start(params string[] held)
