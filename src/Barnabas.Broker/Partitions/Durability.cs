@@ -17,12 +17,19 @@ internal static class Durability
         return end - flushed < log.Config.FlushMessages ? end : Math.Min(end, Math.Max(flushed, partition.HighWatermark));
     }
 
-    /// <summary>Flushes a log in the background, and calls <paramref name="then"/> if that succeeds.</summary>
+    /// <summary>Flushes a log in the background, and calls <paramref name="then"/> if that succeeds. Nobody awaits this, so it logs its exceptions.</summary>
     public static async Task FlushAsync(PartitionLog log, Action then)
     {
-        if (await log.FlushAsync().ConfigureAwait(false) == ErrorCode.None)
+        try
         {
-            then();
+            if (await log.FlushAsync().ConfigureAwait(false) == ErrorCode.None)
+            {
+                then();
+            }
+        }
+        catch (Exception failure)
+        {
+            log.ReportFailure("Committing the records of an earlier leader", failure);
         }
     }
 }

@@ -77,12 +77,6 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     /// <summary>Suspends a throttled or withdrawn partition until <see cref="Next"/> finds that it may be fetched again.</summary>
     public void Rest(FollowedPartition partition, long nowMs, long restMs)
     {
-        if (_changed is [.., var last] && last == partition)
-        {
-            // Otherwise a request could list it twice, if it resumes before the next request.
-            _changed.RemoveAt(_changed.Count - 1);
-        }
-
         LeaveSession(partition);
         partition.IsResting = true;
         _paused.Enqueue(partition, nowMs + Math.Min(restMs, LongestRestMs));
