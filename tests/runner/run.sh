@@ -20,6 +20,7 @@ choose_temporary_directories() {
 }
 
 # run_project PROJECT LOG SECONDS [runner's arguments]. A crash or the time limit leaves a log without a summary.
+# With -longRunning, that log names the test that hangs, and the seed that ordered the tests.
 run_project() {
     local project=$1 log=$2 seconds=$3 temporary=$in_memory
     shift 3
@@ -27,7 +28,7 @@ run_project() {
     case $project in *.Storage.* | *.Broker.* | *.Testing.*) temporary=$on_disk ;; esac
     local TIMEFORMAT='took %0R s; CPU %0U s user, %0S s system'
     {
-        time TMPDIR=$temporary within "$seconds" "artifacts/bin/$project/$flavour/$project" -noColor -noLogo -result-xml "${log%.log}.xml" "$@"
+        time TMPDIR=$temporary within "$seconds" "artifacts/bin/$project/$flavour/$project" -noColor -noLogo -longRunning 120 -result-xml "${log%.log}.xml" "$@"
     } >"$log" 2>&1
     echo "exit code $?" >>"$log"
 }
