@@ -68,6 +68,23 @@ public sealed class MovingLogsTests : IDisposable
         Assert.Equal((50, 50), (copy.LogStartOffset, copy.LogEndOffset));
     }
 
+    [Fact]
+    public void Copy_drops_its_records_in_a_gap_with_which_the_original_started_over()
+    {
+        using LogManager manager = Open();
+        PartitionLog original = Fill(manager, 8, epoch: 6);
+        PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+        CopyAll(original, copy);
+        using var afterGap = new RecordBatchBuilder(new() { BaseOffset = 20, PartitionLeaderEpoch = 10 });
+        afterGap.Append(Batch.Time, "key"u8.ToArray(), "value"u8.ToArray());
+
+        Assert.Equal(ErrorCode.None, original.TruncateFullyAndStartAt(5));
+        Assert.Equal(ErrorCode.None, original.AppendAsFollower(afterGap.ToArray()).ErrorCode);
+        CopyAll(original, copy);
+
+        Assert.Equal(LogFixture.ReadAll(original), LogFixture.ReadAll(copy));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]

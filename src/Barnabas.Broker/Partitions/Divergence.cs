@@ -2,8 +2,6 @@ using Barnabas.Broker.Fetching;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
-using Barnabas.Storage.Epochs;
-using Barnabas.Storage.Logs;
 
 namespace Barnabas.Broker.Partitions;
 
@@ -22,15 +20,16 @@ internal static class Divergence
         }
 
         // A consumer is left alone: it keeps no records, and would report a truncation that may never have happened.
-        if (isFollower && asked.FetchOffset > start && log.Epochs.Entries is [var first, ..] && first.Epoch > asked.LastFetchedEpoch && first.StartOffset > start)
+        var (error, isHidden) = isFollower ? LogComparison.IsHiddenByGap(log, asked.FetchOffset, asked.LastFetchedEpoch) : (ErrorCode.None, false);
+        if (error != ErrorCode.None)
         {
-            var (error, isGap) = BeginsWithGap(log, start, first);
-            if (error != ErrorCode.None)
-            {
-                return FetchPartitionResult.Failed(error);
-            }
+            return FetchPartitionResult.Failed(error);
+        }
 
-            end = isGap ? end with { EndOffset = start } : end;
+        if (isHidden)
+        {
+            // An offset below the start makes any follower start over. Cut at the start itself, it could keep a transaction whose marker was in the gap.
+            end = end with { EndOffset = Math.Max(start - 1, 0) };
         }
 
         return end.Epoch >= asked.LastFetchedEpoch && end.EndOffset >= asked.FetchOffset
@@ -39,19 +38,5 @@ internal static class Divergence
             {
                 DivergingEpoch = (end.Epoch, end.EndOffset),
             };
-    }
-
-    /// <summary>
-    /// Whether the log has no batch before its first known epoch. It was then copied after compaction, and any epoch may have written the missing offsets, so
-    /// a follower has to drop what it has there. That loses nothing, because the records have been replaced. Messages of formats v0 and v1 have no epoch either,
-    /// but a follower needs those.
-    /// </summary>
-    private static (ErrorCode Error, bool IsGap) BeginsWithGap(PartitionLog log, long start, EpochEntry first)
-    {
-        var (error, memory, length) = log.ReadToMemory(start, maxBytes: 1, minOneMessage: true, long.MaxValue);
-        using (memory)
-        {
-            return (error, memory is not null && FetchedBatches.OffsetsOfFirst(memory.Memory[..length]) is var (offset, _) && offset >= first.StartOffset);
-        }
     }
 }

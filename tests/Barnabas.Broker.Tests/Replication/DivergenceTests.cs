@@ -26,15 +26,15 @@ public sealed class DivergenceTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0, 1)]
-    [InlineData(5, 6)]
-    [InlineData(5, FirstOffset)]
-    [InlineData(5, FirstOffset + 1)]
-    public void Follower_with_records_in_a_gap_at_the_start_is_sent_back_to_the_start(long start, long offset)
+    [InlineData(0, 1, 0)]
+    [InlineData(5, 6, 4)]
+    [InlineData(5, FirstOffset, 4)]
+    [InlineData(5, FirstOffset + 1, 4)]
+    public void Follower_with_records_in_a_gap_at_the_start_has_to_start_over(long start, long offset, long cut)
     {
         LeadCompactedLog(start);
 
-        Assert.Equal((OldEpoch, start), Fetch(Returning, offset, OldEpoch).DivergingEpoch);
+        Assert.Equal((OldEpoch, cut), Fetch(Returning, offset, OldEpoch).DivergingEpoch);
     }
 
     [Theory]
@@ -59,18 +59,27 @@ public sealed class DivergenceTests : IDisposable
         Assert.Equal((OldEpoch, FirstOffset), Fetch(Returning, FirstOffset + 1, OldEpoch).DivergingEpoch);
     }
 
-    [Fact]
-    public void Returning_follower_drops_the_records_that_a_gap_at_the_start_may_hide()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(4)]
+    [InlineData(5)]
+    [InlineData(8)]
+    public void Returning_follower_keeps_neither_records_nor_producers_whatever_its_high_watermark(long highWatermark)
     {
-        Copy(_follower, Batch(0, 8, OldEpoch));
+        byte[] batches = [.. Enumerable.Range(0, 8).SelectMany(static offset => Batch(offset, 1, OldEpoch, producerId: 100 + offset))];
+        Assert.Equal(ErrorCode.None, _follower.AppendAsFollower(batches, FirstEpoch, highWatermark, logStart: 0));
         _follower.Follow(State(leader: 1, Epoch));
         LeadCompactedLog(start: 5);
         var followed = FollowerLog.Begin(_follower, Epoch);
 
         var (epoch, end) = Assert.NotNull(Fetch(Returning, followed.Offset, followed.LastEpoch).DivergingEpoch);
-        var error = FollowerLog.Take(_follower, followed, new() { LogStartOffset = 5, DivergingEpoch = new() { Epoch = epoch, EndOffset = end } });
+        Assert.Equal(ErrorCode.None, FollowerLog.Take(_follower, followed, new() { LogStartOffset = 5, DivergingEpoch = new() { Epoch = epoch, EndOffset = end } }));
+        followed = FollowerLog.Begin(_follower, Epoch);
+        Assert.Equal(ErrorCode.OffsetOutOfRange, Fetch(Returning, followed.Offset, followed.LastEpoch).Error);
+        Assert.Equal(ErrorCode.None, FollowerLog.AlignStart(_follower, followed, leaderStart: 5));
 
-        Assert.Equal((ErrorCode.None, 5, 5), (error, _follower.Log.LogStartOffset, _follower.Log.LogEndOffset));
+        Assert.Equal((5, 5), (_follower.Log.LogStartOffset, _follower.Log.LogEndOffset));
+        Assert.Empty(_follower.Log.ActiveProducers());
     }
 
     private static Partition Open(int broker)
@@ -89,9 +98,10 @@ public sealed class DivergenceTests : IDisposable
     private static PartitionRegistration State(int leader, int epoch) =>
         new() { Replicas = [1, 2, 3], Directories = [Guid.Empty, Guid.Empty, Guid.Empty], Isr = [leader], Leader = leader, LeaderEpoch = epoch, PartitionEpoch = epoch };
 
-    private static byte[] Batch(long baseOffset, int count, int epoch)
+    private static byte[] Batch(long baseOffset, int count, int epoch, long producerId = -1)
     {
-        using var batch = new RecordBatchBuilder(new() { BaseOffset = baseOffset, PartitionLeaderEpoch = epoch });
+        RecordBatchOptions options = new() { BaseOffset = baseOffset, PartitionLeaderEpoch = epoch };
+        using var batch = new RecordBatchBuilder(producerId < 0 ? options : options with { ProducerId = producerId, ProducerEpoch = 0, BaseSequence = 0 });
         for (int i = 0; i < count; i++)
         {
             batch.Append(1, null, new byte[5]);

@@ -71,6 +71,12 @@ internal static class LogCopy
                 return AlignWithoutEpochs(from, to);
             }
 
+            (error, bool isHidden) = LogComparison.IsHiddenByGap(from, end, last);
+            if (error != ErrorCode.None || isHidden)
+            {
+                return isHidden ? to.TruncateFullyAndStartAt(from.LogStartOffset) : error;
+            }
+
             EpochEndOffset shared = last > latest ? new(latest, from.LogEndOffset) : from.OffsetForLeaderEpoch(last);
             if (last == shared.Epoch && end <= shared.EndOffset)
             {
