@@ -69,6 +69,61 @@ public sealed class MovingLogsTests : IDisposable
     }
 
     [Fact]
+    public void Failed_sync_of_the_target_leaves_one_log_with_the_name()
+    {
+        using (LogManager manager = Open())
+        {
+            PartitionLog original = Fill(manager, 5);
+            PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+            CopyAll(original, copy);
+            _disk.Syncing = path => RefuseIf(path == _root.Combine("b") && Directory.Exists(_root.Combine("b", "t.x-y-3")));
+
+            Assert.Equal((ErrorCode.KafkaStorageError, false), manager.Moving.TryFinish(original, copy, static () => { }));
+        }
+
+        _disk.Syncing = null;
+        using LogManager restarted = Open();
+        Assert.Equal((_root.Combine("a", "t.x-y-3"), 5), (restarted.Get(Partition)!.DirectoryPath, restarted.Get(Partition)!.LogEndOffset));
+    }
+
+    [Fact]
+    public void Removal_that_cannot_be_synced_holds_up_only_its_own_partition()
+    {
+        using LogManager manager = Open();
+        Fill(manager, 1);
+        Assert.Equal(ErrorCode.None, manager.Delete(Partition));
+        _disk.Syncing = path => RefuseIf(path == _root.Combine("a"));
+
+        manager.GetOrCreate(Partition with { Partition = 4 }, TopicId, Config, Other(manager));
+        Assert.True(Assert.Throws<IOException>(() => manager.GetOrCreate(Partition, TopicId, Config, Other(manager))).IsDiskFull());
+
+        _disk.Syncing = null;
+        Assert.Equal(_root.Combine("b", "t.x-y-3"), manager.GetOrCreate(Partition, TopicId, Config, Other(manager)).DirectoryPath);
+        Assert.All(manager.Directories, static directory => Assert.True(directory.IsOnline));
+    }
+
+    [Fact]
+    public void Start_syncs_the_removal_of_the_original_before_it_finishes_a_move()
+    {
+        string future;
+        using (LogManager manager = Open())
+        {
+            PartitionLog original = Fill(manager, 5);
+            PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+            CopyAll(original, copy);
+            future = copy.DirectoryPath;
+        }
+
+        Directory.Move(_root.Combine("a", "t.x-y-3"), _root.Combine("a", Path.GetFileName(future).Replace("-future", "-delete", StringComparison.Ordinal)));
+        bool isSyncedInTime = false;
+        _disk.Syncing = path => isSyncedInTime |= path == _root.Combine("a") && Directory.Exists(future);
+
+        using LogManager restarted = Open();
+
+        Assert.Equal((true, _root.Combine("b", "t.x-y-3")), (isSyncedInTime, restarted.Get(Partition)!.DirectoryPath));
+    }
+
+    [Fact]
     public void Copy_drops_its_records_in_a_gap_with_which_the_original_started_over()
     {
         using LogManager manager = Open();
@@ -260,6 +315,14 @@ public sealed class MovingLogsTests : IDisposable
 
         log.UpdateHighWatermark(log.LogEndOffset);
         return log;
+    }
+
+    private static void RefuseIf(bool isFull)
+    {
+        if (isFull)
+        {
+            throw FaultyDisk.Full();
+        }
     }
 
     private static LogDirectory Other(LogManager manager) => manager.Directories[1];

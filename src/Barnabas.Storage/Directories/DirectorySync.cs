@@ -12,10 +12,12 @@ internal sealed class DirectorySync(IDisk disk, string path)
     /// <summary>Registers that a name has just been changed. Pass the result to <see cref="Sync(long)"/> to make the change durable.</summary>
     public long Changed() => Interlocked.Increment(ref _changes);
 
+    public bool IsSynced(long change) => Volatile.Read(ref _synced) >= change;
+
     /// <summary>Returns when a change is on the disk. Does nothing if an earlier sync has covered it.</summary>
     public void Sync(long change)
     {
-        if (Volatile.Read(ref _synced) >= change)
+        if (IsSynced(change))
         {
             return;
         }

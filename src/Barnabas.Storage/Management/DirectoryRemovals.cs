@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
@@ -16,6 +17,9 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
 
     private readonly Lock _lock = new();
     private readonly List<Removal> _pending = [];
+
+    /// <summary>The latest renames, each with its change of <see cref="LogDirectory.DeletedNames"/>. <see cref="Retry"/> forgets the synced ones.</summary>
+    private readonly ConcurrentDictionary<(LogDirectory Directory, TopicPartition Partition), long> _renamed = [];
 
     private IDisk Disk => context.Disk;
 
@@ -64,12 +68,21 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
     {
         lock (_lock)
         {
+            foreach (var synced in _renamed.Where(static rename => rename.Key.Directory.DeletedNames.IsSynced(rename.Value)))
+            {
+                _renamed.TryRemove(synced);
+            }
+
             foreach (Removal removal in _pending.FindAll(removal => removal.Directory == directory))
             {
                 TryWithin(TimeSpan.Zero, () => Finish(removal, moveFiles: false));
             }
         }
     }
+
+    /// <summary>Whether a power loss could bring back a log of the partition that was removed from a log directory.</summary>
+    public bool IsUnsynced(LogDirectory directory, TopicPartition partition) =>
+        _renamed.TryGetValue((directory, partition), out long change) && !directory.DeletedNames.IsSynced(change);
 
     /// <summary>Frees the name of a partition's directory if a removed log still has it.</summary>
     /// <exception cref="IOException">The disk failed, or another program still has a file open.</exception>
@@ -153,7 +166,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
     private void Rename(Removal removal, string to)
     {
         Disk.MoveDirectory(removal.Source, to);
-        removal.Directory.DeletedNames.Changed();
+        _renamed[(removal.Directory, removal.Partition)] = removal.Directory.DeletedNames.Changed();
         _pending.Remove(removal);
         if (!removal.IsStray)
         {

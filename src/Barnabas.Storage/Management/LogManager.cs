@@ -448,10 +448,17 @@ public sealed class LogManager : IDisposable
         }
 
         directory.DeletedNames.Sync();
-        foreach (LogDirectory other in _directories.Where(other => other != directory && other.IsOnline))
+        foreach (LogDirectory other in _directories.Where(other => other.IsOnline && Removals.IsUnsynced(other, partition)))
         {
-            // Otherwise a power loss could bring back an earlier log of the partition there, and a start refuses to choose between the two.
-            Guarded(other, other.DeletedNames.Sync);
+            try
+            {
+                // Otherwise a power loss could bring back the earlier log there, and a start refuses to choose between the two.
+                other.DeletedNames.Sync();
+            }
+            catch (IOException exception) when (!exception.IsTransient())
+            {
+                OnFailure(other.DirectoryPath, exception);
+            }
         }
     }
 

@@ -32,6 +32,9 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
     /// <summary>Runs within the flush of each file.</summary>
     public Action? Flushing { get; set; }
 
+    /// <summary>Called with the path of a directory before it is synced.</summary>
+    public Action<string>? Syncing { get; set; }
+
     /// <summary>Every read fails.</summary>
     public bool Unreadable { get; set; }
 
@@ -154,6 +157,7 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
 
     public void SyncDirectory(string path)
     {
+        Syncing?.Invoke(path);
         Check();
         Flushes++;
         if (!KeepsPower)

@@ -46,8 +46,11 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             foreach (string copy in children.Where(name => name.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal)))
             {
                 string original = copy[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted;
-                if (names.Values.Any(others => others.Contains(original)) && PartitionDirectoryName.TryParse(copy, PartitionDirectoryName.Future, out TopicPartition partition))
+                if (names.Keys.FirstOrDefault(other => names[other].Contains(original)) is { } source
+                    && PartitionDirectoryName.TryParse(copy, PartitionDirectoryName.Future, out TopicPartition partition))
                 {
+                    // The broker may have died before it synced the original's rename, which a power loss would then undo.
+                    manager.Guarded(source, () => context.Disk.SyncDirectory(source.DirectoryPath));
                     manager.Guarded(directory, () =>
                     {
                         context.Disk.MoveDirectory(Path.Combine(directory.DirectoryPath, copy), Path.Combine(directory.DirectoryPath, partition.ToString()));
@@ -256,6 +259,12 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
         catch (IOException failure)
         {
+            if (copy.DirectoryPath != copyPath)
+            {
+                // Only the sync has failed. A start would refuse two logs with the partition's name.
+                manager.Guarded(target, () => copy.MoveTo(copyPath));
+            }
+
             MoveBack(original, source, path);
             if (failure is FileInUseException)
             {
