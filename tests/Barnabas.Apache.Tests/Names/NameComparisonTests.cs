@@ -88,8 +88,12 @@ public sealed class NameComparisonTests
     /// <summary>A common name of four bytes, in each of ASN.1's string types.</summary>
     private static async Task CompareSubjectsAsync(ApacheProgram java)
     {
-        string[] subjects = [.. from tag in
-            "0c 12 13 14 16 1a 1b 1c 1e".Split(' ') from value in "006100e4 61c3bc20 232c003d".Split(' ') select $"300f310d300b0603550403{tag}04{value}"];
+        static string Subject(string tag, string value) => $"300f310d300b0603550403{tag}04{value}";
+
+        // Java 17.0.15 decodes five of the types as UTF-8, which 17.0.18 has corrected. Only the corrected Java can judge those.
+        bool decodesByType = await AskAsync(java, "subject", "", "", [Subject("1e", "00610062")]) is ["CN=ab"];
+        string tags = decodesByType ? "0c 12 13 14 16 1a 1b 1c 1e" : "0c 12 1a 1c";
+        string[] subjects = [.. from tag in tags.Split(' ') from value in "006100e4 61c3bc20 232c003d".Split(' ') select Subject(tag, value)];
         Assert.Equal(
             await AskAsync(java, "subject", "", "", subjects), subjects.Select(subject => DistinguishedName.Format(new(Convert.FromHexString(subject)))));
     }
