@@ -53,7 +53,7 @@ internal sealed class ScriptedRepository : IDisposable
         }
 
         Script(Path.Combine(_root, "artifacts", "bin", name, "debug", name), $$"""
-            shift 4
+            shift 6
             echo "$*" >>tests/{{name}}/runs
             echo "all=$BARNABAS_ALL storm=$BARNABAS_STORM" >tests/{{name}}/switches
             run=tests/{{name}}/$(wc -l <tests/{{name}}/runs)
