@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Barnabas.Storage.Disk;
 
 /// <summary>An open file of the operating system. Thread-safe except for <see cref="Dispose"/>.</summary>
-internal sealed class DiskFile(SafeFileHandle handle) : IDiskFile
+internal sealed class DiskFile(SafeFileHandle handle, string path) : IDiskFile
 {
     public SafeFileHandle Handle => handle;
 
@@ -32,7 +32,7 @@ internal sealed class DiskFile(SafeFileHandle handle) : IDiskFile
 
     public void SetLength(long length) => RandomAccess.SetLength(handle, length);
 
-    public void Flush() => RandomAccess.FlushToDisk(handle);
+    public void Flush() => SystemSync.File(handle, path);
 
     public bool IsCached(long position, int length) => PageCache.Holds(handle, position) && PageCache.Holds(handle, position + length - 1);
 

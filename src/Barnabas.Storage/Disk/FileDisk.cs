@@ -1,9 +1,7 @@
-using System.Runtime.InteropServices;
-
 namespace Barnabas.Storage.Disk;
 
 /// <summary>The operating system's file system. On Windows it waits for files that are in use (<see cref="InUseRetry"/>). Stateless and thread-safe.</summary>
-public sealed partial class FileDisk : IDisk
+public sealed class FileDisk : IDisk
 {
 #pragma warning disable RS0030 // This is the real disk, which blocks its caller in real time anyway.
     private static readonly InUseRetry? Retry = OperatingSystem.IsWindows() ? new(Thread.Sleep) : null;
@@ -85,33 +83,11 @@ public sealed partial class FileDisk : IDisk
         return (drive.TotalSize, drive.AvailableFreeSpace);
     }
 
-    public void SyncDirectory(string path)
-    {
-        // .NET cannot open directories, so this calls libc. Windows has no such call: renames are as durable there as the file system makes them.
-        if (OperatingSystem.IsWindows())
-        {
-            return;
-        }
-
-        int descriptor = OpenDescriptor(path, 0);
-        if (descriptor < 0)
-        {
-            var failure = new IOException($"Cannot open directory {path} to sync it: {Marshal.GetLastPInvokeErrorMessage()}", Marshal.GetLastPInvokeError());
-            throw failure.IsOutOfFiles() ? OpenFileLimit.Reached(failure) : failure;
-        }
-
-        int result = Fsync(descriptor);
-        int error = Marshal.GetLastPInvokeError();
-        _ = CloseDescriptor(descriptor);
-        if (result != 0)
-        {
-            throw new IOException($"Cannot sync directory {path}: {Marshal.GetPInvokeErrorMessage(error)}", error);
-        }
-    }
+    public void SyncDirectory(string path) => SystemSync.Directory(path);
 
     // Share everything, or else .NET takes advisory locks. The directory's .lock file is the only lock, as in Kafka.
     private static DiskFile OpenShared(string path, bool create) =>
-        new(File.OpenHandle(path, create ? FileMode.OpenOrCreate : FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete));
+        new(File.OpenHandle(path, create ? FileMode.OpenOrCreate : FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete), path);
 
     private static DiskFile OpenWhenFree(InUseRetry retry, string path, bool create) => retry.Open(path, () => OpenShared(path, create));
 
@@ -149,13 +125,4 @@ public sealed partial class FileDisk : IDisk
         Array.Sort(names, StringComparer.Ordinal);
         return names;
     }
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int OpenDescriptor(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int Fsync(int descriptor);
-
-    [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
-    private static partial int CloseDescriptor(int descriptor);
 }

@@ -21,7 +21,7 @@ public interface IDiskFile : IDisposable
 
     void SetLength(long length);
 
-    /// <summary>Flushes the file to the disk (fsync).</summary>
+    /// <summary>Flushes the file to the disk (fsync). After a failure the unsynced bytes may be lost, so it must not be retried.</summary>
     void Flush();
 
     /// <summary>

@@ -1,0 +1,119 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Barnabas.Storage.Disk;
+
+/// <summary>
+/// The system calls that make files and directories durable. On Unix it calls libc, because <see cref="RandomAccess.FlushToDisk"/> hides failures there, and
+/// .NET cannot open a directory. Stateless.
+/// </summary>
+internal static partial class SystemSync
+{
+    private const int NotFound = 2;
+    private const int Interrupted = 4;
+    private const int MacFullSync = 51;
+    private const int MacInvalidArgument = 22;
+    private const int MacWrongDevice = 25;
+    private const int MacNotSupported = 45;
+
+    /// <exception cref="SyncFailedException">The system reported an error.</exception>
+    public static void File(SafeFileHandle file, string path)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            FlushOnWindows(file, path);
+            return;
+        }
+
+        bool isHeld = false;
+        try
+        {
+            file.DangerousAddRef(ref isHeld);
+            int descriptor = (int)file.DangerousGetHandle();
+            ThrowIfFailed(OperatingSystem.IsMacOS() ? SyncOnMac(descriptor) : ErrorOf(Fsync, descriptor), path);
+        }
+        finally
+        {
+            if (isHeld)
+            {
+                file.DangerousRelease();
+            }
+        }
+    }
+
+    /// <summary>Does nothing on Windows, which has no such call: names are as durable there as the file system makes them.</summary>
+    /// <exception cref="SyncFailedException">The system reported an error.</exception>
+    /// <exception cref="IOException">The directory cannot be opened.</exception>
+    public static void Directory(string path)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return;
+        }
+
+        int descriptor = Open(path, 0);
+        if (descriptor < 0)
+        {
+            int cause = Marshal.GetLastPInvokeError();
+            string message = $"Cannot open directory {path} to sync it: {Marshal.GetPInvokeErrorMessage(cause)}";
+            IOException failure = cause == NotFound ? new DirectoryNotFoundException(message) : new IOException(message, cause);
+            throw failure.IsOutOfFiles() ? OpenFileLimit.Reached(failure) : failure;
+        }
+
+        int error = ErrorOf(Fsync, descriptor);
+        _ = Close(descriptor);
+        ThrowIfFailed(error, path);
+    }
+
+    private static void FlushOnWindows(SafeFileHandle file, string path)
+    {
+        try
+        {
+            RandomAccess.FlushToDisk(file);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new SyncFailedException(path, failure.Message, failure);
+        }
+    }
+
+    /// <summary>A plain fsync leaves the bytes in the drive's cache. It has to do on network shares, which offer nothing better.</summary>
+    private static int SyncOnMac(int descriptor)
+    {
+        int error = ErrorOf(static file => Fcntl(file, MacFullSync), descriptor);
+        return error is MacInvalidArgument or MacWrongDevice or MacNotSupported ? ErrorOf(Fsync, descriptor) : error;
+    }
+
+    /// <summary>Returns the errno of a call, or 0. A call that a signal has interrupted has not failed, so it is repeated.</summary>
+    private static int ErrorOf(Func<int, int> call, int descriptor)
+    {
+        int error;
+        do
+        {
+            error = call(descriptor) == -1 ? Marshal.GetLastPInvokeError() : 0;
+        }
+        while (error == Interrupted);
+
+        return error;
+    }
+
+    private static void ThrowIfFailed(int error, string path)
+    {
+        if (error != 0)
+        {
+            throw new SyncFailedException(path, Marshal.GetPInvokeErrorMessage(error));
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    private static partial int Fsync(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Fcntl(int descriptor, int command);
+
+    [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
+    private static partial int Close(int descriptor);
+}
