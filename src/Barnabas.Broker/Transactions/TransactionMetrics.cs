@@ -23,14 +23,23 @@ internal sealed class TransactionMetrics : IDisposable
     public TransactionMetrics(string clusterId, int brokerId, PartitionTable partitions, int longestTimeoutMs, TimeProvider time)
     {
         _meter = new(MeterName, version: null, [new("cluster.id", clusterId), new("node.id", brokerId)]);
-        _loadTime = _meter.CreateHistogram<long>("partition-load-time", "ms");
-        _verificationTime = _meter.CreateHistogram<double>("VerificationTimeMs", "ms");
-        _verificationFailures = _meter.CreateCounter<long>("VerificationFailureRate", "{partition}");
-        _meter.CreateObservableGauge("UnknownDestinationQueueSize", () => _retried.Values.Sum(static pending => pending.Leaderless), "{marker}");
-        _meter.CreateObservableGauge("LogAppendRetryQueueSize", () => _retried.Values.Count(static pending => pending.IsWritten), "{transaction}");
-        _meter.CreateObservableGauge("ProducerIdCount", () => Hosted().Sum(static partition => partition.ActiveProducers().Count), "{producer}");
+        _loadTime = _meter.CreateHistogram<long>(
+            "partition-load-time", "ms", "Time to load a coordinator.");
+        _verificationTime = _meter.CreateHistogram<double>(
+            "VerificationTimeMs", "ms", "Time to check a write with its coordinator.");
+        _verificationFailures = _meter.CreateCounter<long>(
+            "VerificationFailureRate", "{partition}", "Partitions whose write the coordinator did not confirm.");
         _meter.CreateObservableGauge(
-            "PartitionsWithLateTransactionsCount", () => Hosted().Count(partition => partition.Role.IsLeader && partition.ActiveProducers().Any(IsLate)), "{partition}");
+            "UnknownDestinationQueueSize", () => _retried.Values.Sum(static pending => pending.Leaderless), "{marker}", "Markers that wait for a leader.");
+        _meter.CreateObservableGauge(
+            "LogAppendRetryQueueSize", () => _retried.Values.Count(static pending => pending.IsWritten), "{transaction}", "Transactions whose completion could not be recorded yet.");
+        _meter.CreateObservableGauge(
+            "ProducerIdCount", () => Hosted().Sum(static partition => partition.ActiveProducers().Count), "{producer}", "Producer ids that the replicas remember.");
+        _meter.CreateObservableGauge(
+            "PartitionsWithLateTransactionsCount",
+            () => Hosted().Count(partition => partition.Role.IsLeader && partition.ActiveProducers().Any(IsLate)),
+            "{partition}",
+            "Led partitions with an open transaction whose last record is older than transaction.max.timeout.ms plus five minutes.");
 
         IEnumerable<Partition> Hosted() => partitions.Topics.SelectMany(static topic => topic.Hosted);
 

@@ -19,11 +19,16 @@ internal sealed class NetworkMetrics : IDisposable
     public NetworkMetrics()
     {
         _connections = Meter.CreateUpDownCounter<int>("barnabas.network.connections", "{connection}");
-        _closed = Meter.CreateCounter<long>("barnabas.network.connections.closed", "{connection}");
-        _refused = Meter.CreateCounter<long>("barnabas.network.connections.refused", "{connection}");
-        _requests = Meter.CreateCounter<long>("barnabas.network.requests", "{request}");
-        _receivedBytes = Meter.CreateCounter<long>("barnabas.network.received", "By");
-        _sentBytes = Meter.CreateCounter<long>("barnabas.network.sent", "By");
+        _closed = Meter.CreateCounter<long>(
+            "barnabas.network.connections.closed", "{connection}", "Connections closed.");
+        _refused = Meter.CreateCounter<long>(
+            "barnabas.network.connections.refused", "{connection}", "Connections refused by a limit.");
+        _requests = Meter.CreateCounter<long>(
+            "barnabas.network.requests", "{request}", "Frames received.");
+        _receivedBytes = Meter.CreateCounter<long>(
+            "barnabas.network.received", "By", "Bytes of requests.");
+        _sentBytes = Meter.CreateCounter<long>(
+            "barnabas.network.sent", "By", "Bytes of responses.");
     }
 
     public void Opened() => _connections.Add(1);

@@ -68,7 +68,7 @@ internal abstract class GroupAdminTool : Tool
 
     internal Option<bool> ToEarliest { get; } = Flags.Switch("--to-earliest", "To the earliest offset.");
 
-    internal Option<bool> ToLatest { get; } = Flags.Switch("--to-latest", "Behind the last record.");
+    internal Option<bool> ToLatest { get; } = Flags.Switch("--to-latest", "To the end of the partition.");
 
     internal Option<bool> ToCurrent { get; } = Flags.Switch("--to-current", "To the group's current offset, or to the end if there is none.");
 
