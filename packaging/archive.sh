@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds archives in Apache Kafka's layout that run without .NET, and prints their paths (docs/platforms.md).
+# Builds archives in Apache Kafka's layout that run without .NET, and prints their paths (docs/operate/install.md).
 #
 # Usage: packaging/archive.sh [FLAG]... [RID]...
 #

@@ -11,7 +11,7 @@ public sealed class TestFrameworkTests(PackedPackages packages)
     [InlineData("Shop.Tests/WithMSTest.cs")]
     [InlineData("Shop.Tests/WithNUnit.cs")]
     public void Guide_shows_the_file_that_runs(string file) =>
-        Assert.Contains($"```cs\n{Repository.Read("tests/packages/" + file)}```\n", Repository.Read("docs/testing.md"), StringComparison.Ordinal);
+        Assert.Contains($"```cs\n{Repository.Read("tests/packages/" + file)}```\n", Repository.Read("docs/develop/testing.md"), StringComparison.Ordinal);
 
     [Fact]
     public async Task Examples_pass_with_dotnet_test()

@@ -3,7 +3,7 @@ using Barnabas.Broker.Tests.Embedding;
 
 namespace Barnabas.Broker.Tests.Documentation;
 
-/// <summary>docs/compatibility.md says what the tables say. With BARNABAS_UPDATE=1 the page is written anew instead.</summary>
+/// <summary>The references of APIs and keys say what the tables say. With BARNABAS_UPDATE=1 they are rewritten instead.</summary>
 public sealed class CompatibilityPageTests
 {
     [Fact]
@@ -23,7 +23,7 @@ public sealed class CompatibilityPageTests
 
     private static void CheckSection(string section, string content)
     {
-        string path = Path.Combine(Repository.Root, "docs", "compatibility.md");
+        string path = Path.Combine(Repository.Root, "docs", "reference", $"{section}.md");
         string page = File.ReadAllText(path);
         string wanted = GeneratedSection.Replace(page, section, content);
         if (Environment.GetEnvironmentVariable("BARNABAS_UPDATE") == "1")
@@ -32,7 +32,7 @@ public sealed class CompatibilityPageTests
         }
         else
         {
-            Assert.True(wanted == page, "docs/compatibility.md differs from the tables; write it anew with: BARNABAS_UPDATE=1 ./test.sh Broker");
+            Assert.True(wanted == page, $"docs/reference/{section}.md differs from the tables; write it anew with: BARNABAS_UPDATE=1 ./test.sh Broker");
         }
     }
 

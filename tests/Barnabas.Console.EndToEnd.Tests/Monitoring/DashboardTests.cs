@@ -13,7 +13,7 @@ public sealed class DashboardTests
     private static readonly JsonNode Dashboard = JsonNode.Parse(File.ReadAllText(Machine.InCheckout("config/grafana-dashboard.json")))!;
 
     private static readonly string[] Alerts =
-        [.. Regex.Matches(File.ReadAllText(Machine.InCheckout("docs/operations.md")), @"^\| `(.+?)` \| (?:\d+ min|at once) \|", RegexOptions.Multiline).Select(row => row.Groups[1].Value)];
+        [.. Regex.Matches(File.ReadAllText(Machine.InCheckout("docs/operate/monitoring.md")), @"^\| `(.+?)` \| (?:\d+ min|at once) \|", RegexOptions.Multiline).Select(row => row.Groups[1].Value)];
 
     [Fact]
     public async Task Every_panel_has_data_and_tiles_and_alerts_show_a_stopped_broker()

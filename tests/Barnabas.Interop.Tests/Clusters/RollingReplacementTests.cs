@@ -1,6 +1,6 @@
 namespace Barnabas.Interop.Tests.Clusters;
 
-/// <summary>The procedure of <c>docs/migrating.md</c>, under load: no acknowledged record is lost or duplicated, and groups continue from their offsets.</summary>
+/// <summary>The procedure of <c>docs/operate/migrating.md</c>, under load: no acknowledged record is lost or duplicated, and groups continue from their offsets.</summary>
 public sealed class RollingReplacementTests
 {
     [Fact]

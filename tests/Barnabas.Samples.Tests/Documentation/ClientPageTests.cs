@@ -9,13 +9,13 @@ namespace Barnabas.Samples.Tests.Documentation;
 /// <summary>The code of the client's pages compiles, and prints what the pages say.</summary>
 public sealed class ClientPageTests
 {
-    public const string Guide = "docs/client.md";
+    public const string Guide = "docs/develop/client.md";
 
-    private const string Testing = "docs/testing.md";
+    private const string Testing = "docs/develop/testing.md";
 
     public static TheoryData<string> Pages() =>
     [
-        "README.md", Guide, Testing, "docs/hosted-services.md", "docs/queues.md", "docs/serializers.md", "src/Barnabas.Client.Schemas/README.md",
+        "README.md", Guide, Testing, "docs/develop/hosted-services.md", "docs/develop/queues.md", "docs/develop/schemas.md", "src/Barnabas.Client.Schemas/README.md",
         "src/Barnabas.Client/README.md", "src/Barnabas.Client.Hosting/README.md", "src/Barnabas.Testing/README.md",
     ];
 
@@ -42,7 +42,7 @@ public sealed class ClientPageTests
     [InlineData("README.md", 1)]
     [InlineData(Guide, 5)]
     [InlineData(Testing, 5)]
-    [InlineData("docs/queues.md", 1)]
+    [InlineData("docs/develop/queues.md", 1)]
     public async Task Code_of_the_guide_prints_what_stands_under_it(string page, int fewestOutputs)
     {
         await using KafkaCluster cluster = await KafkaCluster.StartAsync();

@@ -5,34 +5,25 @@ using Barnabas.Client.Producing;
 
 namespace Barnabas.Samples.Tests.Documentation;
 
-/// <summary>The guide's tables of options say what the client's table of keys says. With BARNABAS_UPDATE=1 they are written anew instead.</summary>
+/// <summary>The reference of options says what the client's table of keys says. With BARNABAS_UPDATE=1 it is rewritten instead.</summary>
 public sealed class OptionTableTests
 {
     [Fact]
     public void The_options_of_the_guide_are_those_of_the_table()
     {
-        string page = Repository.Read(ClientPageTests.Guide);
-        string wanted = Replace(page, "producer", OptionTableMarkdown.Render(ClientKind.Producer, typeof(ProducerOptions)));
-        wanted = Replace(wanted, "consumer", OptionTableMarkdown.Render(ClientKind.Consumer, typeof(ConsumerOptions)));
-        wanted = Replace(wanted, "admin", OptionTableMarkdown.Render(ClientKind.Admin, typeof(AdminOptions)));
-        wanted = Replace(wanted, "security", OptionTableMarkdown.RenderSecurity());
-        wanted = Replace(wanted, "refused", OptionTableMarkdown.RenderRefused());
-        if (Environment.GetEnvironmentVariable("BARNABAS_UPDATE") == "1")
-        {
-            File.WriteAllText(Path.Combine(Repository.Root, ClientPageTests.Guide), wanted);
-        }
-        else
-        {
-            Assert.True(wanted == page, $"{ClientPageTests.Guide} differs from the tables of keys; write it anew with: BARNABAS_UPDATE=1 ./test.sh Samples");
-        }
-    }
+        var page = new GeneratedPage("docs/reference/client-options.md");
+        string[] producer = OptionTableMarkdown.Render(ClientKind.Producer, typeof(ProducerOptions)).Split('\n');
+        string[] consumer = OptionTableMarkdown.Render(ClientKind.Consumer, typeof(ConsumerOptions)).Split('\n');
+        string[] admin = OptionTableMarkdown.Render(ClientKind.Admin, typeof(AdminOptions)).Split('\n');
+        string[] shared = [.. producer.Intersect(consumer).Intersect(admin)];
+        page.Replace("shared", shared);
+        page.Replace("producer", producer.Where(IsOwn));
+        page.Replace("consumer", consumer.Where(IsOwn));
+        page.Replace("admin", admin.Where(IsOwn));
+        page.Replace("security", [OptionTableMarkdown.RenderSecurity()]);
+        page.Replace("refused", [OptionTableMarkdown.RenderRefused()]);
+        page.Check("Samples");
 
-    private static string Replace(string page, string section, string content)
-    {
-        string begin = $"<!-- begin generated: {section} -->\n";
-        int from = page.IndexOf(begin, StringComparison.Ordinal) + begin.Length;
-        int to = page.IndexOf($"<!-- end generated: {section} -->", StringComparison.Ordinal);
-        Assert.True(from >= begin.Length && to >= from, $"The marks of {section} are not on the page.");
-        return page[..from] + content + "\n" + page[to..];
+        bool IsOwn(string line) => !line.StartsWith("| `", StringComparison.Ordinal) || !shared.Contains(line);
     }
 }

@@ -6,7 +6,7 @@ using Barnabas.Tools.Tests.Running;
 namespace Barnabas.Tools.EndToEnd.Tests.Documentation;
 
 /// <summary>
-/// Every command of docs/tools.md and docs/operations.md is run in a shell, in the page's order, and the page must have what it says; with <c>BARNABAS_UPDATE=1</c> the page is
+/// Every command in the console blocks of a page is run in a shell, in the page's order, and the page must have what it says; with <c>BARNABAS_UPDATE=1</c> the page is
 /// written anew. Identifiers, times and what is measured may differ.
 /// </summary>
 public sealed partial class ToolsPageTests
@@ -16,8 +16,8 @@ public sealed partial class ToolsPageTests
     private static readonly string[] Measured = ["perf-test", "e2e-latency", "verifiable", "barnabas top", "log-dirs", "metadata-quorum", "kafka-features", "dump-log"];
 
     [Theory]
-    [InlineData("tools.md")]
-    [InlineData("operations.md")]
+    [InlineData("operate/tools.md")]
+    [InlineData("operate/running.md")]
     public async Task The_page_has_what_its_commands_say(string name)
     {
         string path = Path.Combine(Repository.Root, "docs", name);

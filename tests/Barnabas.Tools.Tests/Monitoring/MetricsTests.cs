@@ -148,17 +148,19 @@ public sealed partial class MetricsTests
         ConcurrentBag<Instrument> instruments = [];
         using var listener = new MeterListener { InstrumentPublished = (instrument, _) => instruments.Add(instrument) };
         listener.Start();
-        HashSet<string> exported = [.. instruments.Where(instrument => cluster.Broker.Monitor.Exports(instrument)).Select(ExportedMetrics.PrometheusNameOf)];
-        Assert.Equal(exported.Order(), NamesIn("docs/monitoring.md").Order());
+        Instrument[] ours = [.. instruments.Where(instrument => cluster.Broker.Monitor.Exports(instrument))];
+        MetricsPage.Of(ours).Check("Tools");
+        HashSet<string> exported = [.. ours.Select(ExportedMetrics.PrometheusNameOf)];
+        Assert.Equal(exported.Order(), NamesIn(MetricsPage.Path).Order());
         Assert.NotEmpty(NamesIn("config/grafana-dashboard.json"));
         Assert.Subset(exported, NamesIn("config/grafana-dashboard.json"));
-        Assert.Subset(exported, NamesIn("docs/operations.md"));
+        Assert.Subset(exported, NamesIn("docs/operate/monitoring.md"));
     }
 
     [Fact]
     public void The_dashboard_uses_only_labels_that_the_manual_lists_for_each_metric()
     {
-        string[] manual = File.ReadAllLines(Path.Combine(Repository.Root, "docs/monitoring.md"));
+        string[] manual = File.ReadAllLines(Path.Combine(Repository.Root, MetricsPage.Path));
         var panels = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "config/grafana-dashboard.json")))!["panels"]!.AsArray();
         Assert.All(panels.SelectMany(static panel => panel!["targets"]!.AsArray()), target =>
         {
