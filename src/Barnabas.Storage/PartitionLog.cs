@@ -4,6 +4,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Compaction;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Loading;
 using Barnabas.Storage.Logs;
@@ -134,6 +135,9 @@ public sealed class PartitionLog
         }
     }
 
+    /// <summary>Tells whether the disk of the log hangs.</summary>
+    internal DiskActivity Activity => _appends.Activity;
+
     internal bool HasTimedWork => _state.HasTimedWork;
 
     /// <summary>Lets the log move to another directory.</summary>
@@ -174,7 +178,7 @@ public sealed class PartitionLog
     /// Whether an append of this many bytes is likely to wait for the disk: because it begins a segment, because it is the first one since the log was opened,
     /// or because the kernel is throttling writers.
     /// </summary>
-    internal bool MayWaitToAppend(int bytes) => _state.Context.Pace.IsSlow || !_writer.WritesToMemory(bytes, LogEndOffset, _state.Context.Now);
+    internal bool MayWaitToAppend(int bytes) => Activity.Pace.IsSlow || !_writer.WritesToMemory(bytes, LogEndOffset, _state.Context.Now);
 
     /// <summary>Whether <see cref="AppendAsLeader"/> has to decompress or compress a produced batch, which can take a second.</summary>
     public bool OpensRecords(ReadOnlySpan<byte> batch)

@@ -3,6 +3,9 @@ namespace Barnabas.Threading;
 /// <summary>The runtime's thread pool, and dedicated threads for work that blocks on disks.</summary>
 internal sealed class SystemThreads : Threads
 {
+    /// <summary>Callers of <see cref="RunWithin"/> leave a disk alone once it hangs, which limits the threads.</summary>
+    private readonly WorkerThreads _probes = new("disk probe", static () => int.MaxValue);
+
     public override void Post(Action work) => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false);
 
     public override Action<Action> Pool(string name, Func<int> limit) => new WorkerThreads(name, limit).Post;
@@ -32,6 +35,17 @@ internal sealed class SystemThreads : Threads
             Name = name,
         }.UnsafeStart();
         return ended.Task;
+    }
+
+    public override bool RunWithin(TimeSpan timeout, Action work)
+    {
+        var done = new TaskCompletionSource();
+        _probes.Post(() =>
+        {
+            work();
+            done.SetResult();
+        });
+        return done.Task.Wait(timeout);
     }
 
     public override void ForEach<T>(IEnumerable<T> items, int limit, Action<T> work) =>

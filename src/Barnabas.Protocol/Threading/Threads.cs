@@ -26,6 +26,16 @@ internal abstract class Threads
     /// </summary>
     public abstract Task Run(string name, IEnumerable<Task> loop);
 
+    /// <summary>
+    /// Runs work that may hang on a disk, and waits for it. Returns false after the timeout, while the work goes on. The work must catch its exceptions. In a
+    /// simulation it runs within this call.
+    /// </summary>
+    public virtual bool RunWithin(TimeSpan timeout, Action work)
+    {
+        work();
+        return true;
+    }
+
     /// <summary>Does the same work for each item, at most <paramref name="limit"/> at a time. Returns when all of it is done.</summary>
     /// <exception cref="AggregateException">The work failed for some of the items.</exception>
     public abstract void ForEach<T>(IEnumerable<T> items, int limit, Action<T> work);

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.WriteBehind;
@@ -33,7 +34,7 @@ public sealed record StorageContext
     {
         Time = time;
         _started = time.GetTimestamp();
-        Pace = new WritePace(time);
+        Watch = new DiskWatch(FileDisk.Instance, [], Threading.Threads.System, time);
         _random = random;
         // Created on first use, when the properties have been set. Copies of this record share them, as they share the disk.
         _writeBehind = new(() => WriteBehindWith(CachedBytes));
@@ -91,7 +92,8 @@ public sealed record StorageContext
 
     internal BatchOpener Batches { get; } = new();
 
-    internal WritePace Pace { get; }
+    /// <summary>Knows which log directories hang, if <see cref="Disk"/> reports to it.</summary>
+    internal DiskWatch Watch { get; init; }
 
     internal OpenFiles OpenFiles => _openFiles.Value;
 

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
@@ -16,7 +17,13 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// </summary>
     private const int LockTimeoutMs = 5;
 
+    /// <summary>How often a coordinator that waits for the append lock checks whether its owner hangs.</summary>
+    private const int StallCheckMs = 100;
+
     private readonly FollowerWriter _follower = new(state, writer);
+
+    /// <summary>A log never leaves its log directory: a move replaces it with a copy.</summary>
+    public DiskActivity Activity { get; } = state.Context.Watch.Of(state.Directory);
 
     /// <summary>Appends, and flushes if that is due. With <paramref name="expectedEnd"/>, only if the log ends there.</summary>
     public AppendResult AsLeader(Memory<byte> batches, int leaderEpoch, AppendOrigin origin, long? expectedEnd = null)
@@ -31,7 +38,8 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     public bool TryAsLeader(Memory<byte> batches, int leaderEpoch, AppendOrigin origin, out AppendResult result)
     {
         result = default;
-        return !state.Context.Pace.IsSlow && TryAppend(batches, leaderEpoch, origin, mayWait: false, expectedEnd: null, out result);
+        return !Activity.Pace.IsSlow && !Activity.WritesHang
+            && TryAppend(batches, leaderEpoch, origin, mayWait: false, expectedEnd: null, out result);
     }
 
     /// <param name="batches">Batches of the leader, the last of which may be incomplete.</param>
@@ -93,9 +101,15 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             batches = rebuilt;
         }
 
-        if (!state.AppendLock.TryEnter(mayWait ? Timeout.Infinite : LockTimeoutMs))
+        if (!mayWait && !state.AppendLock.TryEnter(LockTimeoutMs))
         {
             return false;
+        }
+
+        if (mayWait && !TryWaitForLock(origin))
+        {
+            result = AppendResult.Failed(ErrorCode.KafkaStorageError, $"The disk of {Activity.Directory} does not complete writes.");
+            return true;
         }
 
         long appendTime = config.MessageTimestampType == TimestampType.LogAppendTime && origin != AppendOrigin.RaftLeader ? now : -1;
@@ -118,11 +132,17 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
                 return false;
             }
 
-            long began = state.Context.Pace.Begin();
-            result = origin == AppendOrigin.RaftLeader
-                ? writer.AppendAtGivenOffsets(batches)
-                : writer.AppendWithNewOffsets(batches, leaderEpoch, origin, appendTime);
-            state.Context.Pace.End(began);
+            long began = Activity.Pace.Begin();
+            try
+            {
+                result = origin == AppendOrigin.RaftLeader
+                    ? writer.AppendAtGivenOffsets(batches)
+                    : writer.AppendWithNewOffsets(batches, leaderEpoch, origin, appendTime);
+            }
+            finally
+            {
+                Activity.Pace.End(began);
+            }
         }
         finally
         {
@@ -132,6 +152,28 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         result = result with { LeaderEpoch = leaderEpoch };
         result = WithFlushDue(result.IsDuplicate || result.ErrorCode != ErrorCode.None ? result : result with { LogAppendTime = appendTime });
         return true;
+    }
+
+    /// <summary>
+    /// Takes the append lock. Returns false if the disk hangs and the caller can retry later: the threads of coordinators work for other disks too. The metadata
+    /// log has to wait, and an error could reorder the batches of a client.
+    /// </summary>
+    private bool TryWaitForLock(AppendOrigin origin)
+    {
+        if (origin is AppendOrigin.RaftLeader or AppendOrigin.Client)
+        {
+            return state.AppendLock.TryEnter(Timeout.Infinite);
+        }
+
+        while (!Activity.WritesHang)
+        {
+            if (state.AppendLock.TryEnter(StallCheckMs))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private AppendResult OutdatedRole() =>

@@ -1,0 +1,68 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace Barnabas.Storage.Disk.Watching;
+
+/// <summary>An open file of a <see cref="WatchedDisk"/>, known by the path at which it was opened.</summary>
+internal sealed class WatchedFile(IDiskFile file, string path, DiskActivity activity) : IDiskFile
+{
+    public SafeFileHandle? Handle => file.Handle;
+
+    public long Length
+    {
+        get
+        {
+            using DiskActivity.Scope call = activity.Begin(DiskCall.LookUp, path);
+            return file.Length;
+        }
+    }
+
+    public bool IsCached(long position, int length) => file.IsCached(position, length);
+
+    public int Read(Span<byte> destination, long position)
+    {
+        using DiskActivity.Scope call = activity.Begin(DiskCall.Read, path);
+        return file.Read(destination, position);
+    }
+
+    public void Write(ReadOnlySpan<byte> bytes, long position)
+    {
+        using DiskActivity.Scope call = activity.Begin(DiskCall.Write, path);
+        file.Write(bytes, position);
+    }
+
+    public void SetLength(long length)
+    {
+        using DiskActivity.Scope call = activity.Begin(DiskCall.Change, path);
+        file.SetLength(length);
+    }
+
+    public void Flush()
+    {
+        using DiskActivity.Scope call = activity.Begin(DiskCall.Sync, path);
+        file.Flush();
+    }
+
+    public void StartReading(long position, long length)
+    {
+        using DiskActivity.Scope call = activity.Begin(DiskCall.Read, path);
+        file.StartReading(position, length);
+    }
+
+    public void StartWriteBack(long position, long length)
+    {
+        using DiskActivity.Scope call = activity.Begin(DiskCall.Sync, path);
+        file.StartWriteBack(position, length);
+    }
+
+    public void DropFromCache(long position, long length)
+    {
+        using DiskActivity.Scope call = activity.Begin(DiskCall.Sync, path);
+        file.DropFromCache(position, length);
+    }
+
+    public void Dispose()
+    {
+        using DiskActivity.Scope call = activity.Begin(DiskCall.Change, path);
+        file.Dispose();
+    }
+}
