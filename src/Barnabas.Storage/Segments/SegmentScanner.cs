@@ -77,10 +77,7 @@ internal ref struct SegmentScanner(IDiskFile file, long position, long end, Scan
         int rest = Available.Length;
         Available.CopyTo(buffer.Bytes);
         _bufferStart = _next;
-        if (size > buffer.Bytes.Length)
-        {
-            buffer.Grow(size, rest);
-        }
+        buffer.Fit(size, end - _next, rest);
 
         int wanted = (int)Math.Min(buffer.Bytes.Length - rest, end - _next - rest);
         _buffered = rest + (wanted > 0 ? file.Read(buffer.Bytes.AsSpan(rest, wanted), _next + rest) : 0);
