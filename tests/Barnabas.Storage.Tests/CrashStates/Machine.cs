@@ -1,0 +1,334 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Tests.Support;
+
+namespace Barnabas.Storage.Tests.CrashStates;
+
+/// <summary>Runs operations on a log, keeps the ledger of what a crash may leave, and records the disk after each step. For one sequence.</summary>
+internal sealed class Machine
+{
+    private static readonly CompactionOptions SmallCompaction = new() { KeyTableBytes = 4096, BufferBytes = 1024 };
+
+    private readonly Scenario _scenario;
+    private CrashDisk _disk = new(DiskState.Empty);
+    private StorageProcess? _process;
+    private Fault _fault;
+    private List<Moment>? _moments;
+    private int _epoch;
+    private int _starts;
+
+    public Machine(Scenario scenario)
+    {
+        _scenario = scenario;
+        Start(DiskState.Empty);
+        foreach (Operation operation in scenario.Setup)
+        {
+            Run(operation);
+        }
+    }
+
+    public Ledger Ledger { get; private set; } = Ledger.Of(generation: 1);
+
+    /// <summary>The first thing that went wrong without a crash.</summary>
+    public Violation? Violation { get; private set; }
+
+    /// <summary>The steps of the last operation.</summary>
+    public List<CrashDisk.Step> Steps { get; } = [];
+
+    /// <summary>Whether the log can be used without a restart.</summary>
+    public bool IsUp => _process is { IsHealthy: true } && !_disk.IsCutOff;
+
+    public DiskState Disk => _disk.State;
+
+    private PartitionLog Log => _process!.Log ?? throw new IOException("The log is offline.");
+
+    private History Current
+    {
+        get => Ledger.Current;
+        set => Ledger = Ledger with { Current = value };
+    }
+
+    /// <summary>Identifies the state by all that can be seen from outside.</summary>
+    public ulong Hash() => Inode.Mix(
+        Disk.Hash(),
+        Inode.HashOf($"{Ledger} {_process?.WaitingWork} {Log.RecoveryPoint} {Log.LogStartOffset} {Log.HighWatermark} {Log.Epochs.LatestEpoch}"));
+
+    /// <param name="operation">The operation.</param>
+    /// <param name="fault">What goes wrong during it.</param>
+    /// <param name="moments">Receives the moment after each step, and the one after the operation.</param>
+    public void Run(Operation operation, Fault fault = default, List<Moment>? moments = null)
+    {
+        _fault = fault;
+        _moments = moments;
+        Steps.Clear();
+        _disk.Begin(fault);
+        try
+        {
+            Apply(operation);
+        }
+        catch (IOException) when (fault.Kind != FaultKind.None)
+        {
+            // The fault is allowed to fail the operation. What it has left is judged below.
+        }
+        catch (Exception failure)
+        {
+            Violation ??= Violation.Of(failure);
+        }
+
+        EndFault();
+        if (IsUp)
+        {
+            Conclude(hadFault: fault.Kind != FaultKind.None);
+        }
+        else if (fault.Kind == FaultKind.None)
+        {
+            Violation ??= new Violation("a healthy disk is offline", "");
+        }
+
+        moments?.Add(new Moment(Disk, Ledger, "the end"));
+    }
+
+    private static void Require(ErrorCode error)
+    {
+        if (error != ErrorCode.None)
+        {
+            throw new IOException($"The operation failed with {error}.");
+        }
+    }
+
+    private void Apply(Operation operation)
+    {
+        long start = _process?.Log?.LogStartOffset ?? 0;
+        StoredBatch[] batches = [.. Current.Entries.Select(static entry => entry.Batch).Where(batch => batch.Last >= start)];
+        Action apply = operation switch
+        {
+            Operation.Append => () => Lead(StoredBatch.Kinds.Idempotent),
+            Operation.Follow => Follow,
+            Operation.Transact => Transact,
+            Operation.Roll => () => Require(Log.Roll()),
+            Operation.FollowAndRoll => (Action)Follow + (() => Require(Log.Roll())),
+            Operation.Flush => Flush,
+            Operation.CutLast when batches.Length > 0 => () => Cut(batches[^1].First),
+            Operation.CutToFirst when batches.Length > 1 => () => Cut(batches[0].Last + 1),
+            Operation.StartOverAhead => () => StartOver(Log.LogEndOffset + 10, Log.TruncateFullyAndStartAt),
+            Operation.StartOverBehind => () => StartOver(1, Log.TruncateFullyAndStartAt),
+            Operation.DeleteRecords when batches.Length > 0 => () => DeleteRecords(batches[^1].Last),
+            Operation.ExpireFirst => () => Expire(keptBytes: Log.ActiveSegmentSize + 1),
+            Operation.ExpireAll => () => Expire(keptBytes: 0),
+            Operation.Compact => Compact,
+            Operation.Checkpoint => Checkpoint,
+            Operation.Background => _process!.RunBackground,
+            Operation.Recreate => Recreate,
+            Operation.Copy => () => Require(_process!.CopyLog()),
+            Operation.Move => () => Require(_process!.TryMove() ? ErrorCode.None : ErrorCode.KafkaStorageError),
+            Operation.CancelMove => _process!.CancelMove,
+            Operation.Restart => Restart,
+            Operation.Kill => () => Start(Disk),
+            Operation.LoseUnsynced => () => Start(Disk.AfterPowerCut(keepsNames: false, static file => file.Extremes[1])),
+            Operation.LoseBytes => () => Start(Disk.AfterPowerCut(keepsNames: true, static file => file.Extremes[1])),
+            Operation.LosePages => () => Start(Disk.AfterPowerCut(keepsNames: true, static file => file.Extremes[2])),
+            Operation.LoseCheckpoints => LoseCheckpoints,
+            _ => static () => { },
+        };
+        apply();
+    }
+
+    private void EndFault()
+    {
+        Steps.AddRange(_disk.Steps);
+        _disk.Begin(default);
+    }
+
+    private void Conclude(bool hadFault)
+    {
+        if (hadFault)
+        {
+            Adopt();
+        }
+
+        // The log's own claim is a promise too: the broker acknowledges records by it.
+        Current = Current with { Durable = Math.Max(Current.Durable, Log.RecoveryPoint) };
+    }
+
+    private void Adopt()
+    {
+        Observation seen = Observation.Of(Log);
+        Violation ??= Ledger.Judge(seen);
+        if (Violation is null)
+        {
+            Ledger = Ledger.Adopting(seen);
+        }
+
+        // Records that replace lost ones are of a later epoch.
+        _epoch++;
+    }
+
+    private void Lead(StoredBatch.Kinds kind)
+    {
+        var batch = new StoredBatch(Log.LogEndOffset, _epoch, kind);
+        Current = Current.With(batch);
+        Require(Log.AppendAsLeader(batch.ToBytes(), _epoch, AppendOrigin.Coordinator).ErrorCode);
+        Commit();
+    }
+
+    private void Transact()
+    {
+        bool isOpen = Log.ActiveProducers().Any(static producer => producer.CurrentTransactionStartOffset >= 0);
+        Lead(isOpen ? StoredBatch.Kinds.Abort : StoredBatch.Kinds.Transactional);
+    }
+
+    private void Follow()
+    {
+        int gap = _scenario.Config.IsCompacted ? 1 : 0;
+        var batch = new StoredBatch(Log.LogEndOffset + gap, ++_epoch, StoredBatch.Kinds.Plain);
+        Current = Current.With(batch);
+        Require(Log.AppendAsFollower(batch.ToBytes()).ErrorCode);
+    }
+
+    private void Commit()
+    {
+        Current = Current with { Committed = Log.LogEndOffset };
+        Log.UpdateHighWatermark(Log.LogEndOffset);
+    }
+
+    private void Flush()
+    {
+        Require(Log.Flush());
+        Current = Current with { Durable = Current.End };
+        Settle();
+    }
+
+    private void Cut(long end)
+    {
+        if (end <= Log.LogStartOffset)
+        {
+            StartOver(end, Log.TruncateTo);
+            return;
+        }
+
+        _epoch++;
+        History next = Current.CutAt(end);
+        Ledger = Ledger.WithEach(history => history.BeingCutAt(end)).Becoming(next);
+        Require(Log.TruncateTo(end));
+        Settle();
+    }
+
+    private void StartOver(long offset, Func<long, ErrorCode> empty)
+    {
+        _epoch++;
+        Ledger = Ledger.WithEach(static history => history with { Durable = 0, DurableStart = 0 }).Becoming(History.EmptyAt(offset));
+        Require(empty(offset));
+        Settle();
+    }
+
+    /// <summary>A killed process has reported no success, whatever the operation returned.</summary>
+    private void Settle() => Ledger = _disk.IsCutOff ? Ledger : Ledger.Settled();
+
+    private void DeleteRecords(long offset)
+    {
+        Commit();
+        Current = Current with { Start = Math.Max(Current.Start, offset) };
+        Require(Log.DeleteRecords(offset));
+    }
+
+    private void Expire(long keptBytes)
+    {
+        Commit();
+        PartitionLog log = Log;
+        long start = Current.Start;
+        Current = Current with { Start = Math.Max(start, keptBytes == 0 ? log.LogEndOffset : log.ActiveSegmentBaseOffset) };
+        log.UpdateConfig(_scenario.Config with { RetentionBytes = keptBytes });
+        log.DeleteOldSegments(Batch.Time);
+        log.UpdateConfig(_scenario.Config);
+        if (_fault.Kind == FaultKind.None)
+        {
+            Current = Current with { Start = Math.Max(start, log.LogStartOffset) };
+        }
+    }
+
+    private void Compact()
+    {
+        Commit();
+        Current = Current.Compacting();
+        _process!.Manager.CompactNext(SmallCompaction);
+    }
+
+    private void Checkpoint()
+    {
+        _process!.Manager.CheckpointRecoveryPoints();
+        _process.Manager.CheckpointHighWatermarks();
+        _process.Manager.CheckpointLogStartOffsets();
+        if (_fault.Kind == FaultKind.None)
+        {
+            Current = Current with { DurableStart = Log.LogStartOffset };
+        }
+    }
+
+    private void Recreate()
+    {
+        _epoch++;
+        Ledger = Ledger.Of(Ledger.Generation + 1);
+        _process!.Assign(Ledger.Generation);
+    }
+
+    private void Restart()
+    {
+        long start = Log.LogStartOffset;
+        _process!.Manager.Shutdown(brokerEpoch: 1);
+        if (_disk.IsCutOff)
+        {
+            return;
+        }
+
+        if (_fault.Kind == FaultKind.None)
+        {
+            Ledger = Ledger.Settled();
+            Current = Current with { Durable = Current.End, DurableStart = start };
+        }
+
+        Start(Disk);
+    }
+
+    private void LoseCheckpoints()
+    {
+        var disk = new CrashDisk(Disk.AfterPowerCut(keepsNames: true, static file => file.Extremes[1]));
+        foreach (string directory in _scenario.Directories)
+        {
+            foreach (string name in disk.Files(directory).Where(static name => name.EndsWith("-checkpoint", StringComparison.Ordinal)))
+            {
+                disk.DeleteFile(Path.Combine(directory, name));
+            }
+
+            disk.SyncDirectory(directory);
+        }
+
+        Ledger = Ledger.WithEach(static history => history with { DurableStart = 0 });
+        Start(disk.State);
+    }
+
+    private void Start(DiskState state)
+    {
+        Steps.AddRange(_disk.Steps);
+        _process = null;
+        _disk.CutOff();
+        _disk = new CrashDisk(state);
+        _disk.OnStep = () => _moments?.Add(new Moment(Disk, Ledger, _disk.Steps[^1]));
+        bool isOver = Steps.Count >= _fault.Step && _fault.Kind != FaultKind.NoSpace;
+        _disk.Begin(isOver ? default : _fault with { Step = _fault.Step - Steps.Count });
+        var process = new StorageProcess(_scenario, _disk, seed: _starts++);
+        if (process.Manager.Directories.All(static directory => directory.IsOnline))
+        {
+            process.Assign(Ledger.Generation);
+            _process = process;
+            EndFault();
+            if (IsUp)
+            {
+                process.RestoreHighWatermark();
+                Adopt();
+            }
+        }
+    }
+
+    /// <summary>A moment at which the power may fail.</summary>
+    internal sealed record Moment(DiskState Disk, Ledger Ledger, object After);
+}

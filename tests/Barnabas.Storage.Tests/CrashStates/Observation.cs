@@ -1,0 +1,145 @@
+using System.Buffers;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
+using Barnabas.Storage.Producers;
+using Barnabas.Storage.Segments;
+
+namespace Barnabas.Storage.Tests.CrashStates;
+
+/// <summary>What readers find in a log. Its indexes and producers are compared with its batches here; the <see cref="Ledger"/> judges the rest.</summary>
+internal sealed class Observation
+{
+    public static Observation Absent { get; } = new();
+
+    /// <summary>See <see cref="StorageProcess.GenerationOf"/>.</summary>
+    public int Generation { get; private init; }
+
+    public long Start { get; private init; }
+
+    public long End { get; private init; }
+
+    public long HighWatermark { get; private init; }
+
+    public long CleanedUpTo { get; private init; }
+
+    /// <summary>Those with records that end at or after the start.</summary>
+    public List<StoredBatch> Batches { get; } = [];
+
+    /// <summary>The last offset whose leader epoch the log has wrong, or -1.</summary>
+    public long LastWrongEpoch { get; private set; } = -1;
+
+    /// <summary>What is wrong whatever was written.</summary>
+    public Violation? Violation { get; private set; }
+
+    public static Observation Of(Violation violation) => new() { Violation = violation };
+
+    public static Observation Of(PartitionLog log)
+    {
+        var seen = new Observation
+        {
+            Generation = StorageProcess.GenerationOf(log),
+            Start = log.LogStartOffset,
+            End = log.LogEndOffset,
+            HighWatermark = log.HighWatermark,
+            CleanedUpTo = log.CleanedUpTo,
+        };
+        seen.Violation = seen.Read(log) ?? seen.CheckIndexes(log) ?? seen.CheckProducers(log) ?? seen.CheckAborted(log);
+        return seen;
+    }
+
+    public override string ToString() => Violation?.ToString()
+        ?? $"topic {Generation}, offsets {Start}..{End}, committed {HighWatermark}, compacted {CleanedUpTo}, wrong epoch at {LastWrongEpoch}: {string.Join(' ', Batches)}";
+
+    private Violation? Read(PartitionLog log)
+    {
+        for (long offset = Start; offset < End;)
+        {
+            (ErrorCode error, IMemoryOwner<byte>? memory, int length) = log.ReadToMemory(offset, 1, minOneMessage: true, End);
+            using (memory)
+            {
+                if (error == ErrorCode.None && length == 0)
+                {
+                    break;
+                }
+
+                if (error != ErrorCode.None || RecordBatchValidator.Check(memory!.Memory.Span[..length], out _) != RecordBatchFault.None)
+                {
+                    return new Violation("a batch cannot be read", $"offset {offset}: {error}");
+                }
+
+                var header = new RecordBatchHeader(memory.Memory.Span[..length]);
+                if (header.NextOffset <= offset || header.NextOffset > End)
+                {
+                    return new Violation("a read returns the wrong batch", $"offset {offset}: {StoredBatch.Of(header)}");
+                }
+
+                if (header.RecordCount > 0)
+                {
+                    Batches.Add(StoredBatch.Of(header));
+                }
+
+                offset = header.NextOffset;
+            }
+        }
+
+        return null;
+    }
+
+    private Violation? CheckIndexes(PartitionLog log)
+    {
+        foreach (StoredBatch batch in Batches)
+        {
+            if (log.Epochs.EpochOf(batch.Last) != batch.Epoch)
+            {
+                LastWrongEpoch = batch.Last;
+            }
+
+            long found = log.FetchOffsetByTimestamp(batch.Timestamp).Offset;
+            if ((found < batch.First || found > batch.Last) && batch.First >= Start && batch.Kind != StoredBatch.Kinds.Abort)
+            {
+                return new Violation("the time index is wrong", $"offset {found} for the timestamp of {batch}");
+            }
+        }
+
+        return log.Epochs.Entries.Any(entry => entry.StartOffset > End) ? new Violation("an epoch begins beyond the end", ToString()) : null;
+    }
+
+    private Violation? CheckProducers(PartitionLog log)
+    {
+        IReadOnlyList<ActiveProducer> producers = log.ActiveProducers();
+        if (producers.FirstOrDefault(producer => producer.LastSequence >= End || producer.CurrentTransactionStartOffset >= End) is { } ahead)
+        {
+            return new Violation("a producer is ahead of the log", $"{ahead} in {this}");
+        }
+
+        foreach (StoredBatch last in Batches.Where(static batch => batch.Producer >= 0).Reverse().DistinctBy(static batch => batch.Producer))
+        {
+            ActiveProducer? known = producers.FirstOrDefault(producer => producer.ProducerId == last.Producer);
+            bool isOpen = known?.CurrentTransactionStartOffset >= 0;
+            bool hasSequence = last.Kind == StoredBatch.Kinds.Abort || known?.LastSequence == last.Last;
+            if (!hasSequence || isOpen != (last.Kind == StoredBatch.Kinds.Transactional))
+            {
+                return new Violation("a producer differs from its batches", $"{known?.ToString() ?? "none"} in {this}");
+            }
+        }
+
+        return null;
+    }
+
+    private Violation? CheckAborted(PartitionLog log)
+    {
+        foreach (StoredBatch batch in Batches.Where(static batch => batch.Kind == StoredBatch.Kinds.Transactional))
+        {
+            long offset = Math.Max(batch.First, Start);
+            using FileRecords records = log.Read(offset, 1, minOneMessage: true, End).Records!;
+            IEnumerable<AbortedTransaction> aborted = log.AbortedTransactions(offset, records)!.Where(found => found.FirstOffset <= batch.Last);
+            IEnumerable<long> marker = Batches.Where(later => later.Kind == StoredBatch.Kinds.Abort && later.First > offset).Select(static later => later.First).Take(1);
+            if (!aborted.Select(static found => found.LastOffset).SequenceEqual(marker))
+            {
+                return new Violation("the transaction index is wrong", $"[{string.Join(", ", aborted)}] for {batch} in {this}");
+            }
+        }
+
+        return null;
+    }
+}

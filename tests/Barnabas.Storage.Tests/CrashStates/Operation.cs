@@ -1,0 +1,65 @@
+namespace Barnabas.Storage.Tests.CrashStates;
+
+/// <summary>What a broker does to a log, or what happens to the broker.</summary>
+internal enum Operation
+{
+    /// <summary>A leader appends a batch of an idempotent producer, and commits it.</summary>
+    Append,
+
+    /// <summary>A follower appends a batch of a new epoch, without committing it. In a compacted log it follows a gap.</summary>
+    Follow,
+
+    /// <summary>Opens a transaction, or aborts the open one.</summary>
+    Transact,
+    Roll,
+
+    /// <summary>Two operations in one, so that a short sequence can have several segments.</summary>
+    FollowAndRoll,
+    Flush,
+
+    /// <summary>Removes the last batch.</summary>
+    CutLast,
+
+    /// <summary>Removes all batches but the first.</summary>
+    CutToFirst,
+    StartOverAhead,
+    StartOverBehind,
+
+    /// <summary>Moves the start into the last batch.</summary>
+    DeleteRecords,
+
+    /// <summary>Retention deletes the first segment.</summary>
+    ExpireFirst,
+    ExpireAll,
+    Compact,
+    Checkpoint,
+
+    /// <summary>The work that nobody waits for: flushes of closed segments and delayed deletions.</summary>
+    Background,
+
+    /// <summary>Deletes the topic and creates another of its name.</summary>
+    Recreate,
+
+    /// <summary>Copies the log to the other directory, without finishing the move.</summary>
+    Copy,
+    Move,
+    CancelMove,
+
+    /// <summary>A clean stop, and a start.</summary>
+    Restart,
+
+    /// <summary>The process is killed, and starts again with the page cache intact.</summary>
+    Kill,
+
+    /// <summary>A start after a power cut that has left only what was synced.</summary>
+    LoseUnsynced,
+
+    /// <summary>A start after a power cut that has left all names, but no unsynced bytes.</summary>
+    LoseBytes,
+
+    /// <summary>A start after a power cut that has left all names and lengths, with zeros for the unsynced bytes.</summary>
+    LosePages,
+
+    /// <summary>Like <see cref="LoseBytes"/>, and the checkpoints of the log directories are gone too.</summary>
+    LoseCheckpoints,
+}

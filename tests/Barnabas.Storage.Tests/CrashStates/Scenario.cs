@@ -1,0 +1,39 @@
+using static Barnabas.Storage.Tests.CrashStates.Operation;
+
+namespace Barnabas.Storage.Tests.CrashStates;
+
+/// <summary>Where a search begins, and what it may do.</summary>
+/// <param name="Name">For reports.</param>
+/// <param name="Setup">The operations that build the first log.</param>
+/// <param name="Operations">The operations that sequences are made of.</param>
+internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Operations)
+{
+    private static readonly LogConfig Deleting = new() { IndexIntervalBytes = 1, RetentionMs = -1, FileDeleteDelayMs = 0, MinCleanableDirtyRatio = 0 };
+
+    private static readonly Operation[] OfOneDirectory = [.. Enum.GetValues<Operation>().Except([Compact, Copy, Move, CancelMove])];
+
+    public static Scenario[] All { get; } =
+    [
+        new("new", [], [Append, FollowAndRoll, Flush, CutLast, StartOverAhead, DeleteRecords, ExpireAll, Checkpoint, Background, Recreate, Restart, Kill, LosePages]),
+        new("unflushed", [Transact, Flush, Checkpoint, FollowAndRoll], OfOneDirectory),
+        new("flushed", [Append, Transact, Roll, Follow, Transact, Roll, Append, Flush, Background, Checkpoint], OfOneDirectory),
+        new(
+            "compacted",
+            [Transact, FollowAndRoll, Transact, FollowAndRoll, Background],
+            [Append, FollowAndRoll, Flush, CutLast, CutToFirst, DeleteRecords, ExpireFirst, Compact, Checkpoint, Background, Restart, Kill, LoseBytes])
+        {
+            Config = Deleting with { CleanupPolicy = CleanupPolicy.Compact | CleanupPolicy.Delete },
+        },
+        new(
+            "moving",
+            [Append, Roll, Append, Flush, Background, Checkpoint],
+            [Follow, Flush, CutLast, StartOverAhead, DeleteRecords, Checkpoint, Background, Recreate, Copy, Move, CancelMove, Restart, Kill, LoseUnsynced])
+        {
+            Directories = ["/a", "/b"],
+        },
+    ];
+
+    public LogConfig Config { get; init; } = Deleting;
+
+    public string[] Directories { get; init; } = ["/a"];
+}

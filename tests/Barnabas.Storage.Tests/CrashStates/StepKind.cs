@@ -1,0 +1,13 @@
+namespace Barnabas.Storage.Tests.CrashStates;
+
+/// <summary>The calls that change a disk.</summary>
+internal enum StepKind
+{
+    Create,
+    Write,
+    SetLength,
+    Rename,
+    Delete,
+    SyncFile,
+    SyncDirectory,
+}

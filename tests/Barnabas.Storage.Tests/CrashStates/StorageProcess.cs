@@ -1,0 +1,109 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management.Moving;
+using Barnabas.Storage.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Barnabas.Storage.Tests.CrashStates;
+
+/// <summary>A <see cref="LogManager"/> with one partition, used as a broker uses it. The search calls internal members of the storage only here.</summary>
+internal sealed class StorageProcess
+{
+    public static readonly TopicPartition Partition = new("t", 0);
+
+    private static readonly FakeTimeProvider Clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
+
+    private readonly Scenario _scenario;
+    private readonly OneThread _threads = new();
+
+    /// <param name="scenario">The directories and settings.</param>
+    /// <param name="disk">The disk to load.</param>
+    /// <param name="seed">Must differ between runs on one disk, because directory names are drawn from it.</param>
+    /// <exception cref="IOException">The load failed.</exception>
+    public StorageProcess(Scenario scenario, IDisk disk, int seed)
+    {
+        _scenario = scenario;
+
+        // A broker learns the settings of a topic only after the load.
+        LogConfig atLoad = scenario.Config with { CleanupPolicy = CleanupPolicy.Compact | CleanupPolicy.Delete };
+        Manager = LogManager.Open(new LogManagerOptions
+        {
+            LogDirectories = scenario.Directories,
+            Context = new StorageContext(Clock, new Random(seed))
+            {
+                Disk = disk,
+                Background = _threads.Post,
+                Threads = new DiskThreads(_threads, "disk", static () => 1),
+            },
+            ConfigOf = _ => atLoad,
+            InitialTaskDelayMs = long.MaxValue,
+        });
+        int newest = Manager.Namesakes.All.Append(Log).Max(GenerationOf);
+        Manager.Namesakes.Settle(log => GenerationOf(log) == newest);
+    }
+
+    public LogManager Manager { get; }
+
+    public PartitionLog? Log => Manager.Get(Partition);
+
+    /// <summary>The future log of a move.</summary>
+    public PartitionLog? Copy => Manager.Moving.Find(Partition);
+
+    public bool IsHealthy => Manager.Directories.All(static directory => directory.IsOnline) && Log is { IsFailed: false };
+
+    public int WaitingWork => _threads.Waiting;
+
+    /// <summary>Counts the topics that have had the partition's name, from 1. Returns 0 for a log without a topic id.</summary>
+    public static int GenerationOf(PartitionLog? log) => log is null ? 0 : log.TopicId.ToByteArray()[^1];
+
+    public static Guid TopicIdOf(int generation) => new(0x0c0ffee0, 0, 0, 0, 0, 0, 0, 0, 0, 0, (byte)generation);
+
+    /// <summary>Makes the log that of a topic, as the metadata would. Deletes a log or a copy of an earlier topic.</summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public PartitionLog Assign(int generation)
+    {
+        if (GenerationOf(Log) is > 0 and int loaded && loaded != generation && Manager.Delete(Partition) != ErrorCode.None)
+        {
+            throw new IOException("The log of an earlier topic could not be deleted.");
+        }
+
+        if (Copy is not null && GenerationOf(Copy) != generation)
+        {
+            CancelMove();
+        }
+
+        return Manager.GetOrCreate(Partition, TopicIdOf(generation), _scenario.Config);
+    }
+
+    public void RestoreHighWatermark() => Manager.RestoreHighWatermark(Log!);
+
+    public void RunBackground()
+    {
+        _threads.Drain();
+        Manager.Tick(Batch.Time);
+        _threads.Drain();
+    }
+
+    /// <summary>Begins or resumes a move to the other directory, and copies all that there is.</summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public ErrorCode CopyLog()
+    {
+        LogDirectory target = Manager.Directories.Single(directory => directory != Manager.DirectoryOf(Log!));
+        PartitionLog copy = Manager.Moving.Begin(Log!, target);
+        while (true)
+        {
+            (ErrorCode error, int bytes) = LogCopy.Next(Log!, copy, maxBytes: 4096);
+            if (error != ErrorCode.None || bytes == 0)
+            {
+                return error;
+            }
+        }
+    }
+
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public bool TryMove() =>
+        CopyLog() == ErrorCode.None && Copy?.Flush() == ErrorCode.None && Manager.Moving.TryFinish(Log!, Copy, static () => { }).IsDone;
+
+    public void CancelMove() => Manager.Moving.Cancel(Partition);
+}
