@@ -4,6 +4,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using PartitionResult = Barnabas.Protocol.Messages.DeleteRecordsResponse.DeleteRecordsPartitionResult;
 
 namespace Barnabas.Broker.Offsets;
 
@@ -18,21 +19,37 @@ public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler
 
     protected override async ValueTask<DeleteRecordsResponse?> AnswerAsync(RequestContext context, DeleteRecordsRequest request)
     {
-        var limit = TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0));
         var response = new DeleteRecordsResponse();
+        List<(Partition Partition, PartitionResult Result)> replicated = [];
         foreach (var topic in request.Topics)
         {
-            var result = new DeleteRecordsResponse.DeleteRecordsTopicResult { Name = topic.Name };
+            var results = new DeleteRecordsResponse.DeleteRecordsTopicResult { Name = topic.Name };
             bool isAllowed = context.May(Right.DeleteTopic, topic.Name);
             foreach (var asked in topic.Partitions)
             {
-                var (error, lowWatermark) = isAllowed
-                    ? await DeleteAsync(topic.Name, asked, limit).ConfigureAwait(false)
-                    : (ErrorCode.TopicAuthorizationFailed, NoLowWatermark);
-                result.Partitions.Add(new() { PartitionIndex = asked.PartitionIndex, ErrorCode = error, LowWatermark = lowWatermark });
+                var result = new PartitionResult { PartitionIndex = asked.PartitionIndex, LowWatermark = NoLowWatermark };
+                results.Partitions.Add(result);
+                if (!isAllowed)
+                {
+                    result.ErrorCode = ErrorCode.TopicAuthorizationFailed;
+                }
+                else if (Delete(topic.Name, asked, result) is { IsReplicated: true } partition)
+                {
+                    replicated.Add((partition, result));
+                }
             }
 
-            response.Topics.Add(result);
+            response.Topics.Add(results);
+        }
+
+        // All start offsets have moved before any follower is hurried, so that one fetch tells it of all. The waits begin together, and so share one deadline.
+        var limit = TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0));
+        var waits = replicated.ConvertAll(deleted => deleted.Partition.WhenDeletedAsync(deleted.Result.LowWatermark, limit));
+        for (int i = 0; i < waits.Count; i++)
+        {
+            var (error, lowWatermark) = await waits[i].ConfigureAwait(false);
+            replicated[i].Result.ErrorCode = error;
+            replicated[i].Result.LowWatermark = lowWatermark;
         }
 
         return response;
@@ -40,22 +57,24 @@ public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler
 
     protected override bool MayWaitForDisk(RequestContext context, DeleteRecordsRequest request) => true;
 
-    private async ValueTask<(ErrorCode Error, long LowWatermark)> DeleteAsync(string topic, DeleteRecordsRequest.DeleteRecordsPartition asked, TimeSpan limit)
+    /// <summary>Moves the leader's log start offset, and fills in the result. Returns the partition, or null after an error.</summary>
+    private Partition? Delete(string topic, DeleteRecordsRequest.DeleteRecordsPartition asked, PartitionResult result)
     {
         if (TopicName.IsInternal(topic))
         {
-            return (ErrorCode.InvalidTopicException, NoLowWatermark);
+            result.ErrorCode = ErrorCode.InvalidTopicException;
+            return null;
         }
 
-        var error = partitions.Find(topic, asked.PartitionIndex, out var partition);
+        result.ErrorCode = partitions.Find(topic, asked.PartitionIndex, out var partition);
         if (partition is null)
         {
-            return (error, NoLowWatermark);
+            return null;
         }
 
-        var deleted = partition.DeleteRecordsBefore(asked.Offset);
-        return deleted.Error == ErrorCode.None && partition.IsReplicated
-            ? await partition.WhenDeletedAsync(deleted.LowWatermark, limit).ConfigureAwait(false)
-            : deleted;
+        var (error, lowWatermark) = partition.DeleteRecordsBefore(asked.Offset);
+        result.ErrorCode = error;
+        result.LowWatermark = lowWatermark;
+        return error == ErrorCode.None ? partition : null;
     }
 }

@@ -31,6 +31,9 @@ public readonly record struct FetchPartitionResult(
     /// <summary>Whether the fetcher has all records, so that another read would return the same until the partition changes.</summary>
     internal bool IsAtEnd { get; init; }
 
+    /// <inheritdoc cref="Storage.LogReadResult.IsInClosedSegment"/>
+    internal bool IsInClosedSegment { get; init; }
+
     public static FetchPartitionResult Failed(ErrorCode error) =>
         new(error, UnknownOffset, UnknownOffset, UnknownOffset, RecordData.Empty);
 }

@@ -68,6 +68,9 @@ public sealed partial class Partition
     /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
     internal bool HasRefusedRecords => _hasRefusedRecords;
 
+    /// <summary>Whether this replica is among the <see cref="WithdrawnReplicas"/>.</summary>
+    internal bool IsWithdrawn => _context.IsWithdrawn(Id);
+
     /// <summary>Whether this broker leads, and a follower in the ISR has all its records.</summary>
     internal bool HasSuccessor => _leadership.HasSuccessor();
 
@@ -244,6 +247,9 @@ public sealed partial class Partition
 
     /// <summary>Whether a follower currently gets no records because the throttle is exceeded. In-sync replicas are never throttled.</summary>
     internal bool HoldsUp(int brokerId) => _context.Throttle?.RestMs() > 0 && !_leadership.IsInSync(brokerId);
+
+    /// <inheritdoc cref="Leadership.IsInSync"/>
+    internal bool IsInSync(int brokerId) => _leadership.IsInSync(brokerId);
 
     /// <summary>Removes followers from the ISR that have been behind for too long. Called by the <see cref="FollowerChecks"/>.</summary>
     internal void CheckFollowers() => _leadership.CheckFollowers();

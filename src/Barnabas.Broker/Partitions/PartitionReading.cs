@@ -31,6 +31,12 @@ internal static class PartitionReading
             return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
         }
 
+        // A withdrawn follower does not copy, so it would answer "nothing new" until the consumer happens to refresh its metadata.
+        if (!partition.Role.IsLeader && partition.IsWithdrawn && limits.ReplicaId != DebuggingConsumer)
+        {
+            return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
+        }
+
         if (!Enum.IsDefined(limits.Isolation) || asked.MaxBytes < 0 || limits.MaxBytes < 0)
         {
             return FetchPartitionResult.Failed(ErrorCode.InvalidRequest);
@@ -92,6 +98,7 @@ internal static class PartitionReading
             AbortedTransactions = aborted,
             IsThrottled = isThrottled,
             IsAtEnd = isAtEnd,
+            IsInClosedSegment = read.IsInClosedSegment,
         };
     }
 

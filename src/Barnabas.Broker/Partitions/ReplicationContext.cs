@@ -48,6 +48,9 @@ internal sealed record ReplicationContext
     /// <summary>Called when an append has failed, usually because its disk is full.</summary>
     public Action<PartitionLog> OnRefused { get; init; } = static _ => { };
 
+    /// <summary>Whether a replica is among the <see cref="WithdrawnReplicas"/>.</summary>
+    public Func<TopicPartition, bool> IsWithdrawn { get; init; } = static _ => false;
+
     /// <summary>Asks the controller to change an ISR. Never waits.</summary>
     public Action<Partition, IsrChange> Propose { get; init; } = static (_, _) => { };
 }

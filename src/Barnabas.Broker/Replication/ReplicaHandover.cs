@@ -31,6 +31,11 @@ internal sealed partial class ReplicaHandover(
         if (withdrawn.Unwritable.Except(_reported) is { Count: > 0 } added)
         {
             LogWithdrawn(added.Count, InOrder(added).First());
+            foreach (var id in InOrder(added))
+            {
+                // Consumers that wait at a follower have to look for another replica.
+                table.FindTopic(id.Topic, Guid.Empty)?.Find(id.Partition)?.WatchersOf(isFollower: false).OnChanged();
+            }
         }
 
         // Apache Kafka's controller needs some reports twice. It lets a lost replica back into the ISR, and elects one that has returned only at the next report.

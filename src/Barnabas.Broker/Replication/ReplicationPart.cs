@@ -172,6 +172,7 @@ internal sealed partial class ReplicationPart : NodePart
         Reminders = _reminders,
         Checks = _checks,
         OnRefused = disks.OnRefused,
+        IsWithdrawn = _storage.Withdrawn.Contains,
         Throttle = Throttles.Leader,
         ReplicaNear = RackAwareSelection.IsNamed(_node.Configuration.ReplicaSelectorClass)
             ? (rack, followers) => RackAwareSelection.Choose(_metadata.Image().Cluster, rack, _node.Id, followers)

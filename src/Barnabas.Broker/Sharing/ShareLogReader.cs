@@ -82,7 +82,7 @@ internal static class ShareLogReader
         using var records = read.Records;
 
         // A range ends with its segment. There is no point in waiting if another one follows, or if the read fails.
-        return read.ErrorCode != ErrorCode.None || (records is not null && records.SegmentBaseOffset < log.ActiveSegmentBaseOffset) ? enough : read.Length;
+        return read.ErrorCode != ErrorCode.None || read.IsInClosedSegment ? enough : read.Length;
     }
 
     /// <summary>Returns whether any of the batches belongs to a transaction.</summary>

@@ -18,6 +18,9 @@ public readonly record struct LogReadResult
     /// </summary>
     public bool FirstEntryIncomplete { get; init; }
 
+    /// <summary>Whether <see cref="Records"/> is in a closed segment. A read ends with its segment, so waiting would add nothing to it.</summary>
+    internal bool IsInClosedSegment { get; init; }
+
     public long LogStartOffset { get; init; }
 
     public long LogEndOffset { get; init; }

@@ -78,6 +78,7 @@ internal static class LogReader
                     {
                         Records = keep ? new FileRecords(segment.Log, file, segment.BaseOffset, found.Position, length, log) : null,
                         FirstEntryIncomplete = limit < found.Size,
+                        IsInClosedSegment = keep && i + 1 < segments.Count,
                         LogStartOffset = log.LogStartOffset,
                         LogEndOffset = log.LogEndOffset,
                     };

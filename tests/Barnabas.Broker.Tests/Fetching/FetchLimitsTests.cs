@@ -49,6 +49,21 @@ public sealed class FetchLimitsTests
         }
     }
 
+    [Fact]
+    public async Task Minimum_of_bytes_is_not_waited_for_at_the_end_of_a_closed_segment()
+    {
+        await using var broker = await EmbeddedBroker.StartAsync();
+        await broker.CreateTopicAsync("a");
+        await broker.ProduceAsync("a", "closed");
+        broker.Broker.Partitions.Find("a", 0, out var partition);
+        partition!.Log.Roll();
+        await broker.ProduceAsync("a", new string('x', BatchSize));
+
+        var response = await broker.CallAsync(EmbeddedBroker.FetchRequestOf("a", 0, minBytes: BatchSize, maxWaitMs: 600_000), 12);
+
+        Assert.Equal(["closed"], EmbeddedBroker.ValuesOf(response));
+    }
+
     private static int WholeBatches(RecordData records)
     {
         int count = 0;

@@ -69,6 +69,32 @@ public sealed class FullDiskTests
         await Wait.UntilAsync(() => Task.FromResult(replica!.Log.LogStartOffset == 1), () => time.Skip(1), mostMoves: 31);
     }
 
+    /// <summary>Such a consumer sends no leader epoch, so only an error makes it look for another broker.</summary>
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 1)]
+    public async Task Withdrawn_replica_sends_its_consumers_away(int leader, int follower)
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var both = DataDisk.Create(out var disk);
+        var full = await site.StartBrokerAsync(1, adjust: options => options with { Disk = both });
+        var other = await site.StartBrokerAsync(2, settings: LongLag);
+        await QuorumSite.CreateTopicAsync(full, Topic, leader, follower);
+        var writer = leader == 1 ? full : other;
+        await QuorumSite.UntilWrittenAsync(writer, Topic);
+        var patient = EmbeddedBroker.FetchRequestOf(Topic, 1, minBytes: 1 << 20, maxWaitMs: 600_000);
+        var waiting = ZooKeeperSite.CallAsync(full, patient, 11);
+
+        disk.Fill();
+        await QuorumSite.ProduceAsync(writer, Topic);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await waiting).Responses[0].Partitions[0].ErrorCode);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await ZooKeeperSite.CallAsync(full, patient, 11)).Responses[0].Partitions[0].ErrorCode);
+        disk.MakeRoom();
+        var fetch = EmbeddedBroker.FetchRequestOf(Topic, 0);
+        await Wait.UntilAsync(async () => (await ZooKeeperSite.CallAsync(full, fetch, 11)).Responses[0].Partitions[0].Records.Length > 0);
+    }
+
     [Fact]
     public async Task New_partition_without_room_for_its_log_is_led_by_another()
     {

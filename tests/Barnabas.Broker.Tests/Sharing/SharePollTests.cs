@@ -89,6 +89,15 @@ public sealed class SharePollTests : IDisposable
     }
 
     [Fact]
+    public async Task A_poll_does_not_wait_for_its_minimum_of_bytes_at_the_end_of_a_closed_segment()
+    {
+        _bench.Append(1);
+        _bench.Partition.Log.Roll();
+
+        Assert.Equal("0-0#1", ShareMember.Describe(await _a.SendAsync(static request => (request.MinBytes, request.MaxWaitMs) = (1000, 500))));
+    }
+
+    [Fact]
     public async Task The_next_request_of_a_session_ends_its_poll()
     {
         _bench.Append(1);
