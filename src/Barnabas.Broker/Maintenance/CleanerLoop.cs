@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Replication;
 using Barnabas.Storage;
 using Barnabas.Storage.Compaction;
 using Barnabas.Threading;
@@ -10,7 +11,8 @@ namespace Barnabas.Broker.Maintenance;
 /// The log cleaner. Every <c>log.cleaner.backoff.ms</c> it compacts all logs that are worth compacting, on <c>log.cleaner.threads</c> dedicated threads. It
 /// runs from <see cref="Start"/> to <see cref="DisposeAsync"/>, which cancels a compaction in progress.
 /// </summary>
-internal sealed partial class CleanerLoop(LogManager logs, CurrentConfiguration configuration, Threads threads, TimeProvider time, ILogger logger) : IAsyncDisposable
+internal sealed partial class CleanerLoop(
+    LogManager logs, TombstoneHolds holds, CurrentConfiguration configuration, Threads threads, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     /// <summary>A backoff of 0 would keep a processor busy looking for logs to compact.</summary>
     private const long ShortestBackoffMs = 10;
@@ -61,6 +63,8 @@ internal sealed partial class CleanerLoop(LogManager logs, CurrentConfiguration 
             LoadFactor = now.LogCleanerIoBufferLoadFactor,
             BufferBytes = Math.Max(now.LogCleanerIoBufferSize / Math.Max(count, 1), 1),
             OnBytes = throttle.Add,
+            MayExpire = holds.MayExpire,
+            OnExpiredKept = holds.OnKept,
         };
         return Task.WhenAll(Enumerable.Range(0, count).Select(_ => threads.Run("log cleaner", () =>
         {

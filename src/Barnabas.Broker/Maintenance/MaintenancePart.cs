@@ -1,6 +1,7 @@
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Replication;
 using Barnabas.Storage.Disk;
@@ -16,6 +17,8 @@ internal sealed class MaintenancePart : NodePart
     private readonly MetadataPart _metadata;
     private readonly ReplicationPart _replication;
     private readonly OfflineReplicas _offline;
+    private readonly ControllerContact _contact;
+    private readonly TombstoneHolds _holds;
     private StorageLoop? _loop;
     private CleanerLoop? _cleaner;
 
@@ -23,7 +26,14 @@ internal sealed class MaintenancePart : NodePart
     {
         (_node, _disk, _storage, _metadata, _replication) = (node, disk, storage, metadata, replication);
         _offline = new(node.Options, replication.Partitions, storage.Withdrawn, storage.Logs, metadata.Source, node.Fail);
+        _contact = new(() => metadata.Source.Heartbeats, TimeSpan.FromMilliseconds(node.Configuration.BrokerSessionTimeoutMs), node.Time);
+        _holds = new(replication.Partitions, storage.Logs, metadata.Image, () => _contact.IsRecent);
     }
+
+    public override void DeclareMetrics(Instruments instruments) => instruments.Gauges(
+        "barnabas.log.tombstones.held",
+        "1 for a replica that keeps expired tombstones or markers for another copy of its log; otherwise absent.",
+        () => _holds.Held.Select(static partition => Instruments.Series(1, "topic", partition.Id.Topic, "partition", partition.Id.Partition)));
 
     public override Task StartAsync(CancellationToken cancellation)
     {
@@ -32,7 +42,7 @@ internal sealed class MaintenancePart : NodePart
         _loop.Start();
         if (_node.Configuration.LogCleanerEnable)
         {
-            _cleaner = new(_storage.Logs, _node.Current, _node.Threads, _node.Time, logger);
+            _cleaner = new(_storage.Logs, _holds, _node.Current, _node.Threads, _node.Time, logger);
             _cleaner.Start();
         }
 
@@ -52,6 +62,8 @@ internal sealed class MaintenancePart : NodePart
             _storage.Context.Try("Reserving space for the metadata log", _disk.Replenish);
         }
 
+        _contact.Check();
+        _holds.Check();
         _replication.Handover.Check(_metadata.Image().Topics, _replication.Publisher.Waiting);
         _replication.Directories.ReportAll();
         await _offline.CheckAsync(_replication.Publisher.Waiting).ConfigureAwait(false);

@@ -256,11 +256,26 @@ internal sealed partial class PartitionPublisher(
             return null;
         }
 
+        if (topic.Log.IsCompacted && logs.Get(id) is { LogEndOffset: > 0 } && TombstoneHolds.MayBeOutdated(context.BrokerId, replica.New))
+        {
+            DeleteOutdated(id);
+        }
+
         long highWatermark = logs.Get(id) is { } log ? Math.Max(log.HighWatermark, logs.HighWatermarks.GetValueOrDefault(id)) : 0;
         var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory, isOnlyReplica: replica.New.Replicas.Length == 1);
         var partition = new Partition(id, replica.TopicId, opened, highWatermark, context) { SchemaRules = topic.SchemaRules };
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
         return partition;
+    }
+
+    private void DeleteOutdated(TopicPartition id)
+    {
+        if (logs.Delete(id) is not ErrorCode.None and var error)
+        {
+            throw new IOException($"The log of {id} may have missed tombstones, and cannot be deleted: {error}.");
+        }
+
+        context.Report(new ReplicationEvent.CopiedAnew(id));
     }
 
     /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>

@@ -50,6 +50,17 @@ internal static class ReplicationEvent
         protected override string Predicate => $"ends at {End}, but the log of its leader {Leader} begins at {Start}: the replica starts over there";
     }
 
+    public sealed record TombstonesHeld(TopicPartition Partition, string Reason) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate => $"keeps tombstones and transaction markers beyond delete.retention.ms, because {Reason}";
+    }
+
+    public sealed record CopiedAnew(TopicPartition Partition) : ReplicaEvent(Partition, LogLevel.Information)
+    {
+        protected override string Predicate =>
+            "is being added to this broker, and the compacted log that is here already may have missed tombstones: it is copied again from the leader";
+    }
+
     public sealed record MoveStarted(TopicPartition Partition, string From, string To) : ReplicaEvent(Partition, LogLevel.Information)
     {
         protected override string Predicate => $"moves from {From} to {To}";

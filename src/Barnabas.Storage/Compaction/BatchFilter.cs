@@ -26,6 +26,18 @@ internal sealed class BatchFilter(
     /// <summary>Whether the current batch is the first of its leader epoch.</summary>
     private bool _startsEpoch;
 
+    /// <summary>
+    /// Only tombstones and markers below this offset expire, because an earlier run has removed what they cancel. A replica that begins to copy the log during
+    /// this run could otherwise get the record, but not its tombstone.
+    /// </summary>
+    public required long CleanEnd { get; init; }
+
+    /// <summary>False while another copy of the log may lack a tombstone or marker.</summary>
+    public required bool MayExpire { get; init; }
+
+    /// <summary>Whether a tombstone or marker has stayed only because of <see cref="MayExpire"/>.</summary>
+    public bool HasKeptExpired { get; private set; }
+
     /// <summary>Returns what is left of the batch: the same batch, a smaller one, one without records, or nothing. Valid until the next call.</summary>
     /// <param name="batch">One whole batch of format 2.</param>
     /// <param name="aborted">The entry that the transaction index needs for an abort marker that is kept, or null.</param>
@@ -37,15 +49,15 @@ internal sealed class BatchFilter(
         _startsEpoch = header.PartitionLeaderEpoch > _leaderEpoch;
         _leaderEpoch = Math.Max(_leaderEpoch, header.PartitionLeaderEpoch);
         bool isSpentMarker = attributes.IsControl && transactions.IsSpent(batch, out aborted);
-        bool isPastHorizon = attributes.HasDeleteHorizon && header.BaseTimestamp <= now;
-        if (isSpentMarker ? isPastHorizon : !attributes.IsControl && transactions.IsAborted(header))
+        bool isExpired = attributes.HasDeleteHorizon && header.BaseTimestamp <= now && header.LastOffset < CleanEnd;
+        if (isSpentMarker ? isExpired && MayExpire : !attributes.IsControl && transactions.IsAborted(header))
         {
             return WithoutRecords(batch);
         }
 
         try
         {
-            return FilterRecords(batch, isSpentMarker, isPastHorizon);
+            return FilterRecords(batch, isSpentMarker, isExpired);
         }
         catch (InvalidRecordsException)
         {
@@ -56,17 +68,19 @@ internal sealed class BatchFilter(
 
     public void Dispose() => _builder.Dispose();
 
-    private ReadOnlyMemory<byte> FilterRecords(ReadOnlyMemory<byte> batch, bool isSpentMarker, bool isPastHorizon)
+    private ReadOnlyMemory<byte> FilterRecords(ReadOnlyMemory<byte> batch, bool isSpentMarker, bool isExpired)
     {
         var header = new RecordBatchHeader(batch.Span);
         RecordBatchAttributes attributes = header.Attributes;
         using BatchOpener.OpenBatch records = opener.Open(batch);
         RequireOrderOrPin(records, header);
-        int kept = Choose(records, attributes.IsControl, isPastHorizon, out bool hasTombstone);
+        int kept = Choose(records, attributes.IsControl, isExpired && MayExpire, out bool hasTombstone);
         if (kept == 0)
         {
             return WithoutRecords(batch);
         }
+
+        HasKeptExpired |= isExpired && !MayExpire && (hasTombstone || isSpentMarker);
 
         // The largest delete.retention.ms means forever, so it needs no horizon.
         bool needsHorizon = !attributes.HasDeleteHorizon && (hasTombstone || isSpentMarker) && deleteRetentionMs <= long.MaxValue - now;

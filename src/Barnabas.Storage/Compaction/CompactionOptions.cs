@@ -21,6 +21,14 @@ public sealed record CompactionOptions
     internal int MaxSegmentBytes { get; init; } = int.MaxValue;
 
     /// <summary>
+    /// Whether a run may remove the tombstones and markers of a partition that have expired. Called once the run has chosen its range, all of which is committed.
+    /// </summary>
+    internal Func<TopicPartition, bool> MayExpire { get; init; } = static _ => true;
+
+    /// <summary>Called when a run has kept expired tombstones or markers because of <see cref="MayExpire"/>.</summary>
+    internal Action<TopicPartition> OnExpiredKept { get; init; } = static _ => { };
+
+    /// <summary>
     /// Called with the number of bytes just read or written. May block until it is cancelled, to keep to <c>log.cleaner.io.max.bytes.per.second</c>.
     /// </summary>
     public Action<long, CancellationToken> OnBytes { get; init; } = static (_, _) => { };

@@ -49,7 +49,11 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
 
     /// <summary>Creates a filter for one pass over all segments, starting with the first.</summary>
     public BatchFilter FilterBy(KeyOffsets keys, IReadOnlyDictionary<long, ProducerLastBatch> producers) => new(
-        keys, dirty.End, new TransactionTracker(AbortedFrom(segments.First.BaseOffset)), producers, _context.Batches, _context.Now, state.Config.DeleteRetentionMs);
+        keys, dirty.End, new TransactionTracker(AbortedFrom(segments.First.BaseOffset)), producers, _context.Batches, _context.Now, state.Config.DeleteRetentionMs)
+    {
+        CleanEnd = dirty.Start,
+        MayExpire = options.MayExpire(state.TopicPartition),
+    };
 
     /// <summary>
     /// Writes what the filter keeps of a group into a new segment, with file names that end in <c>.cleaned</c>, and flushes it. Batches may grow when they are
@@ -90,6 +94,11 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
             }
 
             Finish(output, cleaned[^1], group[^1]);
+            if (filter.HasKeptExpired)
+            {
+                options.OnExpiredKept(state.TopicPartition);
+            }
+
             return cleaned;
         }
         catch

@@ -1,6 +1,9 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Maintenance;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Configuration;
+using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
@@ -22,7 +25,8 @@ public sealed class CleanerLoopTests
         using var logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System) } });
         var lines = new LogLines();
         var time = new WatchedTime();
-        await using (var cleaner = new CleanerLoop(logs, new(configuration), Threads.System, time, lines))
+        var holds = new TombstoneHolds(new PartitionTable(), logs, static () => MetadataImage.Empty, static () => true);
+        await using (var cleaner = new CleanerLoop(logs, holds, new(configuration), Threads.System, time, lines))
         {
             cleaner.Start();
             Assert.True(await time.FirstWait.WaitAsync(TimeSpan.FromSeconds(30)) > TimeSpan.FromDays(20));
