@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures share groups on one node of Barnabas and one of Apache Kafka 4.4, in alternating rounds. See benchmarks/README.md.
+# Measures share groups on one node of Barnabas and one of Apache Kafka 4.4, in alternating rounds. See benchmarks/details.md.
 # Usage: benchmarks/queues.sh [groups] [OPTION...]
 #   Without "groups": broker CPU per settled record and p99 latency, with 1, 16 and 100 consumers of one partition.
 #   With "groups": the same and the brokers' memory, with 1,000 share groups.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures three nodes with many partitions, most of them quiet, and prints the table of benchmarks/README.md. Linux only.
+# Measures three nodes with many partitions, most of them quiet, and prints the table of benchmarks/details.md. Linux only.
 # Usage: benchmarks/service.sh [PARTITIONS:BUSY...]     (30:30 300:300 3000:30 3000:300)
 # BROKER is "apache" or another build's executable, to measure that instead. RATE is the records a second (2000), WARM_UP the seconds before the idle and the
 # busy cluster are measured (40), DURATION the seconds of each measurement (20), and PORT the first of six ports (24900).

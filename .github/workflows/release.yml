@@ -1,4 +1,4 @@
-# Publishes the archives as a GitHub release and the packages on nuget.org (docs/operate/install.md). Needs the secret NUGET_API_KEY.
+# Publishes the archives as a GitHub release and the packages on nuget.org (CONTRIBUTING.md). Needs the secret NUGET_API_KEY.
 name: Release
 
 on:

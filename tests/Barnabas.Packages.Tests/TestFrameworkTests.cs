@@ -2,16 +2,16 @@ using System.Xml.Linq;
 
 namespace Barnabas.Packages.Tests;
 
-/// <summary>The examples of the testing guide that need other packages: NUnit, MSTest and <c>WebApplicationFactory</c>.</summary>
+/// <summary>The examples of the manual that need other packages: NUnit, MSTest and <c>WebApplicationFactory</c>.</summary>
 public sealed class TestFrameworkTests(PackedPackages packages)
 {
     [Theory]
-    [InlineData("Shop/Program.cs")]
-    [InlineData("Shop.Tests/OrderEndpointTests.cs")]
-    [InlineData("Shop.Tests/WithMSTest.cs")]
-    [InlineData("Shop.Tests/WithNUnit.cs")]
-    public void Guide_shows_the_file_that_runs(string file) =>
-        Assert.Contains($"```cs\n{Repository.Read("tests/packages/" + file)}```\n", Repository.Read("docs/develop/testing.md"), StringComparison.Ordinal);
+    [InlineData("first-service", "Shop/Program.cs")]
+    [InlineData("first-service", "Shop.Tests/OrderEndpointTests.cs")]
+    [InlineData("test-frameworks", "Shop.Tests/WithMSTest.cs")]
+    [InlineData("test-frameworks", "Shop.Tests/WithNUnit.cs")]
+    public void Guide_shows_the_file_that_runs(string page, string file) =>
+        Assert.Contains($"```cs\n{Repository.Read("tests/packages/" + file)}```\n", Repository.Read($"docs/develop/{page}.md"), StringComparison.Ordinal);
 
     [Fact]
     public async Task Examples_pass_with_dotnet_test()

@@ -16,7 +16,7 @@ internal sealed class ServiceLoad(ServiceOptions options)
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Returns one row of the table in benchmarks/README.md.</summary>
+    /// <summary>Returns one row of the table in benchmarks/details.md.</summary>
     public async Task<string> RunAsync()
     {
         await CreateTopicsAsync();

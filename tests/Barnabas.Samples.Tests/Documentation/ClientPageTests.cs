@@ -9,14 +9,22 @@ namespace Barnabas.Samples.Tests.Documentation;
 /// <summary>The code of the client's pages compiles, and prints what the pages say.</summary>
 public sealed class ClientPageTests
 {
-    public const string Guide = "docs/develop/client.md";
+    private static readonly string[] Folders = ["develop", "operate", "security", "reference"];
 
-    private const string Testing = "docs/develop/testing.md";
+    private static readonly string[] Readmes =
+    [
+        "README.md", "src/Barnabas.Client/README.md", "src/Barnabas.Client.Hosting/README.md", "src/Barnabas.Client.Schemas/README.md",
+        "src/Barnabas.Testing/README.md",
+    ];
 
     public static TheoryData<string> Pages() =>
     [
-        "README.md", Guide, Testing, "docs/develop/hosted-services.md", "docs/develop/queues.md", "docs/develop/schemas.md", "src/Barnabas.Client.Schemas/README.md",
-        "src/Barnabas.Client/README.md", "src/Barnabas.Client.Hosting/README.md", "src/Barnabas.Testing/README.md",
+        .. Readmes,
+        .. from folder in Folders
+           from file in Directory.EnumerateFiles(Path.Combine(Repository.Root, "docs", folder), "*.md")
+           let page = $"docs/{folder}/{Path.GetFileName(file)}"
+           where CodeBlock.Of(page).Any()
+           select page,
     ];
 
     [Theory]
@@ -36,17 +44,17 @@ public sealed class ClientPageTests
 
     [Fact]
     public void Fixture_on_the_page_is_the_one_of_the_tests() =>
-        Assert.Contains(Repository.Read("tests/Barnabas.Testing.Tests/Examples/CheckoutTests.cs"), Repository.Read(Testing), StringComparison.Ordinal);
+        Assert.Contains(Repository.Read("tests/Barnabas.Testing.Tests/Examples/CheckoutTests.cs"), Repository.Read("docs/develop/test-frameworks.md"), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("README.md", 1)]
-    [InlineData(Guide, 5)]
-    [InlineData(Testing, 5)]
-    [InlineData("docs/develop/queues.md", 1)]
-    public async Task Code_of_the_guide_prints_what_stands_under_it(string page, int fewestOutputs)
+    [InlineData(1, "README.md")]
+    [InlineData(6, "docs/develop/client.md", "docs/develop/producing.md", "docs/develop/consuming.md", "docs/develop/admin.md")]
+    [InlineData(9, "docs/develop/testing.md", "docs/develop/testing-failures.md")]
+    [InlineData(1, "docs/develop/queues.md")]
+    public async Task Code_of_the_guide_prints_what_stands_under_it(int fewestOutputs, params string[] pages)
     {
         await using KafkaCluster cluster = await KafkaCluster.StartAsync();
-        CodeBlock[] blocks = [.. CodeBlock.Of(page)];
+        CodeBlock[] blocks = [.. pages.SelectMany(CodeBlock.Of)];
         Assert.True(blocks.Count(static block => block.Output is not null) >= fewestOutputs);
         foreach (CodeBlock block in blocks)
         {

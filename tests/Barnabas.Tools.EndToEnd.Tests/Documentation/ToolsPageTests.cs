@@ -16,8 +16,9 @@ public sealed partial class ToolsPageTests
     private static readonly string[] Measured = ["perf-test", "e2e-latency", "verifiable", "barnabas top", "log-dirs", "metadata-quorum", "kafka-features", "dump-log"];
 
     [Theory]
-    [InlineData("operate/tools.md")]
+    [InlineData("reference/tools.md")]
     [InlineData("operate/running.md")]
+    [InlineData("operate/troubleshooting.md")]
     public async Task The_page_has_what_its_commands_say(string name)
     {
         string path = Path.Combine(Repository.Root, "docs", name);
@@ -27,6 +28,7 @@ public sealed partial class ToolsPageTests
         using var checkout = new Checkout();
         Directory.CreateSymbolicLink(Path.Combine(checkout.Root, "data"), cluster.LogDirectory);
         string fresh = page;
+        Assert.NotEmpty(Block().Matches(page));
         foreach (Match block in Block().Matches(page))
         {
             string written = block.Groups["text"].Value;

@@ -4,7 +4,7 @@ using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.EndToEnd.Tests.Differential;
 
-/// <summary>The figures in docs/design/zookeeper-server.md, which has the command.</summary>
+/// <summary>The figures in benchmarks/details.md, which has the command.</summary>
 public sealed class Measurements(ITestOutputHelper output) : ProcessLab
 {
     [Theory(Explicit = true)]

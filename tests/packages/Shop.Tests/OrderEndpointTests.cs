@@ -7,18 +7,18 @@ namespace Shop.Tests;
 public sealed class OrderEndpointTests
 {
     [Test]
-    public async Task Posted_order_reaches_the_topic()
+    public async Task Posted_order_is_billed()
     {
         await using var kafka = await KafkaCluster.StartAsync();
         await kafka.CreateTopicAsync("orders");
         await using var factory = new WebApplicationFactory<Program>();
-        using var http = factory.WithWebHostBuilder(host => host.UseSetting("Kafka:bootstrap.servers", kafka.BootstrapServers)).CreateClient();
+        using var http = factory
+            .WithWebHostBuilder(host => host.UseSetting("Kafka:BootstrapServers", kafka.BootstrapServers))
+            .CreateClient();
 
         (await http.PostAsync("/orders/alice?goods=book", null)).EnsureSuccessStatusCode();
+        await kafka.ConsumedAsync("billing", "orders");
 
-        await using var consumer = kafka.CreateConsumer<string, string>();
-        consumer.Assign([new("orders", 0)]);
-        var order = (await consumer.PollAsync(TimeSpan.FromSeconds(30)))[0];
-        Assert.That((order.Key, order.Value), Is.EqualTo(("alice", "book")));
+        Assert.That(await http.GetStringAsync("/bills"), Is.EqualTo("""["alice pays for a book"]"""));
     }
 }
