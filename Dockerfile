@@ -1,4 +1,4 @@
-# An image that takes the place of Apache Kafka's: the same variables, directories and scripts (docs/operations.md).
+# An image that takes the place of Apache Kafka's: the same variables, directories and scripts (docs/operate/containers.md).
 #   docker build -t barnabas . && docker run -p 9092:9092 barnabas
 
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build

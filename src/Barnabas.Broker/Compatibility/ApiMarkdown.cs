@@ -5,7 +5,7 @@ using Barnabas.Protocol.Apis;
 
 namespace Barnabas.Broker.Documentation;
 
-/// <summary>Generates the API tables in <c>docs/compatibility.md</c> from a broker's handler tables. Stateless.</summary>
+/// <summary>Generates the API tables in <c>docs/reference/apis.md</c> from a broker's handler tables. Stateless.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class ApiMarkdown
 {

@@ -4,14 +4,14 @@ using Barnabas.Broker.Configuration;
 
 namespace Barnabas.Broker.Documentation;
 
-/// <summary>Generates the configuration tables in <c>docs/compatibility.md</c> from <see cref="ConfigTable"/>. Stateless.</summary>
+/// <summary>Generates the configuration tables in <c>docs/reference/configuration.md</c> from <see cref="ConfigTable"/>. Stateless.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigurationMarkdown
 {
     public static string Render()
     {
         StringBuilder page = new();
-        page.Append("Every key of Apache Kafka 4.4 and 3.9 is accepted and checked. A key that is *not acted on yet* has no effect and is named in a warning at start when it is set; ");
+        page.Append("Every key of Apache Kafka 4.4 and 3.9 is accepted and checked. A key that is *not acted on yet* lacks its effect in Kafka, and is named in a warning at start when it is set; ");
         page.Append("*3.9 only* keys were dropped by Kafka 4 and are accepted, with the same warning, for older files, clients and tools. ");
         page.Append("A key that is *not needed here* tunes a part of Apache Kafka that Barnabas does not have, and causes no warning.\n\n");
         page.Append("| keys of | acted on | not needed here | not acted on yet | 3.9 only |\n|---|---:|---:|---:|---:|\n");

@@ -37,12 +37,12 @@ internal static class RefusedVariables
                 && protocols.Any(static protocol => protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl) =>
                 $"{variable} is set, but Barnabas creates no logins from it. Remove it, and set the listeners' sasl.jaas.config as docs/security/sasl.md says.",
             not "plaintext" when variable == "KAFKA_ZOOKEEPER_PROTOCOL" && properties.GetValueOrDefault("zookeeper.connect", "").Length > 0 =>
-                $"{variable} asks for TLS or SASL, but Barnabas does not apply it. Remove it, and secure the connection as docs/zookeeper-server.md says.",
+                $"{variable} asks for TLS or SASL, but Barnabas does not apply it. Remove it, and secure the connection as docs/operate/zookeeper-server.md says.",
             "no" or "false" when variable == "ALLOW_PLAINTEXT_LISTENER" && protocols.All(static protocol => protocol == SecurityProtocol.Plaintext) =>
                 $"{variable} forbids a node whose listeners are all plaintext. Configure TLS or SASL, or set it to yes.",
             not "false" when OfConfluentServer.Any(start => variable.StartsWith(start, StringComparison.Ordinal))
                 && !variable.EndsWith("_REPLICAS", StringComparison.Ordinal) =>
-                $"{variable} turns on a protection of Confluent Server that Barnabas does not have. Remove it; docs/security.md says what there is instead.",
+                $"{variable} turns on a protection of Confluent Server that Barnabas does not have. Remove it; docs/security/README.md says what there is instead.",
             _ => null,
         };
     }

@@ -22,7 +22,7 @@ internal sealed class LibrdkafkaClient : ILoadClient
         ProducerConfig settings = new() { BootstrapServers = bootstrap, EnableIdempotence = true, Acks = Acks.All, SocketTimeoutMs = Load.RequestTimeoutMs };
         if (Storm.IsOn)
         {
-            // What docs/operations.md recommends for leaving a silent leader soon.
+            // What docs/operate/failover.md recommends for leaving a silent leader soon.
             (settings.SocketTimeoutMs, settings.TopicMetadataRefreshIntervalMs, settings.MetadataMaxAgeMs, settings.RetryBackoffMaxMs) = (1000, 500, 900_000, 200);
             settings.ReconnectBackoffMaxMs = 200;
         }

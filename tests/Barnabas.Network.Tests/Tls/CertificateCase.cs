@@ -17,7 +17,7 @@ public sealed record CertificateCase(X509Certificate2[] Chain, X509Certificate2 
 
     private static readonly X509Extension Authority = X509BasicConstraintsExtension.CreateForCertificateAuthority();
 
-    /// <summary>Whether Java accepts what we refuse. docs/security/tls.md lists these cases.</summary>
+    /// <summary>Whether Java accepts what we refuse. docs/reference/differences.md lists these cases.</summary>
     public bool IsStricter { get; private init; }
 
     public static IReadOnlyDictionary<string, CertificateCase> All { get; } = Create();

@@ -65,7 +65,7 @@ internal static class GroupConfigs
         Int("streams.num.warmup.replicas", Medium, ClusterWide).Default(2).AtLeast(0).From("group.streams.num.warmup.replicas").Internal()
             .Doc("Most copies of tasks that warm up at a time."),
         List("streams.rack.aware.assignment.tags", Low, ClusterWide).Default("").Distinct().From("group.streams.rack.aware.assignment.tags")
-            .Doc("Client tags across whose values standby tasks are spread."),
+            .Doc("Client tags for standby tasks. A change raises the group epoch, and members learn which they lack; the assignor ignores them."),
         Int("streams.session.timeout.ms", Medium, ClusterWide).Default(45_000).AtLeast(1).From("group.streams.session.timeout.ms").ActedOn()
             .Doc("Time without a heartbeat after which a member is removed."),
         Int("streams.task.offset.interval.ms", Medium, ClusterWide).Default(60_000).AtLeast(1).From("group.streams.task.offset.interval.ms").Internal().ActedOn()

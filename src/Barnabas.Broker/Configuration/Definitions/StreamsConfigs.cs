@@ -48,7 +48,7 @@ internal static class StreamsConfigs
         Int("group.streams.num.warmup.replicas", Medium).Default(2).AtLeast(0).Internal()
             .Doc("Most copies of tasks that warm up at a time."),
         List("group.streams.rack.aware.assignment.tags", Low).Default("").Distinct()
-            .Doc("Client tags across whose values standby tasks are spread."),
+            .Doc("Client tags for standby tasks. A change raises the group epoch, and members learn which they lack; the assignor ignores them."),
         Int("group.streams.task.offset.interval.ms", Medium).Default(60_000).AtLeast(1).Internal().ActedOn()
             .Doc("Interval at which members report the offsets of their tasks."),
         Class("group.streams.topology.description.plugin.class", Medium)

@@ -92,7 +92,7 @@ internal static class TopicConfigs
         Boolean("remote.log.delete.on.disable", Medium, ClusterWide).Default(false)
             .Doc("Delete the remote segments when tiered storage is disabled for the topic."),
         Boolean("remote.storage.enable", Medium, ClusterWide).Default(false)
-            .Doc("Keep closed segments in remote storage."),
+            .Doc("Tiered storage. True is refused, and a topic that has it from Apache Kafka stays offline here."),
         Long("retention.bytes", Medium, ClusterWide).Default(-1).From("log.retention.bytes").ActedOn()
             .Doc("Delete the oldest closed segments of a partition above this size; -1 means no limit."),
         Long("retention.ms", Medium, ClusterWide).Default(604_800_000).AtLeast(-1).From("log.retention.ms").ActedOn()
