@@ -4,14 +4,9 @@ namespace Barnabas.Tests;
 public sealed class GeneratedPage(string path)
 {
     private readonly string _written = Repository.Read(path);
-    private string? _wanted;
 
     /// <summary>The page as it should be.</summary>
-    public string Text
-    {
-        get => _wanted ?? _written;
-        set => _wanted = value;
-    }
+    public string Text { get; set; } = Repository.Read(path);
 
     /// <summary>Replaces what stands between the two markers of a section.</summary>
     /// <exception cref="InvalidDataException">The page lacks a marker.</exception>
