@@ -5,9 +5,11 @@ using Barnabas.Cli.ZooKeeper;
 using Barnabas.Tools.Running;
 
 // Runs completions of socket operations on the thread that polled them, which takes a third of the CPU time of a hop through the thread pool
-// (docs/decisions/0002-plain-sockets.md). The runtime reads this setting once, before the first socket is created.
+// (docs/decisions/0002-plain-sockets.md). The runtime reads this setting once, before the first socket is created. On Linux, listeners then use
+// polling threads that are replaced if they get stuck. Other systems have none of those, so a server that writes to disks stays on the thread pool there.
 const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
-if (Environment.GetEnvironmentVariable(InlineCompletions) is null)
+bool mayServe = args is ["server" or "zookeeper" or "run-class", ..];
+if (Environment.GetEnvironmentVariable(InlineCompletions) is null && (OperatingSystem.IsLinux() || !mayServe))
 {
     Environment.SetEnvironmentVariable(InlineCompletions, "1");
 }

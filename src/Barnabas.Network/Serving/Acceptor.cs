@@ -118,13 +118,18 @@ internal sealed class Acceptor : IAcceptor
             _sockets.Pacing?.GiveBack(socket);
 
             // ACLs and quotas for 127.0.0.1 must cover every client of localhost, whichever address its system prefers.
-            return new SocketTransport(socket, reportsIPv4Loopback: _sockets.HasSecond);
+            return new SocketTransport(socket, reportsIPv4Loopback: _sockets.HasSecond, _options.Pollers);
         }
         catch (SocketException)
         {
             // The peer reset the connection before it was set up.
             socket.Dispose();
             return null;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
         }
     }
 

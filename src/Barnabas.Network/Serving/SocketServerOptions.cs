@@ -1,4 +1,5 @@
 using Barnabas.Network.Tls;
+using Barnabas.Network.Transports.Polling;
 using Barnabas.Threading;
 
 namespace Barnabas.Network.Serving;
@@ -84,4 +85,7 @@ public sealed record SocketServerOptions
 
     /// <summary>Runs the connections.</summary>
     internal Threads Threads { get; init; } = Threads.System;
+
+    /// <summary>Poll the accepted sockets and run their requests; null if the runtime does.</summary>
+    internal Pollers? Pollers { get; init; } = Pollers.OfProcess;
 }

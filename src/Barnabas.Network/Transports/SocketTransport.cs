@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Barnabas.Network.Transports.Polling;
 using Barnabas.Protocol.Records;
 
 namespace Barnabas.Network.Transports;
@@ -16,6 +17,7 @@ public sealed class SocketTransport : Transport
     private const int ChunkAfterFull = 4 * 1024;
 
     private readonly Socket _socket;
+    private readonly PolledSocket? _polled;
 
     public SocketTransport(Socket socket)
         : this(socket, reportsIPv4Loopback: false)
@@ -24,11 +26,13 @@ public sealed class SocketTransport : Transport
 
     /// <param name="socket">A connected socket.</param>
     /// <param name="reportsIPv4Loopback">Whether ::1 is reported as 127.0.0.1.</param>
-    internal SocketTransport(Socket socket, bool reportsIPv4Loopback)
+    /// <param name="pollers">Poll the socket instead of the runtime, or null.</param>
+    internal SocketTransport(Socket socket, bool reportsIPv4Loopback, Pollers? pollers = null)
     {
         _socket = socket;
         LocalEndPoint = Canonical(socket.LocalEndPoint, reportsIPv4Loopback);
         RemoteEndPoint = Canonical(socket.RemoteEndPoint, reportsIPv4Loopback);
+        _polled = pollers?.Add(socket);
     }
 
     public override EndPoint? LocalEndPoint { get; }
@@ -38,7 +42,8 @@ public sealed class SocketTransport : Transport
     /// <summary>If false, file ranges are copied.</summary>
     internal bool UsesSendFile { get; init; } = NativeSocket.HasSendFile;
 
-    public override ValueTask<int> ReceiveAsync(Memory<byte> destination) => _socket.ReceiveAsync(destination, SocketFlags.None);
+    public override ValueTask<int> ReceiveAsync(Memory<byte> destination) =>
+        _polled?.ReceiveAsync(destination) ?? _socket.ReceiveAsync(destination, SocketFlags.None);
 
     public override ValueTask SendAsync(ReadOnlyMemory<byte> bytes, bool more)
     {
@@ -59,7 +64,7 @@ public sealed class SocketTransport : Transport
             // If the call failed, the ordinary send below fails as well, and reports the error properly.
         }
 
-        ValueTask<int> send = _socket.SendAsync(bytes, SocketFlags.None);
+        ValueTask<int> send = _polled?.SendAsync(bytes) ?? _socket.SendAsync(bytes, SocketFlags.None);
         if (!send.IsCompletedSuccessfully)
         {
             return FinishAsync(send);
@@ -101,6 +106,7 @@ public sealed class SocketTransport : Transport
         }
 
         _socket.Dispose();
+        _polled?.OnClosed();
     }
 
     /// <summary>Turns the IPv4-mapped address that a dual-stack listener reports into plain IPv4, the form that quotas and access rules use.</summary>
