@@ -40,7 +40,16 @@ internal sealed class MonitoringPages(ILogger logger) : IDisposable
 
     public void Dispose() => _metrics?.Dispose();
 
-    private static MonitoringPage Health(string? trouble) => MonitoringPage.Line(trouble is null ? HttpStatusCode.OK : HttpStatusCode.ServiceUnavailable, trouble ?? "ok");
+    private MonitoringPage Health(string? trouble)
+    {
+        if (trouble is not null)
+        {
+            return MonitoringPage.Line(HttpStatusCode.ServiceUnavailable, trouble);
+        }
+
+        // Neither a restart nor less traffic would help a disk that hangs, and both would harm the partitions on the others.
+        return MonitoringPage.Line(HttpStatusCode.OK, _broker?.Monitor.DiskTrouble is { } stalled ? $"ok, but {stalled}" : "ok");
+    }
 
     /// <summary>Metrics name every topic and group, so they are public only if the node already reveals those without authentication.</summary>
     private static MonitoringPage? Refusal(BrokerConfiguration configuration, string? authorization)

@@ -2,6 +2,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Producing;
 
@@ -9,7 +10,11 @@ public sealed partial class ProduceHandler
 {
     /// <summary>Creates a handler that refuses transactional records and does not name other leaders.</summary>
     public ProduceHandler(PartitionTable partitions)
-        : this(partitions, static (_, _) => Task.FromResult(PartitionsAnswer.Refused(ErrorCode.InvalidTxnState)), new(static () => MetadataImage.Empty))
+        : this(
+            partitions,
+            static (_, _) => Task.FromResult(PartitionsAnswer.Refused(ErrorCode.InvalidTxnState)),
+            new(static () => MetadataImage.Empty),
+            new StalledAppends(Threads.System, TimeProvider.System, queuedRequests: int.MaxValue, queuedBytes: -1))
     {
     }
 }

@@ -72,6 +72,12 @@ public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler
             return null;
         }
 
+        if (partition.Log.Activity.IsStalled)
+        {
+            result.ErrorCode = ErrorCode.KafkaStorageError;
+            return null;
+        }
+
         var (error, lowWatermark) = partition.DeleteRecordsBefore(asked.Offset);
         result.ErrorCode = error;
         result.LowWatermark = lowWatermark;

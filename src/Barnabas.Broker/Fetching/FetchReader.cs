@@ -50,7 +50,7 @@ public sealed partial class FetchReader(PartitionTable partitions)
             var error = limits.Rights?.RefusalOf(asked[i].Key) is { } refusal and not ErrorCode.None ? refusal : FindReplica(asked[i].Key, out partition);
             var result = partition is null
                 ? FetchPartitionResult.Failed(error) with { AbortedTransactions = [] }
-                : partition.Read(asked[i], Math.Max(left, 0), limits.AtLeastOneBatch && bytes == 0, limits);
+                : Read(partition, asked[i], Math.Max(left, 0), limits.AtLeastOneBatch && bytes == 0, limits);
             left -= result.Records.Length;
             bytes += result.Records.Length;
             isUrgent |= result.Error != ErrorCode.None || result.DivergingEpoch is not null || result.PreferredReplica is not null;
@@ -60,6 +60,46 @@ public sealed partial class FetchReader(PartitionTable partitions)
         }
 
         return new(bytes, isUrgent);
+    }
+
+    /// <summary>If reads of the disk hang, serves only what is in memory, so that the other partitions of the fetch and the disk threads stay free.</summary>
+    private static FetchPartitionResult Read(Partition partition, FetchedPartition asked, int maxBytes, bool atLeastOneBatch, FetchLimits limits)
+    {
+        if (!partition.Log.Activity.ReadsHang)
+        {
+            return partition.Read(asked, maxBytes, atLeastOneBatch, limits);
+        }
+
+        using var waits = DiskWaits.Refuse();
+        try
+        {
+            var result = partition.Read(asked, maxBytes, atLeastOneBatch, limits);
+            if (result.Records.Source is not FileRegionSource { Length: > 0 } records || IsInMemory(records))
+            {
+                return result;
+            }
+
+            records.Dispose();
+            return FetchPartitionResult.Failed(ErrorCode.KafkaStorageError);
+        }
+        catch (DiskWaitException)
+        {
+            return FetchPartitionResult.Failed(ErrorCode.KafkaStorageError);
+        }
+    }
+
+    private static bool IsInMemory(FileRegionSource records)
+    {
+        Span<byte> probe = stackalloc byte[1];
+        try
+        {
+            return records.TryRead(0, probe, out _) && records.TryRead(records.Length - 1, probe, out _);
+        }
+        catch (IOException)
+        {
+            // The log has reported the failure.
+            return false;
+        }
     }
 
     /// <summary>Releases the file regions of results that are not sent.</summary>

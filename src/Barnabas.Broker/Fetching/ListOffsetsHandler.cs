@@ -87,6 +87,11 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
             return Failed(asked, error);
         }
 
+        if (partition.Log.Activity.IsStalled && asked.Timestamp is not (ListOffsetsTimestamp.Latest or ListOffsetsTimestamp.Earliest))
+        {
+            return Failed(asked, ErrorCode.KafkaStorageError);
+        }
+
         if (version == 0)
         {
             return asked.MaxNumOffsets < 0

@@ -24,7 +24,7 @@ internal sealed class GroupsPart : NodePart
     {
         (_node, _metadata) = (node, metadata);
         BrokerShareGroupHost shareHost = new(node.Current, metadata.Image, shareState);
-        Coordinator = new(node.Id, partitions, node.Current, shareHost, node.Threads, node.Time, node.NewRandom(), node.Logging, node.History.Add);
+        Coordinator = new(node.Id, partitions, node.Current, shareHost, node.DiskThreads, node.Time, node.NewRandom(), node.Logging, node.History.Add);
         EndOffsets = new(partitions, peers, metadata.Image);
         _lag = new(EndOffsets, node.Configuration.Monitoring.MaxSeries, node.Time);
         node.History.GroupStatus = BlockersAsync;

@@ -21,6 +21,9 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Describes the share partitions that this broker has loaded: those of one group, or all if it is null. Set before the node starts.</summary>
     public Func<string?, List<QueueStatus>>? Queues { get; set; }
 
+    /// <summary>Describes the stalls of the disks that hold a topic's replicas. Set before the node starts.</summary>
+    public Func<HistoryQuery, IEnumerable<HistoryEvent>>? DiskStatus { get; set; }
+
     public List<HistoryEvent> Find(HistoryQuery query) => query.Kind == HistoryKind.Queues ? [] : Of(query.Kind).Find(query.Name, query.Partition);
 
     /// <summary>The share partitions on this broker that a query concerns.</summary>
@@ -42,8 +45,12 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     }
 
     /// <summary>What has not happened yet leaves no event, so it is looked up for each query.</summary>
-    public async Task<IEnumerable<HistoryEvent>> FindPendingAsync(HistoryQuery query) =>
-        query.Kind == HistoryKind.Group && GroupStatus is { } status ? (await status(query.Name).ConfigureAwait(false)).Select(Now) : [];
+    public async Task<IEnumerable<HistoryEvent>> FindPendingAsync(HistoryQuery query) => query.Kind switch
+    {
+        HistoryKind.Group when GroupStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
+        HistoryKind.Topic when DiskStatus is { } status => status(query),
+        _ => [],
+    };
 
     public void Add(GroupEvent happened) => Add(HistoryKind.Group, happened.Group, happened.Text);
 

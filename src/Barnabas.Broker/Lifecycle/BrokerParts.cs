@@ -49,6 +49,7 @@ internal sealed class BrokerParts
     {
         var (node, tls, links, disk, context, _) = setup;
         var storage = parts.Add(new StoragePart(node, context));
+        var stalls = parts.Add(new StalledDisks(node, context.Watch, storage.Logs));
         parts.Add(new MetadataDirectoryPart(node.Configuration, storage));
         var metadata = parts.Add(OpenMetadata(setup, storage));
         parts.Add(new ConfigsPart(node, metadata.Image));
@@ -83,7 +84,7 @@ internal sealed class BrokerParts
         }
 
         var telemetry = parts.Add(new TelemetryPart(node));
-        Monitor = parts.Add(new NodeMonitor(node, metadata.Source, telemetry.Instances, _clients, _controllers));
+        Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, telemetry.Instances, _clients, _controllers));
 
         metadata.Subscribe(parts.Parts);
         Handlers = new(parts.Parts, metadata.Source, handler => node.Options.Decorate(authorization.Guard(Schemas.WithQueries(handler))));

@@ -12,6 +12,7 @@ using Barnabas.Raft.Log;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.WriteBehind;
 using Microsoft.Extensions.Logging;
 
@@ -41,21 +42,26 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         var links = new NodeLinks(options, tls);
         var random = new Random(options.Seed);
         var history = new NodeHistory(configuration.NodeId, options.Time);
-        var disk = new ReserveDisk(options.Disk, MetadataLog.PathIn(LogDirectory.FullPath(configuration.MetadataLogDir)));
+        var directories = configuration.LogDirs.Append(configuration.MetadataLogDir).Select(LogDirectory.FullPath);
+        var watch = new DiskWatch(options.Disk, directories, options.Threads, options.Time);
+        var diskThreads = new ThreadsWithSpares(options.Threads, watch);
+        var disk = new ReserveDisk(new WatchedDisk(options.Disk, watch), MetadataLog.PathIn(LogDirectory.FullPath(configuration.MetadataLogDir)));
         var storage = new StorageContext(options.Time, new Random(random.Next()))
         {
             Disk = disk,
+            Watch = watch,
             Logger = options.Logging.CreateLogger<LogManager>(),
             OnEvent = history.Add,
             ProducerIdExpirationMs = () => current.Value.ProducerIdExpirationMs,
             CachedBytes = configuration.LogCacheBytes >= 0 ? configuration.LogCacheBytes : WriteBehindQueue.Unlimited,
             FollowerCachedBytes = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass) ? -1 : configuration.LogFollowerCacheBytes,
-            Threads = new(options.Threads, "disk", () => current.Value.NumIoThreads),
-            Background = options.Threads.Pool("disk background", () => current.Value.BackgroundThreads),
+            Threads = new(diskThreads, "disk", () => current.Value.NumIoThreads),
+            Background = diskThreads.Pool("disk background", () => current.Value.BackgroundThreads),
         };
         prepared ??= new LogDirectoryPreparation(configuration, storage, new Random(random.Next()), logger)
             .Prepare(options.ClusterId, options.DefaultClusterId);
-        return new(new(options, current, prepared.Identity, history, random), tls, links, disk, storage, prepared);
+        var node = new NodeContext(options, current, prepared.Identity, history, random) { DiskThreads = diskThreads };
+        return new(node, tls, links, disk, storage, prepared);
     }
 
     private static void Check(BrokerOptions options, ILogger logger)

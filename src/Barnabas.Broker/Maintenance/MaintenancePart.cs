@@ -67,7 +67,7 @@ internal sealed class MaintenancePart : NodePart
         _replication.Handover.Check(_metadata.Image().Topics, _replication.Publisher.Waiting);
         _replication.Directories.ReportAll();
         await _offline.CheckAsync(_replication.Publisher.Waiting).ConfigureAwait(false);
-        if (_metadata.IsSubscriberBehind)
+        if (_metadata.IsSubscriberBehind || _replication.Publisher.HasDueDeletions)
         {
             await _metadata.Source.PublishAgainAsync([]).ConfigureAwait(false);
         }

@@ -9,7 +9,8 @@ using Barnabas.Broker.Telemetry;
 namespace Barnabas.Broker.Monitoring;
 
 /// <summary>Exposes a node's metrics, history and readiness. Thread-safe after the start.</summary>
-internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, ClientInstances clients, params ListenersPart[] listeners) : NodePart
+internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, StalledDisks disks, ClientInstances clients, params ListenersPart[] listeners)
+    : NodePart
 {
     /// <summary>The configuration with which the node started.</summary>
     public BrokerConfiguration Configuration => node.Configuration;
@@ -21,8 +22,12 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Clie
     /// <summary>The metrics that clients have pushed.</summary>
     public ClientInstances Clients => clients;
 
+    /// <summary>Names the disks that do not answer, or null. The node stays ready as long as it has another.</summary>
+    public string? DiskTrouble => disks.Description;
+
     /// <summary>Why the node should get no traffic now, or null if it is ready. A broker keeps serving without a controller, so it stays ready.</summary>
     public string? WhyNotReady => !node.IsRunning ? "the node is stopping"
+        : DiskTrouble is { } stalled && disks.StopAllWrites ? stalled
         : Configuration.IsBroker ? metadata.Image.Cluster.IsActive(node.Id) ? null : "the controller has fenced this broker"
         : metadata.Quorum.Leader.LeaderId < 0 ? "the quorum has no leader"
         : null;

@@ -5,6 +5,7 @@ using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Metadata.Images;
+using Barnabas.Storage.Disk.Watching;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
@@ -31,6 +32,9 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
     public NodeHistory History => history;
 
     public Threads Threads => options.Threads;
+
+    /// <summary>The same threads, for pools that work for all log directories.</summary>
+    public required ThreadsWithSpares DiskThreads { get; init; }
 
     public TimeProvider Time => options.Time;
 

@@ -26,6 +26,12 @@ public sealed class DescribeProducersHandler(PartitionTable partitions) : ApiHan
             {
                 Partition? partition = null;
                 var error = refusal == ErrorCode.None ? partitions.FindReplica(topic.Name, index, out partition) : refusal;
+                if (partition is { Log.Activity.IsStalled: true })
+                {
+                    error = ErrorCode.KafkaStorageError;
+                    partition = null;
+                }
+
                 result.Partitions.Add(new()
                 {
                     PartitionIndex = index,

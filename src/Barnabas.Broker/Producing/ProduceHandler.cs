@@ -8,6 +8,7 @@ using Barnabas.Metadata;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage;
 
 namespace Barnabas.Broker.Producing;
 
@@ -31,9 +32,11 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     private readonly PartitionTable _partitions;
     private readonly ProducedTransaction.AskCoordinator _askCoordinator;
     private readonly LeaderHints _hints;
+    private readonly StalledAppends _aside;
 
-    internal ProduceHandler(PartitionTable partitions, ProducedTransaction.AskCoordinator askCoordinator, LeaderHints hints)
+    internal ProduceHandler(PartitionTable partitions, ProducedTransaction.AskCoordinator askCoordinator, LeaderHints hints, StalledAppends aside)
     {
+        _aside = aside;
         _partitions = partitions;
         _askCoordinator = askCoordinator;
         _hints = hints;
@@ -80,20 +83,14 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         bool takesLong = TakesLong(context.ApiVersion, request, out var validated);
         var validating = validated is null ? null : Validator!.Validate(context, validated, request.TimeoutMs);
         var beginning = request.TransactionalId is null ? null : BeginsTransaction(context.ApiVersion, request);
-        if (validating is not null || beginning is { NeedsVerification: true })
+        if (takesLong || validating is not null || beginning is { NeedsVerification: true })
         {
             var appending = AppendAfterAsync(context, request, validating, new(beginning, validated));
             context.HoldNextUntil(appending);
             return AnswerAfterAsync(context, request, appending);
         }
 
-        Admission admission = new(beginning, validated);
-        if (takesLong)
-        {
-            return AnswerAfterAsync(context, request, context.RunAside(() => Append(context, request, mayWait: true, admission)));
-        }
-
-        var appended = Append(context, request, mayWait: false, admission);
+        var appended = Append(context, request, mayWait: false, new Admission(beginning, validated));
         return appended.IsComplete ? new(Answer(context, request, appended.Response)) : AnswerAfterAsync(context, request, Task.FromResult(appended));
     }
 
@@ -113,7 +110,9 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         return Answer(context, request, appended.Response);
     }
 
-    /// <summary>Appends once the records' schemas are validated, and the coordinator has verified the partitions in which they open a transaction.</summary>
+    /// <summary>
+    /// Appends on another thread, once the records' schemas are validated, and the coordinator has verified the partitions in which they open a transaction.
+    /// </summary>
     private async Task<ProducedBatches> AppendAfterAsync(RequestContext context, ProduceRequest request, Task? validating, Admission admission)
     {
         if (validating is not null)
@@ -288,11 +287,27 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             return answer;
         }
 
-        var appended = mayWait ? new(partition.Append(batches))
-            : partition.TryAppend(batches, out var appending) ? appending
-            : new(context.RunAside(() => partition.Append(batches)));
+        var appended = Append(context, partition, batches, mayWait, request.TimeoutMs);
         produced.Add(answer, partition, appended, mustBeCommitted: request.Acks == AcksAll && partition.IsReplicated);
         return answer;
+    }
+
+    /// <summary>With <paramref name="mayWait"/>, the next request of the connection is held back already.</summary>
+    private ValueTask<AppendResult> Append(RequestContext context, Partition partition, Memory<byte> batches, bool mayWait, int timeoutMs)
+    {
+        if (mayWait)
+        {
+            return partition.Log.Activity.WritesHang ? new(_aside.AppendAsync(context, partition, batches, timeoutMs)) : new(partition.Append(batches));
+        }
+
+        if (partition.TryAppend(batches, out var appended))
+        {
+            return appended;
+        }
+
+        var appending = _aside.AppendAsync(context, partition, batches, timeoutMs);
+        context.HoldNextUntil(appending);
+        return new(appending);
     }
 
     private static ProduceResponse.PartitionProduceResponse Refused(int index, ErrorCode error, string? message = null) =>

@@ -10,6 +10,8 @@ namespace Barnabas.Broker.Producing;
 /// <summary>Serves producers: their records and their ids.</summary>
 internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, TransactionsPart transactions, SchemasPart schemas) : NodePart
 {
+    private readonly StalledAppends _aside = new(node.Threads, node.Time, node.Configuration.QueuedMaxRequests, node.Configuration.QueuedMaxRequestBytes);
+
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [new AllocateProducerIdsHandler(site.Controller)] :
     [
         NewProduceHandler(),
@@ -17,5 +19,5 @@ internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, Par
         new InitProducerIdHandler(transactions.ProducerIds, new TransactionalProducers(transactions.ProducerIds, transactions.Coordinator, node.Current).StartAsync),
     ];
 
-    public ProduceHandler NewProduceHandler() => new(partitions, transactions.Gate.AskAsync, new(metadata.Image)) { Validator = new(schemas) };
+    public ProduceHandler NewProduceHandler() => new(partitions, transactions.Gate.AskAsync, new(metadata.Image), _aside) { Validator = new(schemas) };
 }

@@ -21,6 +21,7 @@ internal sealed partial class PartitionPublisher(
     PartitionTable table,
     WithdrawnReplicas withdrawn,
     LogManager logs,
+    StalledReplicas stalled,
     ReplicaFetchers fetchers,
     CurrentConfiguration configuration,
     RetainedLogs? retained,
@@ -38,11 +39,19 @@ internal sealed partial class PartitionPublisher(
     /// </summary>
     public IReadOnlyCollection<(Guid TopicId, int Partition)> Waiting => _waiting;
 
+    /// <summary>Whether a log waits to be deleted at the next change of the metadata. Readable from any thread.</summary>
+    public bool HasDueDeletions => stalled.HasDueDeletions;
+
     public void OnMetadataChange(MetadataChange change)
     {
         if (!_hasMetadata)
         {
             SetStraysAside(change.Image.Topics);
+        }
+
+        if (stalled.HasDueDeletions)
+        {
+            stalled.CatchUp();
         }
 
         if (change.Delta.Topics is { } topics)
@@ -67,6 +76,11 @@ internal sealed partial class PartitionPublisher(
     /// <summary>Applies the changes grouped by topic, because the table copies a topic, which may have ten thousand partitions, on each change.</summary>
     private void Apply(LocalReplicaChanges changes, MetadataImage image)
     {
+        if (changes.Removed.Any() || changes.Leaders.Any() || changes.Followers.Any())
+        {
+            stalled.CatchUp();
+        }
+
         foreach (var removed in changes.Removed.GroupBy(static replica => replica.TopicId))
         {
             Unhost(removed.Key, [.. removed.Select(static replica => replica.Partition)], isDeleted: image.Topics.Find(removed.Key) is null);
@@ -84,7 +98,7 @@ internal sealed partial class PartitionPublisher(
                 // If a change is applied a second time, the log may belong to a new topic of the same name by now.
                 if (retained?.TakeOrder(id, image) != false && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
                 {
-                    logs.Delete(id);
+                    stalled.Delete(id);
                 }
             }
         }
@@ -125,6 +139,11 @@ internal sealed partial class PartitionPublisher(
             logs.Moving.Unreported.OnAssigned(new(name, replica.Partition), replica.New.DirectoryOf(context.BrokerId));
             try
             {
+                if (known?.LeaderEpoch != replica.New.LeaderEpoch && logs.Get(new(name, replica.Partition)) is { } log)
+                {
+                    stalled.Check(log);
+                }
+
                 if (known is not null && StartsOver(known, replica))
                 {
                     Unhost(topicId, [replica.Partition], isDeleted: false);
@@ -261,6 +280,7 @@ internal sealed partial class PartitionPublisher(
             DeleteOutdated(id);
         }
 
+        directory = stalled.DirectoryFor(id, directory);
         long highWatermark = logs.Get(id) is { } log ? Math.Max(log.HighWatermark, logs.HighWatermarks.GetValueOrDefault(id)) : 0;
         var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory, isOnlyReplica: replica.New.Replicas.Length == 1);
         var partition = new Partition(id, replica.TopicId, opened, highWatermark, context) { SchemaRules = topic.SchemaRules };

@@ -8,13 +8,13 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// The fetchers of this broker, <c>num.replica.fetchers</c> for each leader that it follows. They come and go with the partitions that have to be replicated.
-/// Used by the metadata loop only, until disposed.
+/// The fetchers of this broker, <c>num.replica.fetchers</c> for each leader that it follows and each log directory, because a fetcher waits for the disk.
+/// They come and go with the partitions that have to be replicated. Used by the metadata loop only, until disposed.
 /// </summary>
 internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads threads, TimeProvider time, Random random, ILogger logger) : IAsyncDisposable
 {
-    private readonly Dictionary<(int Leader, int Number), ReplicaFetcher> _fetchers = [];
-    private readonly Dictionary<Partition, (int Leader, int Number)> _places = [];
+    private readonly Dictionary<Place, ReplicaFetcher> _fetchers = [];
+    private readonly Dictionary<Partition, Place> _places = [];
     private readonly List<Task> _ending = [];
 
     /// <summary>In ZooKeeper a leader's address disappears with its session, and may come back without a change of the partition.</summary>
@@ -23,7 +23,7 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
     private int _perLeader = options.FetchersPerLeader;
 
     /// <summary>
-    /// Completes when the replaced fetchers have stopped. Others took over their partitions within a leader epoch, so the log cannot tell old from new.
+    /// Completes when the fetchers from before the last resize have stopped. Others took over their partitions within a leader epoch, so the log cannot tell old from new.
     /// </summary>
     private Task _replaced = Task.CompletedTask;
 
@@ -42,7 +42,8 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
             return;
         }
 
-        var place = (role.LeaderId, (int)((uint)(partition.TopicId.GetHashCode() + partition.Id.Partition) % (uint)_perLeader));
+        int number = (int)((uint)(partition.TopicId.GetHashCode() + partition.Id.Partition) % (uint)_perLeader);
+        var place = new Place(role.LeaderId, partition.Log.Activity.Directory, number);
         var leader = new BrokerNode(role.LeaderId, endpoint.Host, endpoint.Port);
         if (_fetchers.TryGetValue(place, out var fetcher) && fetcher.Leader != leader)
         {
@@ -51,7 +52,7 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
 
         if (!_fetchers.TryGetValue(place, out fetcher))
         {
-            _fetchers[place] = fetcher = Create(leader);
+            _fetchers[place] = fetcher = Create(leader, _replaced);
         }
 
         _places[partition] = place;
@@ -115,11 +116,9 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
         return Task.WhenAll(_ending);
     }
 
-    private void Replace((int Leader, int Number) place, ReplicaFetcher old, BrokerNode leader)
+    private void Replace(Place place, ReplicaFetcher old, BrokerNode leader)
     {
-        End(old);
-        _replaced = Task.WhenAll(_ending);
-        var fetcher = Create(leader);
+        var fetcher = Create(leader, End(old));
         _fetchers[place] = fetcher;
         foreach (var (partition, _) in _places.Where(entry => entry.Value == place))
         {
@@ -127,8 +126,15 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
         }
     }
 
-    private ReplicaFetcher Create(BrokerNode leader) =>
-        new(new BrokerLink(leader, options.Link, new Random(random.Next())), options.Plan, options.Throttle, _replaced, threads, time, logger);
+    private ReplicaFetcher Create(BrokerNode leader, Task predecessors) =>
+        new(new BrokerLink(leader, options.Link, new Random(random.Next())), options.Plan, options.Throttle, predecessors, threads, time, logger);
 
-    private void End(ReplicaFetcher fetcher) => _ending.Add(fetcher.DisposeAsync().AsTask());
+    private Task End(ReplicaFetcher fetcher)
+    {
+        var ending = fetcher.DisposeAsync().AsTask();
+        _ending.Add(ending);
+        return threads.Share(ending);
+    }
+
+    private readonly record struct Place(int Leader, string Directory, int Number);
 }

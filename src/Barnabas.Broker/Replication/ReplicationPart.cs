@@ -63,7 +63,8 @@ internal sealed partial class ReplicationPart : NodePart
                 source.ReportLostDirectory();
             },
             _logger);
-        Publisher = new(ContextOfReplicas(disks), Partitions, withdrawn, logs, _fetchers, node.Current, source.RetainedLogs, _logger);
+        var stalled = new StalledReplicas(logs, storage.Context.Watch);
+        Publisher = new(ContextOfReplicas(disks), Partitions, withdrawn, logs, stalled, _fetchers, node.Current, source.RetainedLogs, _logger);
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, node.Threads, node.Time, Report, _logger);
         _check = node.Time.CreateTimer(_ => CheckFollowers(), null, CheckInterval, CheckInterval);
     }

@@ -36,7 +36,7 @@ internal sealed class ShareStatePart : NodePart
         (_node, _metadata) = (node, metadata);
         var logger = node.Logging.CreateLogger<ShareCoordinator>();
         ShareStateMetrics metrics = new(node.Instruments);
-        Coordinator = node.Configuration.ZooKeeper.IsMode ? null : new(node.Id, partitions, node.Configuration, metrics, node.Threads, node.Time, logger);
+        Coordinator = node.Configuration.ZooKeeper.IsMode ? null : new(node.Id, partitions, node.Configuration, metrics, node.DiskThreads, node.Time, logger);
         string listener = node.Configuration.InterBrokerListenerName;
         var link = links.To(listener, $"broker-{node.Id}-share-state", logger) with
         {

@@ -20,8 +20,13 @@ internal sealed class MarkerWriter(PartitionTable partitions, GroupCoordinator g
     /// <summary>The size that is assumed for a marker, with its batch.</summary>
     private const int MarkerBytes = 100;
 
+    private const int MaxThreads = 4;
+
     /// <summary>How long a marker may take to reach the other replicas. After that it is written again, which does no harm.</summary>
     private static readonly TimeSpan ReplicationTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>Not the thread pool, which must not wait for a disk.</summary>
+    private readonly Action<Action> _elsewhere = threads.Pool("transaction markers", static () => MaxThreads);
 
     /// <summary>Writes a marker, and waits until it is committed.</summary>
     public async Task<ErrorCode> WriteAsync(TransactionPartition to, TransactionOutcome outcome)
@@ -57,7 +62,7 @@ internal sealed class MarkerWriter(PartitionTable partitions, GroupCoordinator g
     private Task<AppendResult> AppendElsewhereAsync(Partition partition, TransactionOutcome outcome)
     {
         var appended = new Completion<AppendResult>(threads);
-        threads.Post(() =>
+        _elsewhere(() =>
         {
             try
             {

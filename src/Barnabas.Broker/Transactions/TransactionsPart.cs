@@ -45,9 +45,9 @@ internal sealed class TransactionsPart : NodePart
         _toCoordinators = new(configuration.InterBrokerListenerName, link, node.NewRandom());
         _metrics = new(node.Identity.ClusterId, node.Id, partitions, configuration.TransactionMaxTimeoutMs, node.Time);
         _ended = node.Instruments.Counter("barnabas.transactions.ended", "Transactions completed, by commit or abort.");
-        _writer = new(partitions, groups, node.Threads, node.Time);
+        _writer = new(partitions, groups, node.DiskThreads, node.Time);
         _markers = new(node.Id, _writer, _toLeaders, image, _metrics, node.Threads, node.Time, logger);
-        Coordinator = new(node.Id, partitions, node.Current, ProducerIds, _markers.Send, OnRecorded, image, _metrics, node.Threads, node.Time, node.Logging);
+        Coordinator = new(node.Id, partitions, node.Current, ProducerIds, _markers.Send, OnRecorded, image, _metrics, node.DiskThreads, node.Time, node.Logging);
         Gate = new(node.Id, Coordinator, _toCoordinators, image, () => TransactionGateSettings.Of(node.Current.Value), _metrics, node.Threads, node.Time);
     }
 

@@ -1,0 +1,114 @@
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Requests;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+using Barnabas.Storage.Disk.Watching;
+using Barnabas.Threading;
+
+namespace Barnabas.Broker.Producing;
+
+/// <summary>
+/// Appends off the network thread, and lets a batch for a disk that hangs wait without a thread. Waiting keeps the producer's order, which an error would not
+/// without idempotence. But a waiting request keeps its share of the request queue, so only some may wait. Thread-safe.
+/// </summary>
+/// <param name="threads">Continue the appends.</param>
+/// <param name="time">For the timeouts of the requests.</param>
+/// <param name="queuedRequests"><c>queued.max.requests</c></param>
+/// <param name="queuedBytes"><c>queued.max.request.bytes</c>; not positive for no limit.</param>
+internal sealed class StalledAppends(Threads threads, TimeProvider time, int queuedRequests, long queuedBytes)
+{
+    private const long MaxBytesWithoutLimit = 64 << 20;
+
+    private readonly int _maxRequests = queuedRequests / 2;
+    private readonly long _maxBytes = queuedBytes > 0 ? queuedBytes / 2 : MaxBytesWithoutLimit;
+
+    // Guards the fields below.
+    private readonly Lock _gate = new();
+    private readonly Dictionary<RequestContext, int> _batchesByRequest = [];
+    private long _bytes;
+
+    /// <summary>Appends a request's batches for one partition. The caller has to hold back the next request of the connection.</summary>
+    public async Task<AppendResult> AppendAsync(RequestContext context, Partition partition, Memory<byte> batches, int timeoutMs)
+    {
+        long began = time.GetTimestamp();
+        while (true)
+        {
+            // Checked on the disk's thread too, because the work may have been queued behind the threads that got stuck.
+            if (!partition.Log.Activity.WritesHang && await context.RunUnordered(AppendUnlessStalled).ConfigureAwait(false) is { } result)
+            {
+                return result;
+            }
+
+            var disk = partition.Log.Activity;
+            var left = TimeSpan.FromMilliseconds(timeoutMs) - time.GetElapsedTime(began);
+            if (left <= TimeSpan.Zero)
+            {
+                return AppendResult.Failed(ErrorCode.RequestTimedOut, $"The disk of {partition.Id} is stalled. Nothing was appended.");
+            }
+
+            if (!TryAdmit(context, batches.Length))
+            {
+                return AppendResult.Failed(ErrorCode.KafkaStorageError, $"The disk of {partition.Id} is stalled, and too many requests wait for it.");
+            }
+
+            try
+            {
+                await WaitForAsync(disk, left).ConfigureAwait(false);
+            }
+            finally
+            {
+                Release(context, batches.Length);
+            }
+
+            if (!partition.Role.IsLeader)
+            {
+                // A log on a disk that hangs learns its new role only later.
+                return AppendResult.Failed(ErrorCode.NotLeaderOrFollower, $"The leadership of {partition.Id} has changed in the meantime.");
+            }
+        }
+
+        AppendResult? AppendUnlessStalled() => partition.Log.Activity.WritesHang ? null : partition.Append(batches);
+    }
+
+    private async Task WaitForAsync(DiskActivity disk, TimeSpan timeout)
+    {
+        var ended = new Completion(threads);
+        Action end = ended.Complete;
+        using var timer = time.CreateTimer(_ => end(), null, timeout, Timeout.InfiniteTimeSpan);
+        disk.WritesResumed += end;
+        if (disk.WritesHang)
+        {
+            await ended.Task.ConfigureAwait(false);
+        }
+
+        disk.WritesResumed -= end;
+    }
+
+    private bool TryAdmit(RequestContext request, int bytes)
+    {
+        lock (_gate)
+        {
+            int batches = _batchesByRequest.GetValueOrDefault(request);
+            if (_bytes + bytes > _maxBytes || (batches == 0 && _batchesByRequest.Count >= _maxRequests))
+            {
+                return false;
+            }
+
+            _batchesByRequest[request] = batches + 1;
+            _bytes += bytes;
+            return true;
+        }
+    }
+
+    private void Release(RequestContext request, int bytes)
+    {
+        lock (_gate)
+        {
+            _bytes -= bytes;
+            if (--_batchesByRequest[request] == 0)
+            {
+                _batchesByRequest.Remove(request);
+            }
+        }
+    }
+}

@@ -1,0 +1,236 @@
+using System.Collections.Immutable;
+using System.Diagnostics.Metrics;
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.ZooKeeperMode;
+using Barnabas.Network.Connecting;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
+using Barnabas.Protocol.Messages;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.Tests.LogDirs;
+
+/// <summary>Broker 1 has topic "cold" on a disk that hangs, and topic "warm" on another.</summary>
+public sealed class StalledDiskTests : IAsyncLifetime
+{
+    private const string Warm = "warm";
+    private const string Cold = "cold";
+
+    /// <summary>Long enough that no follower leaves the ISR for its lag.</summary>
+    private const string LongLag = "replica.lag.time.max.ms=600000";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private readonly FreezableDisk _disk = FreezableDisk.Create();
+    private readonly List<KafkaConnection> _connections = [];
+    private QuorumSite _site = null!;
+    private KafkaBroker _broker = null!;
+
+    public async ValueTask InitializeAsync() => _site = await QuorumSite.StartAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        _disk.Thaw();
+        foreach (var connection in _connections)
+        {
+            await connection.DisposeAsync();
+        }
+
+        await _site.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Producers_wait_in_order_while_the_disk_is_named_and_the_other_is_served()
+    {
+        await StartAsync([1], "num.io.threads=1");
+        await QuorumSite.CreateTopicAsync(_broker, "fresh", 1);
+        await QuorumSite.UntilAsync(() => LogOf("fresh") is not null);
+        var connection = await ConnectAsync();
+        var other = await ConnectAsync();
+
+        _disk.Freeze();
+        var first = ProduceAsync(connection, Cold);
+        var second = ProduceAsync(connection, Cold);
+        var beside = ProduceAsync(other, Cold);
+        await QuorumSite.UntilAsync(() => _broker.Monitor.DiskTrouble is not null);
+
+        // The first append to a log needs a disk thread.
+        Assert.Equal(ErrorCode.None, await QuorumSite.ProduceAsync(_broker, "fresh").WaitAsync(Patience));
+        Assert.Equal(ErrorCode.None, await QuorumSite.ProduceAsync(_broker, Warm).WaitAsync(Patience));
+        var described = await ZooKeeperSite.CallAsync(_broker, new DescribeLogDirsRequest { Topics = null }, 4).WaitAsync(Patience);
+        Assert.Equal(2, described.Results.Count);
+        Assert.Matches($"the disk of .*{Cold} is stalled", _broker.Monitor.DiskTrouble);
+        Assert.Null(_broker.Monitor.WhyNotReady);
+        Assert.EndsWith(Cold, Assert.Single(StalledByMetric()), StringComparison.Ordinal);
+        Assert.Contains("is stalled", Assert.Single(await WhyAsync(Cold)).Text, StringComparison.Ordinal);
+        Assert.Empty(await WhyAsync(Warm));
+        Assert.DoesNotContain([first, second, beside], static produced => produced.IsCompleted);
+
+        _disk.Thaw();
+        var responses = await Task.WhenAll(first, second, beside).WaitAsync(Patience);
+        Assert.All(responses, static response => Assert.Equal(ErrorCode.None, response.ErrorCode));
+        Assert.Equal([1L, 2, 3], responses.Select(static response => response.BaseOffset).Order());
+        Assert.True(responses[0].BaseOffset < responses[1].BaseOffset);
+        await Wait.UntilAsync(async () => (await WhyAsync(Cold)).Single().Text.Contains("answers again", StringComparison.Ordinal));
+        Assert.Null(_broker.Monitor.DiskTrouble);
+    }
+
+    [Fact]
+    public async Task Waiting_producers_take_only_half_of_the_request_queue_and_no_longer_than_their_timeout()
+    {
+        await StartAsync([1], "queued.max.requests=6");
+        _disk.Freeze();
+        var stuck = ProduceAsync(await ConnectAsync(), Cold);
+        await QuorumSite.UntilAsync(() => LogOf(Cold)!.Activity.WritesHang);
+
+        var impatient = await ProduceAsync(await ConnectAsync(), Cold, timeoutMs: 1).WaitAsync(Patience);
+        Assert.Equal(ErrorCode.RequestTimedOut, impatient.ErrorCode);
+
+        List<Task<ProduceResponse.PartitionProduceResponse>> waiting = [];
+        for (int i = 0; i < 10; i++)
+        {
+            waiting.Add(ProduceAsync(await ConnectAsync(), Cold));
+        }
+
+        await QuorumSite.UntilAsync(() => waiting.Count(static produced => produced.IsCompleted) == 7);
+        Assert.Equal(ErrorCode.None, await QuorumSite.ProduceAsync(_broker, Warm).WaitAsync(Patience));
+        _disk.Thaw();
+        var responses = await Task.WhenAll([stuck, .. waiting]).WaitAsync(Patience);
+        Assert.Equal(7, responses.Count(static response => response.ErrorCode == ErrorCode.KafkaStorageError));
+        Assert.Equal(1 + 4, LogOf(Cold)!.LogEndOffset);
+    }
+
+    [Fact]
+    public async Task Follower_goes_on_replicating_to_its_other_disk()
+    {
+        var leader = await _site.StartBrokerAsync(2, settings: LongLag);
+        await StartAsync([2, 1], leader);
+
+        _disk.Freeze();
+        var waiting = QuorumSite.ProduceAsync(leader, Cold);
+        await QuorumSite.UntilAsync(() => LogOf(Cold)!.Activity.WritesHang);
+        Assert.Equal(ErrorCode.None, await QuorumSite.ProduceAsync(leader, Warm).WaitAsync(Patience));
+        Assert.Equal(2, LogOf(Warm)!.LogEndOffset);
+
+        _disk.Thaw();
+        await waiting.WaitAsync(Patience);
+        await QuorumSite.UntilAsync(() => LogOf(Cold)!.LogEndOffset == 2);
+    }
+
+    [Fact]
+    public async Task Topics_come_and_go_while_an_idle_disk_is_frozen()
+    {
+        await StartAsync([1]);
+
+        _disk.Freeze();
+        await using var admin = ZooKeeperSite.AdminOf(_broker);
+        (await admin.DeleteTopicsAsync([Cold])).EnsureSuccess();
+        await QuorumSite.CreateTopicAsync(_broker, Cold, 1);
+        await QuorumSite.CreateTopicAsync(_broker, "one", 1);
+        await QuorumSite.CreateTopicAsync(_broker, "two", 1);
+        await QuorumSite.UntilWrittenAsync(_broker, "one");
+        await QuorumSite.UntilWrittenAsync(_broker, "two");
+
+        _disk.Thaw();
+        await QuorumSite.UntilWrittenAsync(_broker, Cold);
+        Assert.Equal(1, LogOf(Cold)!.LogEndOffset);
+    }
+
+    [Fact]
+    public async Task New_leader_of_a_stalled_partition_does_not_stop_the_metadata()
+    {
+        var other = await _site.StartBrokerAsync(2, settings: LongLag);
+        await StartAsync([2, 1], other);
+        _disk.Freeze();
+        var request = EmbeddedBroker.ProduceRequestOf(Cold, 0, "x");
+        request.Acks = 1;
+        await ZooKeeperSite.CallAsync(other, request, 9);
+        await QuorumSite.UntilAsync(() => LogOf(Cold)!.Activity.WritesHang);
+
+        await other.StopAsync();
+        await QuorumSite.UntilWrittenAsync(_broker, Warm);
+        await QuorumSite.CreateTopicAsync(_broker, "later", 1);
+        await QuorumSite.UntilWrittenAsync(_broker, "later");
+
+        _disk.Thaw();
+        await QuorumSite.UntilWrittenAsync(_broker, Cold);
+        Assert.InRange(LogOf(Cold)!.LogEndOffset, 2, 3);
+    }
+
+    [Fact]
+    public async Task Fetch_leaves_out_what_it_would_have_to_read_from_a_disk_whose_reads_hang()
+    {
+        await StartAsync([1]);
+        _disk.ColdDisk.DropCaches();
+        _disk.ColdDisk.Stall();
+        var stuck = EmbeddedBroker.CallAsync(await ConnectAsync(), EmbeddedBroker.FetchRequestOf(Cold, 0), 11);
+        await QuorumSite.UntilAsync(() => LogOf(Cold)!.Activity.ReadsHang);
+
+        var both = EmbeddedBroker.FetchRequestOf(Cold, 0);
+        both.Topics.AddRange(EmbeddedBroker.FetchRequestOf(Warm, 0).Topics);
+        var fetched = await EmbeddedBroker.CallAsync(await ConnectAsync(), both, 11).WaitAsync(Patience);
+        Assert.Equal(ErrorCode.KafkaStorageError, fetched.Responses[0].Partitions[0].ErrorCode);
+        Assert.NotEqual(0, fetched.Responses[1].Partitions[0].Records.Length);
+
+        _disk.Thaw();
+        Assert.Equal(["x"], EmbeddedBroker.ValuesOf(await stuck.WaitAsync(Patience)));
+    }
+
+    private static async Task<ProduceResponse.PartitionProduceResponse> ProduceAsync(KafkaConnection connection, string topic, int timeoutMs = 600_000)
+    {
+        var request = EmbeddedBroker.ProduceRequestOf(topic, 0, "x");
+        request.TimeoutMs = timeoutMs;
+        return (await EmbeddedBroker.CallAsync(connection, request, 9)).Responses[0].PartitionResponses[0];
+    }
+
+    private Task StartAsync(ImmutableArray<int> replicas, params string[] settings) => StartAsync(replicas, leader: null, settings);
+
+    /// <summary>Each topic has one record afterwards.</summary>
+    private async Task StartAsync(ImmutableArray<int> replicas, KafkaBroker? leader, params string[] settings)
+    {
+        string[] all = [$"log.dirs={FreezableDisk.Warm},{FreezableDisk.Cold}", .. settings];
+        _broker = await _site.StartBrokerAsync(1, adjust: options => options with { Disk = _disk.Disk }, settings: all);
+        foreach (string topic in new[] { Warm, Cold })
+        {
+            await QuorumSite.CreateTopicAsync(_broker, topic, replicas);
+            await QuorumSite.UntilWrittenAsync(leader ?? _broker, topic);
+            await QuorumSite.UntilAsync(() => LogOf(topic)?.LogEndOffset == 1);
+            Assert.EndsWith(topic, LogOf(topic)!.Activity.Directory, StringComparison.Ordinal);
+        }
+    }
+
+    private PartitionLog? LogOf(string topic) => _broker.Partitions.FindReplica(topic, 0, out var partition) == ErrorCode.None ? partition!.Log : null;
+
+    private async Task<KafkaConnection> ConnectAsync()
+    {
+        var options = new KafkaConnectionOptions { RequestTimeout = TimeSpan.FromMinutes(5) };
+        var connection = await KafkaConnection.ConnectAsync("127.0.0.1", _broker.Listeners[0].Port, options, TimeProvider.System);
+        _connections.Add(connection);
+        return connection;
+    }
+
+    private Task<IEnumerable<HistoryEvent>> WhyAsync(string topic) => _broker.Monitor.History.FindPendingAsync(new HistoryQuery(HistoryKind.Topic, topic));
+
+    private List<string> StalledByMetric()
+    {
+        List<string> directories = [];
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.Meter == _broker.Monitor.Instruments.Meter && instrument.Name == "barnabas.log.directory.stalled.seconds")
+            {
+                self.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, seconds, tags, _) =>
+        {
+            if (seconds > 0)
+            {
+                directories.Add((string)tags[0].Value!);
+            }
+        });
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return directories;
+    }
+}
