@@ -28,7 +28,7 @@ internal sealed class FullDisks(LogManager logs, IDisk disk)
             string path = directory.DirectoryPath;
             if ((_refusing.TryRemove(path, out _) || before.Contains(path)) && directory.IsOnline)
             {
-                logs.Guarded(directory, () => _withoutRoom.UnionWith(disk.HasRoomIn(path) ? [] : [path]));
+                logs.GuardedUnlessStalled(directory, () => _withoutRoom.UnionWith(disk.HasRoomIn(path) ? [] : [path]));
             }
         }
 

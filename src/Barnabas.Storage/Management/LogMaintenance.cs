@@ -35,6 +35,13 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
         bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || expiration;
         foreach (PartitionLog log in mayHaveWork ? logs : [])
         {
+            if (log.Activity.IsStalled)
+            {
+                // This loop works for the other disks too.
+                OnTimedWork();
+                continue;
+            }
+
             if (retention)
             {
                 Try("Retention", log, now, static (log, now) => log.DeleteOldSegments(now));
@@ -55,8 +62,8 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
 
         foreach (LogDirectory directory in manager.Directories.Where(static directory => directory.IsOnline))
         {
-            context.Try("Renaming partition directories", () => manager.Guarded(directory, () => manager.Removals.Retry(directory)));
-            context.Try("Syncing a log directory", () => manager.Guarded(directory, directory.DeletedNames.Sync));
+            context.Try("Renaming partition directories", () => manager.GuardedUnlessStalled(directory, () => manager.Removals.Retry(directory)));
+            context.Try("Syncing a log directory", () => manager.GuardedUnlessStalled(directory, directory.DeletedNames.Sync));
         }
 
         foreach (DeletedLogs.Deletion deletion in deleted.TakeDue(uptime))
@@ -102,6 +109,12 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
     private void Delete(DeletedLogs.Deletion deletion)
     {
         deletion.Log?.CloseHandles();
+        if (context.Watch.Of(deletion.Path).IsStalled)
+        {
+            deleted.Add(deletion.Path, context.UptimeAfter(InUseDelayMs));
+            return;
+        }
+
         if (manager.Directories.FirstOrDefault(candidate => candidate.DirectoryPath == Path.GetDirectoryName(deletion.Path)) is { IsOnline: true } directory)
         {
             manager.Guarded(directory, () =>

@@ -45,7 +45,7 @@ public sealed class LogManager : IDisposable
         Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
         Namesakes = new Namesakes(this, _logs, _creation);
-        _checkpoints = new LogCheckpoints(_directories, () => AllLogs, Guarded);
+        _checkpoints = new LogCheckpoints(_directories, () => AllLogs, GuardedUnlessStalled);
         _upkeep = new LogMaintenance(this, _deleted, options, _context);
     }
 
@@ -196,7 +196,7 @@ public sealed class LogManager : IDisposable
     {
         long now = _context.Now;
         IEnumerable<(PartitionLog Log, DirtyRange Dirty)> dirtiest = CurrentLogs
-            .Where(static log => log.Config.IsCompacted)
+            .Where(static log => log.Config.IsCompacted && !log.Activity.IsStalled)
             .Select(log => (Log: log, Dirty: log.Dirty(now)))
             .Where(static candidate => candidate.Dirty is not null)
             .Select(static candidate => (candidate.Log, candidate.Dirty!.Value))
@@ -295,6 +295,7 @@ public sealed class LogManager : IDisposable
 
     private void Tick(long now, long uptime)
     {
+        _context.Watch.Probe();
         _checkpoints.RefreshOutdated();
         ReleaseFailed(_context.Background);
 
@@ -491,6 +492,15 @@ public sealed class LogManager : IDisposable
         catch (IOException exception)
         {
             OnFailure(directory.DirectoryPath, exception);
+        }
+    }
+
+    /// <summary>For work that is repeated, as after a full disk. A stop waits for the disk instead.</summary>
+    internal void GuardedUnlessStalled(LogDirectory directory, Action action)
+    {
+        if (_stopped || !_context.Watch.Of(directory.DirectoryPath).IsStalled)
+        {
+            Guarded(directory, action);
         }
     }
 
