@@ -138,6 +138,9 @@ public sealed class PartitionLog
     /// <summary>Tells whether the disk of the log hangs.</summary>
     internal DiskActivity Activity => _appends.Activity;
 
+    /// <summary>For metrics, which must not wait for a disk: empty while writes hang.</summary>
+    internal IReadOnlyList<ActiveProducer> ActiveProducersUnlessStalled() => _appends.UnlessStalled(ActiveProducers) ?? [];
+
     internal bool HasTimedWork => _state.HasTimedWork;
 
     /// <summary>Lets the log move to another directory.</summary>

@@ -17,7 +17,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// </summary>
     private const int LockTimeoutMs = 5;
 
-    /// <summary>How often a coordinator that waits for the append lock checks whether its owner hangs.</summary>
+    /// <summary>How often a shared thread that waits for the append lock checks whether its owner hangs.</summary>
     private const int StallCheckMs = 100;
 
     private readonly FollowerWriter _follower = new(state, writer);
@@ -80,6 +80,25 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         }
 
         return Flushed(WithFlushDue(result));
+    }
+
+    /// <summary>Reads something under the append lock. Returns null instead of waiting for a write that hangs.</summary>
+    public T? UnlessStalled<T>(Func<T> read)
+        where T : class
+    {
+        if (!TryLockUnlessStalled())
+        {
+            return null;
+        }
+
+        try
+        {
+            return read();
+        }
+        finally
+        {
+            state.AppendLock.Exit();
+        }
     }
 
     private bool TryAppend(Memory<byte> batches, int leaderEpoch, AppendOrigin origin, bool mayWait, long? expectedEnd, out AppendResult result)
@@ -158,13 +177,11 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// Takes the append lock. Returns false if the disk hangs and the caller can retry later: the threads of coordinators work for other disks too. The metadata
     /// log has to wait, and an error could reorder the batches of a client.
     /// </summary>
-    private bool TryWaitForLock(AppendOrigin origin)
-    {
-        if (origin is AppendOrigin.RaftLeader or AppendOrigin.Client)
-        {
-            return state.AppendLock.TryEnter(Timeout.Infinite);
-        }
+    private bool TryWaitForLock(AppendOrigin origin) =>
+        origin is AppendOrigin.RaftLeader or AppendOrigin.Client ? state.AppendLock.TryEnter(Timeout.Infinite) : TryLockUnlessStalled();
 
+    private bool TryLockUnlessStalled()
+    {
         while (!Activity.WritesHang)
         {
             if (state.AppendLock.TryEnter(StallCheckMs))

@@ -61,7 +61,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
         Assert.Equal(2, described.Results.Count);
         Assert.Matches($"the disk of .*{Cold} is stalled", _broker.Monitor.DiskTrouble);
         Assert.Null(_broker.Monitor.WhyNotReady);
-        Assert.EndsWith(Cold, Assert.Single(StalledByMetric()), StringComparison.Ordinal);
+        Assert.EndsWith(Cold, Assert.Single(await Task.Run(StalledByMetric).WaitAsync(Patience)), StringComparison.Ordinal);
         Assert.Contains("is stalled", Assert.Single(await WhyAsync(Cold)).Text, StringComparison.Ordinal);
         Assert.Empty(await WhyAsync(Warm));
         Assert.DoesNotContain([first, second, beside], static produced => produced.IsCompleted);
@@ -217,14 +217,15 @@ public sealed class StalledDiskTests : IAsyncLifetime
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, self) =>
         {
-            if (instrument.Meter == _broker.Monitor.Instruments.Meter && instrument.Name == "barnabas.log.directory.stalled.seconds")
+            // All of them, because none may wait for the disk.
+            if (_broker.Monitor.Instruments.Owns(instrument.Meter))
             {
                 self.EnableMeasurementEvents(instrument);
             }
         };
-        listener.SetMeasurementEventCallback<long>((_, seconds, tags, _) =>
+        listener.SetMeasurementEventCallback<long>((instrument, seconds, tags, _) =>
         {
-            if (seconds > 0)
+            if (instrument.Name == "barnabas.log.directory.stalled.seconds" && seconds > 0)
             {
                 directories.Add((string)tags[0].Value!);
             }
