@@ -80,7 +80,7 @@ internal sealed partial class OtlpExport : IAsyncDisposable
         {
             try
             {
-                await Node.Instruments.RefreshAsync().ConfigureAwait(false);
+                await Node.RefreshMetricsAsync().ConfigureAwait(false);
                 bool works = await OnOwnThread(() => _providers.All(static provider => provider.ForceFlush())).ConfigureAwait(false)
                     && await _clients.SendAsync(Node.Clients.Collect()).ConfigureAwait(false);
                 if (worked && !works)

@@ -63,7 +63,7 @@ internal sealed partial class PrometheusText : IDisposable
         try
         {
             // The refresh may complete on a thread that serves connections.
-            await _node.Instruments.RefreshAsync().ConfigureAwait(false);
+            await _node.RefreshMetricsAsync().ConfigureAwait(false);
             await Task.Yield();
             using var text = new MemoryStream();
             await Observe().CollectAndExportAsTextAsync(text).ConfigureAwait(false);

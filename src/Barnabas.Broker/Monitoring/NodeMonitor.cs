@@ -12,6 +12,8 @@ namespace Barnabas.Broker.Monitoring;
 internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, StalledDisks disks, ClientInstances clients, params ListenersPart[] listeners)
     : NodePart
 {
+    private static readonly TimeSpan StallCheckInterval = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The configuration with which the node started.</summary>
     public BrokerConfiguration Configuration => node.Configuration;
 
@@ -31,6 +33,22 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
         : Configuration.IsBroker ? metadata.Image.Cluster.IsActive(node.Id) ? null : "the controller has fenced this broker"
         : metadata.Quorum.Leader.LeaderId < 0 ? "the quorum has no leader"
         : null;
+
+    /// <summary>Takes new samples of the coordinators. One of them may be stuck in a write, so the last samples have to do while a disk hangs.</summary>
+    public async Task RefreshMetricsAsync()
+    {
+        Task refresh = Instruments.RefreshAsync();
+        do
+        {
+            await refresh.WaitAsync(StallCheckInterval, node.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        while (!refresh.IsCompleted && !disks.IsAnyStalled);
+
+        if (refresh.IsCompleted)
+        {
+            await refresh.ConfigureAwait(false);
+        }
+    }
 
     public override void DeclareMetrics(Instruments instruments)
     {

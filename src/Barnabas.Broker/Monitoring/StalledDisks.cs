@@ -48,6 +48,9 @@ internal sealed partial class StalledDisks : NodePart
         }
     }
 
+    /// <summary>Whether reads or writes hang in any directory, even if that is not reported yet.</summary>
+    public bool IsAnyStalled => _watch.Directories.Any(static activity => activity.IsStalled);
+
     /// <summary>Whether the node has no log directory left that can be written.</summary>
     public bool StopAllWrites => _logs.Directories.Where(static directory => directory.IsOnline)
         .Select(directory => _watch.Of(directory.DirectoryPath))
