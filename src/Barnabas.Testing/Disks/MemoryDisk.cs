@@ -58,10 +58,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     {
         lock (_gate)
         {
-            if (_folders.TryGetValue(ParentOf(path), out Folder? folder))
-            {
-                folder.Files.Remove(Path.GetFileName(path));
-            }
+            FolderOf(path).Files.Remove(Path.GetFileName(path));
         }
     }
 

@@ -58,6 +58,7 @@ internal sealed class CrashDisk(DiskState state) : IDisk
 
     public void DeleteFile(string path)
     {
+        ParentOf(path);
         if (FileExists(path))
         {
             Remove(path);

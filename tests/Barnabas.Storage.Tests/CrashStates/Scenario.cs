@@ -17,6 +17,7 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
         new("new", [], [Append, FollowAndRoll, Flush, CutLast, StartOverAhead, DeleteRecords, ExpireAll, Checkpoint, Background, Recreate, Restart, Kill, LosePages]),
         new("unflushed", [Transact, Flush, Checkpoint, FollowAndRoll], OfOneDirectory),
         new("flushed", [Append, Transact, Roll, Follow, Transact, Roll, Append, Flush, Background, Checkpoint], OfOneDirectory),
+        new("uncommitted", [Follow, Follow, Follow, Flush, Checkpoint], [Follow, FollowAndRoll, Flush, CutToFirst, Checkpoint, Background, Restart, Kill, LosePages]),
         new(
             "compacted",
             [Transact, FollowAndRoll, Transact, FollowAndRoll, Background],

@@ -160,6 +160,7 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
         Syncing?.Invoke(path);
         Check();
         Flushes++;
+        CheckRoomToSync(path);
         if (!KeepsPower)
         {
             _disk.SyncDirectory(path);
@@ -184,6 +185,14 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
         }
 
         ChangesLeft--;
+    }
+
+    private void CheckRoomToSync(string path)
+    {
+        if (FullAtFlush)
+        {
+            throw new SyncFailedException(path, Full().Message);
+        }
     }
 
     private void Check()
@@ -244,11 +253,7 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
 
             disk.Flushes++;
             disk.Flushing?.Invoke();
-            if (disk.FullAtFlush)
-            {
-                throw Full();
-            }
-
+            disk.CheckRoomToSync(name);
             if (!disk.KeepsPower)
             {
                 file.Flush();

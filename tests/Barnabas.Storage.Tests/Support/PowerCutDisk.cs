@@ -67,7 +67,7 @@ internal sealed class PowerCutDisk : IDisk
 
     public void DeleteFile(string path)
     {
-        if (FileExists(path))
+        if (FolderAt(Path.GetDirectoryName(path)!).Names.GetValueOrDefault(Path.GetFileName(path)) is PowerCutFile)
         {
             ChangeNames(path, static (names, name) => names.Remove(name));
         }
@@ -87,9 +87,13 @@ internal sealed class PowerCutDisk : IDisk
         }
     }
 
-    public void MoveDirectory(string from, string to) => Rename(from, to, FolderAt(from));
+    public void MoveDirectory(string from, string to) => Rename(from, to, Find(to) is null ? FolderAt(from) : throw new IOException($"{to} exists."));
 
-    public void DeleteDirectory(string path) => ChangeNames(path, static (names, name) => names.Remove(name));
+    public void DeleteDirectory(string path)
+    {
+        FolderAt(path);
+        ChangeNames(path, static (names, name) => names.Remove(name));
+    }
 
     public string[] Files(string directory) => [.. FolderAt(directory).Names.Where(static entry => entry.Value is PowerCutFile).Select(static entry => entry.Key)];
 

@@ -1,0 +1,18 @@
+using Barnabas.Simulation.Nodes.Disks;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Tests.Contracts;
+using Barnabas.Testing.Disks;
+
+namespace Barnabas.Broker.Tests.Embedding;
+
+/// <summary>The disks of embedded and simulated brokers under the contracts of the real one.</summary>
+public static class DiskContracts
+{
+    public sealed class MemoryDiskTests() : DiskContract(new MemoryDisk(TimeProvider.System));
+
+    public sealed class TestDiskTests() : RealDiskContract(new TestDisk(FileDisk.Instance));
+
+    public sealed class KillableDiskTests() : RealDiskContract(new KillableDisk(FileDisk.Instance));
+
+    public sealed class ProcessDiskTests() : RealDiskContract(new ProcessDisk(FileDisk.Instance, static () => null, static () => null));
+}
