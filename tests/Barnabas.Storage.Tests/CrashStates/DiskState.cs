@@ -19,6 +19,10 @@ internal sealed class DiskState(Inode[] inodes)
         _ => survivor((FileInode)inode),
     }));
 
+    /// <summary>All files by their paths.</summary>
+    public Dictionary<string, FileInode> Files() =>
+        Below(0, "").Where(static found => found.Inode is FileInode).ToDictionary(static found => found.Path, static found => (FileInode)found.Inode);
+
     /// <summary>Writes all files below a directory of another disk.</summary>
     public void CopyTo(IDisk disk, string directory)
     {
@@ -48,7 +52,7 @@ internal sealed class DiskState(Inode[] inodes)
         string name = Path.GetFileName(path).Replace("000000000000000000", "", StringComparison.Ordinal);
         return name.EndsWith("-checkpoint", StringComparison.Ordinal)
             ? $"{name} \"{System.Text.Encoding.ASCII.GetString(file.Bytes).Replace('\n', '|').Replace('\0', '?')}\""
-            : $"{name} {file.Bytes.Length}{(file.Bytes.AsSpan().EndsWith(new byte[12]) ? " (ends in zeros)" : "")}";
+            : $"{name} {file.Bytes.Length}{(file.EndsInZeros ? " (ends in zeros)" : "")}";
     }
 
     private IEnumerable<(string Path, Inode Inode)> Below(int folder, string directory)

@@ -34,6 +34,8 @@ internal sealed class FileInode : Inode
 
     public ulong Hash { get; }
 
+    public bool EndsInZeros => Bytes.AsSpan().EndsWith(new byte[12]);
+
     public bool IsSynced => _lengths.Length == 1 && _writes.Length == 0;
 
     /// <summary>Every content that may survive. The first is the whole file.</summary>

@@ -88,6 +88,18 @@ internal sealed class Machine
         moments?.Add(new Moment(Disk, Ledger, "the end"));
     }
 
+    /// <summary>A clean stop.</summary>
+    public void Stop()
+    {
+        long start = Log.LogStartOffset;
+        _process!.Manager.Shutdown(brokerEpoch: 1);
+        if (_fault.Kind == FaultKind.None)
+        {
+            Ledger = Ledger.Settled();
+            Current = Current with { Durable = Current.End, DurableStart = start };
+        }
+    }
+
     private static void Require(ErrorCode error)
     {
         if (error != ErrorCode.None)
@@ -273,20 +285,11 @@ internal sealed class Machine
 
     private void Restart()
     {
-        long start = Log.LogStartOffset;
-        _process!.Manager.Shutdown(brokerEpoch: 1);
-        if (_disk.IsCutOff)
+        Stop();
+        if (!_disk.IsCutOff)
         {
-            return;
+            Start(Disk);
         }
-
-        if (_fault.Kind == FaultKind.None)
-        {
-            Ledger = Ledger.Settled();
-            Current = Current with { Durable = Current.End, DurableStart = start };
-        }
-
-        Start(Disk);
     }
 
     private void LoseCheckpoints()

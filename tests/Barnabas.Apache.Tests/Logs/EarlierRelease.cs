@@ -1,0 +1,71 @@
+using System.Formats.Tar;
+using System.Security.Cryptography;
+
+namespace Barnabas.Apache.Tests.Logs;
+
+/// <summary>Builds the storage of the oldest release that a broker can go back to, from the repository's history, with a program that reads logs.</summary>
+internal static class EarlierRelease
+{
+    private const string Commit = "42b95ef8d338beb2eb78f4542822f6839bf8bf70";
+
+    /// <summary>Only the part of the protocol that the storage needs, because the messages take most of the time of a build.</summary>
+    private const string Project = """
+        <Project Sdk="Microsoft.NET.Sdk">
+          <PropertyGroup>
+            <OutputType>Exe</OutputType>
+            <TargetFramework>net10.0</TargetFramework>
+            <Nullable>enable</Nullable>
+            <ImplicitUsings>enable</ImplicitUsings>
+            <AllowUnsafeBlocks>true</AllowUnsafeBlocks>
+            <InvariantGlobalization>true</InvariantGlobalization>
+            <RunAnalyzers>false</RunAnalyzers>
+            <UseAppHost>false</UseAppHost>
+            <NoWarn>BARNABAS001</NoWarn>
+          </PropertyGroup>
+          <ItemGroup>
+            <PackageReference Include="K4os.Compression.LZ4" />
+            <PackageReference Include="Microsoft.Extensions.Logging.Abstractions" />
+            <PackageReference Include="Snappier" />
+            <PackageReference Include="System.IO.Hashing" />
+            <PackageReference Include="ZstdSharp.Port" />
+          </ItemGroup>
+        </Project>
+        """;
+
+    private static readonly string[] Paths =
+    [
+        "Directory.Packages.props",
+        "src/InternalUse.cs",
+        "src/Barnabas.Storage",
+        "src/Barnabas.Protocol/Configuration",
+        "src/Barnabas.Protocol/Errors",
+        "src/Barnabas.Protocol/Records",
+        "src/Barnabas.Protocol/Threading",
+        "src/Barnabas.Protocol/Wire/KafkaUuid.cs",
+    ];
+
+    /// <summary>Returns the path of the program, which is kept for later runs. Skips the test in a clone without that commit.</summary>
+    public static async Task<string> BuildAsync()
+    {
+        string source = Path.Combine(Repository.Root, "tests", "Barnabas.Apache.Tests", "Logs", "EarlierLogs.cs.txt");
+        string version = Convert.ToHexStringLower(SHA256.HashData(await File.ReadAllBytesAsync(source)))[..8];
+        string output = Path.Combine(Repository.Root, "artifacts", "earlier-release", $"{Commit[..8]}-{version}");
+        string program = Path.Combine(output, "EarlierLogs.dll");
+        if (File.Exists(program))
+        {
+            return program;
+        }
+
+        bool hasCommit = Tool.OnPath("git") && (await Tool.RunAsync("git", ["-C", Repository.Root, "cat-file", "-e", Commit])).ExitCode == 0;
+        Assert.SkipUnless(hasCommit, $"This copy of the repository lacks commit {Commit[..8]}. Run git fetch --unshallow.");
+        using var work = new TemporaryDirectory();
+        string archive = Path.Combine(work.Path, "sources.tar");
+        (await Tool.RunAsync("git", ["-C", Repository.Root, "archive", "-o", archive, Commit, .. Paths])).Succeeded();
+        await TarFile.ExtractToDirectoryAsync(archive, work.Path, overwriteFiles: false);
+        File.Copy(source, Path.Combine(work.Path, "Program.cs"));
+        string project = Path.Combine(work.Path, "EarlierLogs.csproj");
+        await File.WriteAllTextAsync(project, Project);
+        (await Tool.RunAsync("dotnet", ["build", project, "-o", output, "-v", "q", "-m:1", "--disable-build-servers"], bound: TimeSpan.FromMinutes(10))).Succeeded();
+        return program;
+    }
+}

@@ -1,0 +1,63 @@
+using System.Globalization;
+using Barnabas.Storage.Tests.CrashStates;
+
+namespace Barnabas.Apache.Tests.Logs;
+
+/// <summary>
+/// Apache Kafka and an earlier release open our log directories after a clean stop and after a crash, and find the flushed records. Each runs a program that
+/// reads lines of a topic's number, its cleanup policy and the log directories, and prints a line of <c>offset:epoch:kind</c> for each.
+/// </summary>
+public sealed class RollbackTests
+{
+    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(10);
+
+    private static IEnumerable<CrashSample> Samples => CrashSample.Draw(perOperation: Tier.Choose(6, 6, 30));
+
+    [Fact]
+    public async Task Apache_Kafka_opens_our_directories()
+    {
+        const string Version = "4.4";
+        await JavaProgram.RequireAsync(Version);
+        string program = Path.Combine(Repository.Root, "tests", "Barnabas.Apache.Tests", "Logs", "ApacheLogs.java");
+
+        await CheckAsync("java", await JavaCommand.DescribeAsync(Version, "512m", program), Samples.Where(static sample => !KnownFaults.StopsApacheKafka(sample)));
+    }
+
+    [Fact]
+    public async Task Earlier_release_opens_our_directories() => await CheckAsync("dotnet", [await EarlierRelease.BuildAsync()], Samples);
+
+    private static async Task CheckAsync(string program, string[] arguments, IEnumerable<CrashSample> states)
+    {
+        using var directory = new TemporaryDirectory();
+        CrashSample[] samples = [.. states];
+        string input = string.Concat(samples.Select((sample, index) => LineOf(sample, Path.Combine(directory.Path, $"{index}"))));
+
+        string[] answers = (await Tool.RunAsync(program, arguments, input, bound: Bound)).Succeeded().Lines;
+
+        Assert.Equal(samples.Length, answers.Length);
+        string[] failures =
+        [
+            .. samples.Zip(answers)
+                .Where(static pair => !pair.Second.StartsWith("found", StringComparison.Ordinal) || !pair.First.IsKeptBy(BatchesOf(pair.Second)))
+                .Select(static pair => $"{pair.First.Name}\n  {pair.Second}\n  expected {pair.First.Ledger}\n  in {pair.First.Disk}"),
+        ];
+        TestContext.Current.TestOutputHelper?.WriteLine($"{samples.Length} states, {answers.Sum(static answer => answer.Count(':') / 2)} batches");
+        Assert.True(failures.Length == 0, $"{failures.Length} of {samples.Length} states:\n{string.Join('\n', failures.Take(20))}");
+    }
+
+    private static string LineOf(CrashSample sample, string directory)
+    {
+        string policy = sample.Scenario.Config.IsCompacted ? "compact" : "delete";
+        return $"{sample.Ledger.Generation}\t{policy}\t{string.Join('\t', sample.WriteTo(directory))}\n";
+    }
+
+    private static StoredBatch[] BatchesOf(string answer) =>
+    [
+        .. from word in answer.Split(' ').Skip(1)
+           let fields = word.Split(':')
+           select new StoredBatch(
+               long.Parse(fields[0], CultureInfo.InvariantCulture),
+               int.Parse(fields[1], CultureInfo.InvariantCulture),
+               Enum.Parse<StoredBatch.Kinds>(fields[2])),
+    ];
+}
