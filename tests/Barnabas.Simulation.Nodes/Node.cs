@@ -195,6 +195,11 @@ internal sealed class Node
     public void Start()
     {
         Log("starts");
+        if (DoubledPartitions.On(_disk, _settings.LogDirectories).FirstOrDefault(partition => !MayBeDoubled(partition)) is { } doubled)
+        {
+            _world.Fail($"{Name} has {doubled} in two log directories.");
+        }
+
         var process = _process = new Process(_world, _id, Name, new Random(_random.Next()));
         var time = new SimulatedTime(process, _clock);
         var dialer = new Dialer(_network, process, time);
@@ -377,10 +382,12 @@ internal sealed class Node
 
     /// <summary>
     /// A partition that was moved away and back, or started empty by the operator, while its directory was offline has a second log when the directory returns.
-    /// Like Apache Kafka, the broker then refuses to start until the old one is removed.
     /// </summary>
+    private bool MayBeDoubled(string partition) => _hasHadFailedDisk && _ledger.HasLeft(partition, _id);
+
+    /// <summary>ZooKeeper does not record which log is the current one, so a broker with directories from that mode leaves the choice to its operator.</summary>
     private string? FindOutdatedLog(string refusal) =>
-        _hasHadFailedDisk && refusal.Split(" is in two log directories") is [var partition, _] && _ledger.HasLeft(partition, _id)
+        _settings.Home != MetadataHome.KRaft && refusal.Split(" is in two log directories") is [var partition, _] && MayBeDoubled(partition)
             ? Path.Combine(_settings.LogDirectories[^1], partition)
             : null;
 

@@ -8,6 +8,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;
@@ -22,6 +23,7 @@ internal sealed partial class PartitionPublisher(
     WithdrawnReplicas withdrawn,
     LogManager logs,
     StalledReplicas stalled,
+    IDisk disk,
     ReplicaFetchers fetchers,
     CurrentConfiguration configuration,
     RetainedLogs? retained,
@@ -30,6 +32,7 @@ internal sealed partial class PartitionPublisher(
     /// <summary>The ids of the tiered topics that have replicas on this broker, all of them offline.</summary>
     private readonly HashSet<Guid> _tiered = [];
 
+    private readonly StrayLogs _strays = new(context, logs, disk, retained);
     private volatile ImmutableSortedSet<(Guid TopicId, int Partition)> _waiting = [];
     private bool _hasMetadata;
 
@@ -46,7 +49,7 @@ internal sealed partial class PartitionPublisher(
     {
         if (!_hasMetadata)
         {
-            SetStraysAside(change.Image.Topics);
+            _strays.SetAsideAll(change.Image.Topics);
         }
 
         if (stalled.HasDueDeletions)
@@ -263,7 +266,7 @@ internal sealed partial class PartitionPublisher(
                     $"{earlier.DirectoryPath} holds the records of topic {owner.Name}. Stop the broker, and rename it to {owner.Name}-{id.Partition}.");
             }
 
-            if (!TrySetAside(earlier))
+            if (!_strays.TrySetAside(earlier))
             {
                 return null;
             }
@@ -273,6 +276,11 @@ internal sealed partial class PartitionPublisher(
         if (IsMissing(replica, directory))
         {
             return null;
+        }
+
+        if (logs.Get(id) is null)
+        {
+            _strays.RequireNone(replica);
         }
 
         if (topic.Log.IsCompacted && logs.Get(id) is { LogEndOffset: > 0 } && TombstoneHolds.MayBeOutdated(context.BrokerId, replica.New))
@@ -359,53 +367,6 @@ internal sealed partial class PartitionPublisher(
 
         bool isNew = (_hasMetadata && replica.Old?.Replicas.Contains(context.BrokerId) != true) || _waiting.Contains((replica.TopicId, replica.Partition));
         return !isNew && logs.Directories.Any(static directory => !directory.IsOnline);
-    }
-
-    /// <summary>
-    /// Sets aside logs on disk that do not belong on this broker, because their topic was deleted or moved away while the broker was down. Otherwise a new
-    /// topic of the same name would find them. A log without a topic id (after a crash right after its creation) belongs to the topic of its name.
-    /// </summary>
-    private void SetStraysAside(TopicsImage topics)
-    {
-        foreach (var id in logs.Moving.Unreported.Partitions.Where(id => topics.Partition(id.Topic, id.Partition)?.Replicas.Contains(context.BrokerId) != true))
-        {
-            logs.Moving.Unreported.Forget(id);
-        }
-
-        foreach (var (log, directory) in logs.Namesakes.Settle(log => topics.Find(log.TopicId) is not null))
-        {
-            context.Report(new ReplicationEvent.Stray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory));
-        }
-
-        foreach (var log in logs.Logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal).ToArray())
-        {
-            var (topic, index) = (log.TopicPartition.Topic, log.TopicPartition.Partition);
-            var assigned = log.TopicId == Guid.Empty ? topics.Partition(topic, index) : topics.Partition(log.TopicId, index);
-            if (assigned?.Replicas.Contains(context.BrokerId) == true)
-            {
-                continue;
-            }
-
-            if (retained is null)
-            {
-                TrySetAside(log);
-            }
-            else
-            {
-                retained.Keep(log);
-            }
-        }
-    }
-
-    private bool TrySetAside(PartitionLog log)
-    {
-        bool isDone = logs.SetAside(log.TopicPartition, out string? directory) == ErrorCode.None;
-        if (isDone)
-        {
-            context.Report(new ReplicationEvent.Stray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory!));
-        }
-
-        return isDone;
     }
 
     private void Reconfigure(IReadOnlyCollection<ConfigResource> changed, MetadataImage image)

@@ -15,6 +15,12 @@ internal static class ReplicationEvent
             $"is on disk with topic id {TopicId}, but is not assigned to this broker: its files are kept in {Directory}, which you can delete";
     }
 
+    public sealed record Doubled(TopicPartition Partition, string Directory) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"was in several log directories: one of its logs is set aside in {Directory}. Keep that until the partition is online and complete";
+    }
+
     public sealed record DirectoryMissing(TopicPartition Partition, string DirectoryId) : ReplicaEvent(Partition, LogLevel.Error)
     {
         protected override string Predicate =>

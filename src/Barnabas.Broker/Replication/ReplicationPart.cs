@@ -64,7 +64,7 @@ internal sealed partial class ReplicationPart : NodePart
             },
             _logger);
         var stalled = new StalledReplicas(logs, storage.Context.Watch);
-        Publisher = new(ContextOfReplicas(disks), Partitions, withdrawn, logs, stalled, _fetchers, node.Current, source.RetainedLogs, _logger);
+        Publisher = new(ContextOfReplicas(disks), Partitions, withdrawn, logs, stalled, storage.Context.Disk, _fetchers, node.Current, source.RetainedLogs, _logger);
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, node.Threads, node.Time, Report, _logger);
         _check = node.Time.CreateTimer(_ => CheckFollowers(), null, CheckInterval, CheckInterval);
     }

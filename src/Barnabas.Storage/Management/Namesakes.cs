@@ -5,8 +5,8 @@ using Barnabas.Storage.Directories;
 namespace Barnabas.Storage.Management;
 
 /// <summary>
-/// Logs found at startup whose partition name is taken by the log of another topic id. That happens if a topic is deleted and created again while a log
-/// directory is offline. Only the metadata tells which log is the current one, so these stay open but unused until <see cref="Settle"/>. Thread-safe.
+/// Logs found at startup whose partition name is taken by another log. That happens if a topic or a replica is removed and created again while a log directory
+/// is offline. Only the metadata tells which log is the current one, so these stay open but unused until <see cref="Settle"/>. Thread-safe.
 /// </summary>
 internal sealed class Namesakes(LogManager manager, ConcurrentDictionary<TopicPartition, PartitionLog> logs, Lock creation)
 {
@@ -18,7 +18,7 @@ internal sealed class Namesakes(LogManager manager, ConcurrentDictionary<TopicPa
     public bool TryAdd(PartitionLog log)
     {
         if (!All.Where(other => other.TopicPartition == log.TopicPartition).Append(logs[log.TopicPartition])
-            .All(other => CanBeToldApart(other, log)))
+            .All(other => CanBeToldApart(other, log) || CanBeLocated(other, log)))
         {
             return false;
         }
@@ -72,6 +72,12 @@ internal sealed class Namesakes(LogManager manager, ConcurrentDictionary<TopicPa
     private static bool CanBeToldApart(PartitionLog one, PartitionLog other) => DirectoryNames.IsAnotherTopic(one.TopicId, other.TopicId)
         || (IsBlank(one) && (IsBlank(other) || other.TopicId != Guid.Empty))
         || (IsBlank(other) && one.TopicId != Guid.Empty);
+
+    /// <summary>The metadata names the directory of each replica by its id. ZooKeeper does not.</summary>
+    private bool CanBeLocated(PartitionLog one, PartitionLog other) => one.TopicId != Guid.Empty && one.TopicId == other.TopicId
+        && manager.DirectoryOf(one).Meta is { DirectoryId: { } first, IsOfZooKeeperMode: false }
+        && manager.DirectoryOf(other).Meta is { DirectoryId: { } second, IsOfZooKeeperMode: false }
+        && first != second;
 
     private static bool IsBlank(PartitionLog log) => log.TopicId == Guid.Empty && log.LogEndOffset == 0;
 }

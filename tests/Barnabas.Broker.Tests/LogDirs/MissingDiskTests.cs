@@ -3,11 +3,12 @@ using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Storage.Disk;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.LogDirs;
 
-/// <summary>A broker with the log directories /a and /b starts without /b, which has a log that the metadata does not expect there.</summary>
+/// <summary>A broker with the log directories /a and /b starts without /b, or with logs that the metadata does not expect.</summary>
 public sealed class MissingDiskTests : IAsyncLifetime
 {
     private const string Topic = "orders";
@@ -84,11 +85,98 @@ public sealed class MissingDiskTests : IAsyncLifetime
         Assert.Single(_disk.Directories("/b"), static name => name.EndsWith("-stray", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("/a,/b")]
+    [InlineData("/b,/a")]
+    public async Task Log_that_was_given_up_is_set_aside_when_its_disk_returns(string directories)
+    {
+        await MoveAsync();
+        await QuorumSite.UntilAsync(() => !_disk.Files("/a").Any(static name => name.EndsWith("-moved", StringComparison.Ordinal)));
+        await ProduceAsync();
+        await _broker.StopAsync();
+        _disk.MoveDirectory("/b", "/hidden");
+        await StartAsync("/a");
+        await using (var admin = ZooKeeperSite.AdminOf(_broker))
+        {
+            (await admin.ElectLeadersAsync(ElectionType.Unclean, [new(Topic, 0)])).EnsureSuccess();
+        }
+
+        Assert.Equal(0, await ProduceAsync());
+
+        await RestartWithDiskAsync(directories);
+
+        Assert.Equal(1, await ProduceAsync());
+        Assert.Single(StraysIn("/b"));
+    }
+
+    [Theory]
+    [InlineData("/a,/b")]
+    [InlineData("/b,/a")]
+    public async Task Log_whose_move_was_not_reported_wins_over_a_copy_where_the_metadata_expects_it(string directories)
+    {
+        Copy("/a/orders-0", "/copy");
+        _site.Network.CutOff($"broker-{_starts}");
+        await MoveAsync();
+        await _broker.KillAsync();
+        _disk.MoveDirectory("/copy", "/a/orders-0");
+
+        await StartAsync(directories);
+
+        Assert.Equal(1, await ProduceAsync());
+        Assert.Single(StraysIn("/a"));
+        Assert.Empty(StraysIn("/b"));
+    }
+
+    [Fact]
+    public async Task Only_replica_stays_offline_if_the_log_that_the_metadata_names_is_behind_the_other()
+    {
+        Copy("/a/orders-0", "/copy");
+        await ProduceAsync();
+        await _broker.StopAsync();
+        _disk.MoveDirectory("/a/orders-0", "/b/orders-0");
+        _disk.MoveDirectory("/copy", "/a/orders-0");
+
+        await StartAsync();
+        await _broker.StopAsync();
+
+        Assert.False(_disk.DirectoryExists("/a/orders-0") || _disk.DirectoryExists("/b/orders-0"));
+        Assert.Single(StraysIn("/a"));
+        _disk.MoveDirectory($"/b/{Assert.Single(StraysIn("/b"))}", "/b/orders-0");
+        await StartAsync();
+        Assert.Equal(2, await ProduceAsync());
+    }
+
+    [Fact]
+    public async Task No_empty_log_is_created_until_a_stray_with_the_records_is_removed()
+    {
+        string stray = $"/b/orders-0.{Guid.Empty:N}-stray";
+        await _broker.StopAsync();
+        _disk.MoveDirectory("/a/orders-0", stray);
+
+        await StartAsync();
+
+        Assert.False(_disk.DirectoryExists("/a/orders-0") || _disk.DirectoryExists("/b/orders-0"));
+        _disk.MoveDirectory(stray, "/hidden");
+        Assert.Equal(0, await ProduceAsync());
+    }
+
+    private IEnumerable<string> StraysIn(string directory) =>
+        _disk.Directories(directory).Where(static name => name.EndsWith("-stray", StringComparison.Ordinal));
+
+    private void Copy(string from, string to)
+    {
+        _disk.EnsureDirectory(to);
+        foreach (string name in _disk.Files(from))
+        {
+            _disk.ReplaceFile($"{to}/{name}", _disk.ReadFile($"{from}/{name}"));
+        }
+    }
+
     /// <summary>Each start is on another host, so that no request of the last one arrives late.</summary>
     private async Task StartAsync(string directories = "/a,/b") =>
-        _broker = await _site.StartBrokerAsync(1, $"broker-{++_starts}", options => options with { Disk = _disk }, [$"log.dirs={directories}", Heartbeats]);
+        _broker = await _site.StartBrokerAsync(1, $"broker-{++_starts}", options => options with { Disk = _disk }, [$"log.dirs={directories}", "metadata.log.dir=/a", Heartbeats]);
 
-    private async Task RestartWithDiskAsync()
+    private async Task RestartWithDiskAsync(string directories = "/a,/b")
     {
         await _broker.StopAsync();
         if (_disk.DirectoryExists("/b"))
@@ -97,7 +185,7 @@ public sealed class MissingDiskTests : IAsyncLifetime
         }
 
         _disk.MoveDirectory("/hidden", "/b");
-        await StartAsync();
+        await StartAsync(directories);
     }
 
     private async Task MoveAsync()

@@ -18,7 +18,7 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 
     public IEnumerable<TopicPartition> Partitions => _moves.Select(static move => move.Partition).Distinct();
 
-    /// <summary>Call it when the logs are loaded. A log that is still there has not moved, whatever a file says.</summary>
+    /// <summary>Call it when the logs are loaded. A log that is still there, and nowhere else, has not moved, whatever a file says.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void Load(LogDirectory directory)
     {
@@ -32,7 +32,8 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
                     _moves = _moves.Add(new(partition, directory, target));
                 }
 
-                if (manager.Get(partition) is { } log && manager.DirectoryOf(log) == directory)
+                if (manager.Get(partition) is { } log && manager.DirectoryOf(log) == directory
+                    && !manager.Namesakes.All.Exists(other => other.TopicPartition == partition))
                 {
                     OnPresent(partition, directory);
                 }

@@ -1,0 +1,165 @@
+using Barnabas.Broker.Partitions;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Segments;
+
+namespace Barnabas.Broker.Replication;
+
+/// <summary>Sets aside the logs that this broker must not use, and knows those of earlier runs. It never deletes one. Owned by the metadata loop.</summary>
+internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDisk disk, RetainedLogs? retained)
+{
+    /// <summary>The paths by the part of their name that tells the partition.</summary>
+    private readonly Dictionary<string, HashSet<string>> _paths = [];
+
+    /// <summary>An empty log must not stand in for records that were set aside, unless a leader will refill it or an unclean election has given them up.</summary>
+    /// <exception cref="IOException">The replica must not get a new log.</exception>
+    public void RequireNone(LocalReplicaChanges.ChangedReplica replica)
+    {
+        var id = new TopicPartition(replica.Topic, replica.Partition);
+        bool isRefilled = replica.New.Leader >= 0 && !DoubledLogs.IsReliedOn(replica.New, context.BrokerId);
+        bool isGivenUp = replica.New.Leader == context.BrokerId && replica.New.LeaderRecoveryState == PartitionRegistration.Recovering;
+        if (!isRefilled && !isGivenUp && WithRecordsOf(id, replica.TopicId) is [_, ..] paths)
+        {
+            throw new IOException(
+                $"Records of {id} were set aside in {string.Join(" and ", paths)}. Stop the broker, and rename the current log to {id}. To start the "
+                + "partition empty instead, move what was set aside out of the log directories.");
+        }
+    }
+
+    /// <summary>
+    /// Sets aside logs on disk that do not belong on this broker, because their topic was deleted or moved away while the broker was down. Otherwise a new
+    /// topic of the same name would find them. A log without a topic id (after a crash right after its creation) belongs to the topic of its name.
+    /// </summary>
+    public void SetAsideAll(TopicsImage topics)
+    {
+        foreach (var id in logs.Moving.Unreported.Partitions.Where(id => topics.Partition(id.Topic, id.Partition)?.Replicas.Contains(context.BrokerId) != true))
+        {
+            logs.Moving.Unreported.Forget(id);
+        }
+
+        Load();
+        SettleNamesakes(topics);
+        foreach (var log in logs.Logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal).ToArray())
+        {
+            var (topic, index) = (log.TopicPartition.Topic, log.TopicPartition.Partition);
+            var assigned = log.TopicId == Guid.Empty ? topics.Partition(topic, index) : topics.Partition(log.TopicId, index);
+            if (assigned?.Replicas.Contains(context.BrokerId) == true)
+            {
+                continue;
+            }
+
+            if (retained is null)
+            {
+                TrySetAside(log);
+            }
+            else
+            {
+                retained.Keep(log);
+            }
+        }
+    }
+
+    public bool TrySetAside(PartitionLog log, bool isDoubled = false)
+    {
+        bool isDone = logs.SetAside(log.TopicPartition, out string? directory) == ErrorCode.None;
+        if (isDone)
+        {
+            OnSetAside(log, directory!, isDoubled);
+        }
+
+        return isDone;
+    }
+
+    /// <summary>Leaves each partition that is in several log directories its current log, or none if that is not certain.</summary>
+    private void SettleNamesakes(TopicsImage topics)
+    {
+        HashSet<PartitionLog> outdated = [];
+        List<PartitionLog> uncertain = [];
+        TopicPartition[] partitions = [.. logs.Namesakes.All.Select(static log => log.TopicPartition).Distinct().OrderBy(static id => id.ToString(), StringComparer.Ordinal)];
+        var sameNamed = logs.Namesakes.All.Concat(partitions.Select(logs.Get).OfType<PartitionLog>());
+        foreach (var group in sameNamed.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal).GroupBy(static log => (log.TopicId, log.TopicPartition)))
+        {
+            PartitionLog[] copies = [.. group];
+            if (copies.Length > 1 && topics.Partition(group.Key.TopicId, group.Key.TopicPartition.Partition) is { } assigned
+                && assigned.Replicas.Contains(context.BrokerId))
+            {
+                PartitionLog? current = DoubledLogs.Choose(copies, assigned, context.BrokerId, logs);
+                if (current is null)
+                {
+                    // Set aside last, so that a crash in between leaves the likeliest one.
+                    current = DoubledLogs.Furthest(copies);
+                    uncertain.Add(current);
+                }
+
+                outdated.UnionWith(copies.Except([current]));
+            }
+        }
+
+        foreach (var (log, directory) in logs.Namesakes.Settle(log => topics.Find(log.TopicId) is not null && !outdated.Contains(log)))
+        {
+            OnSetAside(log, directory, isDoubled: outdated.Contains(log));
+        }
+
+        foreach (PartitionLog log in uncertain)
+        {
+            TrySetAside(log, isDoubled: true);
+        }
+
+        foreach (PartitionLog log in partitions.Select(logs.Get).OfType<PartitionLog>())
+        {
+            logs.Moving.Unreported.OnPresent(log.TopicPartition, logs.DirectoryOf(log));
+        }
+    }
+
+    private void OnSetAside(PartitionLog log, string directory, bool isDoubled)
+    {
+        Add(directory);
+        context.Report(isDoubled
+            ? new ReplicationEvent.Doubled(log.TopicPartition, directory)
+            : new ReplicationEvent.Stray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory));
+    }
+
+    /// <summary>Lists the log directories once, so that creating a log does not have to.</summary>
+    private void Load()
+    {
+        foreach (LogDirectory directory in logs.Directories.Where(static directory => directory.IsOnline))
+        {
+            logs.Guarded(directory, () =>
+            {
+                foreach (string name in disk.Directories(directory.DirectoryPath))
+                {
+                    if (PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out _))
+                    {
+                        Add(Path.Combine(directory.DirectoryPath, name));
+                    }
+                }
+            });
+        }
+    }
+
+    private void Add(string path)
+    {
+        string key = KeyOf(Path.GetFileName(path));
+        _paths.TryAdd(key, []);
+        _paths[key].Add(path);
+    }
+
+    /// <summary>Returns the paths of those that still exist and hold records of a partition.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    /// <exception cref="InvalidDataException">The topic id of one cannot be read.</exception>
+    private string[] WithRecordsOf(TopicPartition partition, Guid topicId) =>
+        _paths.TryGetValue(KeyOf(PartitionDirectoryName.Of(partition, Guid.Empty, PartitionDirectoryName.Stray)), out var paths)
+            ? [.. paths.Where(path => IsOnline(path) && PartitionMetadataFile.Read(disk, path) == topicId && HasRecords(path)).Order(StringComparer.Ordinal)]
+            : [];
+
+    private static string KeyOf(string name) => name[..name.LastIndexOf('.')];
+
+    private bool IsOnline(string path) => logs.Directories.Any(directory => directory.IsOnline && directory.DirectoryPath == Path.GetDirectoryName(path));
+
+    private bool HasRecords(string path) => disk.DirectoryExists(path)
+        && disk.Files(path).Any(name => name.EndsWith(LogFileNames.Log, StringComparison.Ordinal) && disk.FileLength(Path.Combine(path, name)) > 0);
+}
