@@ -26,12 +26,42 @@ internal static class BootstrapServers
     };
 
     /// <summary>Whether it is certain that no server is another node. May do a DNS lookup.</summary>
-    public static bool AreThisNode(BrokerConfiguration configuration) => configuration.QuorumVoters.Count > 0 || Named(configuration) switch
+    public static bool AreThisNode(BrokerConfiguration configuration) =>
+        Locate(configuration, Dns.GetHostAddresses) is BootstrapTarget.None or BootstrapTarget.ThisNode;
+
+    /// <param name="configuration">The node's settings.</param>
+    /// <param name="lookUp">Returns the addresses of a host, as <see cref="Dns.GetHostAddresses(string)"/> does.</param>
+    public static BootstrapTarget Locate(BrokerConfiguration configuration, Func<string, IPAddress[]> lookUp)
     {
-        [] => true,
-        [var server] => OwnListeners(configuration).Any(listener => listener.Port == server.Port && Leads(server.Host, listener.Host)),
-        _ => false,
-    };
+        ListenerEndpoint[] servers = configuration.QuorumVoters.Count > 0 ? [] : Named(configuration);
+        if (servers is not [var server])
+        {
+            return servers.Length == 0 ? BootstrapTarget.None : BootstrapTarget.OtherNodes;
+        }
+
+        string[] ownHosts = [.. OwnListeners(configuration).Where(listener => listener.Port == server.Port).Select(static listener => listener.Host)];
+        if (ownHosts.Any(host => IsWildcard(host) ? IsLocalhost(server.Host) : MayBe(host, server.Host)))
+        {
+            return BootstrapTarget.ThisNode;
+        }
+
+        // A listener cannot be opened on a name that does not resolve, so no server leads there.
+        IPAddress[] own = [.. ownHosts.SelectMany(host => IsWildcard(host) ? AddressesOfInterfaces() : TryLookUp(host, lookUp))];
+        bool isEverywhere = ownHosts.Any(IsWildcard);
+        if (own.Length == 0 && !isEverywhere)
+        {
+            return BootstrapTarget.OtherNodes;
+        }
+
+        IPAddress[] addresses = TryLookUp(server.Host, lookUp);
+        if (addresses.Length == 0 || own.Length == 0)
+        {
+            return BootstrapTarget.Unresolved;
+        }
+
+        // All addresses must be this node's: the name of a headless service leads to every node of a cluster.
+        return addresses.Except(own).All(address => isEverywhere && IPAddress.IsLoopback(address)) ? BootstrapTarget.ThisNode : BootstrapTarget.OtherNodes;
+    }
 
     /// <summary>Whether only the name service could tell that a server is this node.</summary>
     public static bool AreInDoubt(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Named(configuration).Any(server =>
@@ -55,25 +85,29 @@ internal static class BootstrapServers
 
     private static bool IsWildcard(string host) => host is "" or "0.0.0.0" or "::";
 
-    /// <summary>All addresses of the name must be this node's: the name of a headless service leads to every node of a cluster.</summary>
-    private static bool Leads(string host, string listenerHost)
+    private static IPAddress[] TryLookUp(string host, Func<string, IPAddress[]> lookUp)
     {
-        if (IsWildcard(listenerHost) ? IsLocalhost(host) : MayBe(listenerHost, host))
-        {
-            return true;
-        }
-
         try
         {
-            IEnumerable<IPAddress> own = IsWildcard(listenerHost)
-                ? NetworkInterface.GetAllNetworkInterfaces().SelectMany(static card => card.GetIPProperties().UnicastAddresses).Select(static unicast => unicast.Address)
-                : Dns.GetHostAddresses(listenerHost);
-            return Dns.GetHostAddresses(host) is [_, ..] addresses && addresses.Except(own).All(address => IsWildcard(listenerHost) && IPAddress.IsLoopback(address));
+            return lookUp(host);
         }
-        catch (Exception failure) when (failure is SocketException or NetworkInformationException or ArgumentException)
+        catch (Exception failure) when (failure is SocketException or ArgumentException)
         {
             // The name of a container that has not started yet does not resolve.
-            return false;
+            return [];
+        }
+    }
+
+    private static IPAddress[] AddressesOfInterfaces()
+    {
+        try
+        {
+            return [.. NetworkInterface.GetAllNetworkInterfaces().SelectMany(static card => card.GetIPProperties().UnicastAddresses).Select(static unicast => unicast.Address)];
+        }
+        catch (NetworkInformationException)
+        {
+            // Some sandboxes hide the interfaces. The caller then leaves the question open.
+            return [];
         }
     }
 }

@@ -12,7 +12,7 @@ public sealed class BrokerConfiguration
 {
     internal const string MaxConnectionsKey = "max.connections", ConnectionRateKey = "max.connection.creation.rate";
 
-    private const string TransactionCopiesKey = "transaction.state.log.replication.factor";
+    private const string TransactionCopiesKey = SingleNodeReplicas.TransactionKey;
     private static readonly Dictionary<string, string> Nothing = [];
     private readonly ConfigLayers _layers;
 
@@ -356,6 +356,13 @@ public sealed class BrokerConfiguration
     /// <summary>Returns the configuration of a broker in ZooKeeper mode whose id was generated.</summary>
     internal BrokerConfiguration WithNodeId(int id) =>
         id == NodeId ? this : new(new(new Dictionary<string, string>(_layers.File) { ["broker.id"] = $"{id}", ["node.id"] = $"{id}" }, Nothing, Nothing));
+
+    /// <summary>Returns this configuration with a value for those of the keys that the file does not set.</summary>
+    internal BrokerConfiguration WithDefault(IEnumerable<string> keys, string value)
+    {
+        var file = _layers.File.UnionBy(keys.Select(key => KeyValuePair.Create(key, value)), static pair => pair.Key).ToDictionary();
+        return new BrokerConfiguration(new ConfigLayers(file, _layers.ClusterWide, _layers.PerBroker));
+    }
 
     internal object? Value(string name) => _layers[name];
 

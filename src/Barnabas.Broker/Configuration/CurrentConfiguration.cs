@@ -31,6 +31,9 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
         }
     }
 
+    /// <summary>Applies the defaults of a single node, once the quorum has shown that this is one. Called on the metadata loop.</summary>
+    internal void UseOneReplica(bool hasFile) => _value = _value.WithDefault(hasFile ? [SingleNodeReplicas.TransactionKey] : SingleNodeReplicas.Keys, "1");
+
     /// <exception cref="BrokerStartException">A dynamic value asks for protection that this node cannot give.</exception>
     internal void RequireProtection()
     {

@@ -1,3 +1,4 @@
+using System.Net;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Requests;
@@ -48,6 +49,12 @@ public sealed record BrokerOptions
 
     /// <summary>The cluster id for empty log directories if there is no <see cref="ClusterId"/>. Directories of another cluster are accepted.</summary>
     internal string? DefaultClusterId { get; init; }
+
+    /// <summary>False if the settings come only from flags or variables. A single node then gets all of <see cref="SingleNodeReplicas.Keys"/>.</summary>
+    internal bool HasConfigurationFile { get; init; } = true;
+
+    /// <summary>Looks up the host in <c>controller.quorum.bootstrap.servers</c>, to see whether it is this node.</summary>
+    internal Func<string, IPAddress[]> LookUpHost { get; init; } = Dns.GetHostAddresses;
 
     /// <summary>Called once for every handler at start, so that tests can observe or replace it.</summary>
     public Func<IApiHandler, IApiHandler> Decorate { get; init; } = static handler => handler;

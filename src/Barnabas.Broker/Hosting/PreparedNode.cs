@@ -8,4 +8,8 @@ namespace Barnabas.Broker.Hosting;
 /// <param name="MetadataDirectoryId">The directory of the metadata log.</param>
 /// <param name="Bootstrap">The first metadata records of a new cluster.</param>
 /// <param name="Voters">The voters to use until the metadata log has some. Empty if the node has to learn them from a leader.</param>
-internal sealed record PreparedNode(BrokerIdentity Identity, Guid MetadataDirectoryId, IReadOnlyList<VersionedRecord> Bootstrap, IReadOnlyList<int> Voters);
+internal sealed record PreparedNode(BrokerIdentity Identity, Guid MetadataDirectoryId, IReadOnlyList<VersionedRecord> Bootstrap, IReadOnlyList<int> Voters)
+{
+    /// <summary>Why the node must not write <see cref="Bootstrap"/> if it is elected with an empty log; null if it may.</summary>
+    public string? BootstrapRefusal { get; init; }
+}

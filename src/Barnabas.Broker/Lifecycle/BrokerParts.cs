@@ -153,7 +153,10 @@ internal sealed class BrokerParts
         Guid incarnation = KafkaUuid.Create(node.NewRandom());
         INodeMetadata source = node.Configuration.ZooKeeper.IsMode
             ? new ZooKeeperMetadata(node.Options, setup.Links, setup.Prepared, storage.Logs, storage.Withdrawn, storage.Context, node.NewRandom())
-            : new QuorumMetadata(node.Options, setup.Links, setup.Prepared, storage.Logs, storage.Context, node.NewRandom(), incarnation);
+            : new QuorumMetadata(node.Options, setup.Links, setup.Prepared, storage.Logs, storage.Context, node.NewRandom(), incarnation)
+            {
+                OnSingleNode = () => node.Current.UseOneReplica(node.Options.HasConfigurationFile),
+            };
         return new(node, storage, source, incarnation);
     }
 }

@@ -58,8 +58,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
             Threads = new(diskThreads, "disk", () => current.Value.NumIoThreads),
             Background = diskThreads.Pool("disk background", () => current.Value.BackgroundThreads),
         };
-        prepared ??= new LogDirectoryPreparation(configuration, storage, new Random(random.Next()), logger)
-            .Prepare(options.ClusterId, options.DefaultClusterId);
+        prepared ??= await new LogDirectoryPreparation(options, storage, new Random(random.Next()), logger).PrepareAsync(cancellation).ConfigureAwait(false);
         var node = new NodeContext(options, current, prepared.Identity, history, random) { DiskThreads = diskThreads };
         return new(node, tls, links, disk, storage, prepared);
     }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
@@ -18,34 +19,46 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.LogDirs;
 
 /// <summary>
-/// Prepares the log directories before they are opened. Empty ones are formatted, so a single node needs no separate <c>storage format</c>, and all must belong
-/// to this node and to one cluster. An unreadable directory is skipped, unless it holds the metadata.
+/// Prepares the log directories before they are opened: reads them, and carries out what <see cref="StartRules"/> decides. Empty ones are formatted, so a
+/// single node needs no separate <c>storage format</c>. An unreadable directory is skipped, unless it holds the metadata. Used once.
 /// </summary>
-internal sealed partial class LogDirectoryPreparation(BrokerConfiguration configuration, StorageContext storage, Random random, ILogger logger)
+internal sealed partial class LogDirectoryPreparation(BrokerOptions options, StorageContext storage, Random random, ILogger logger)
 {
-    public PreparedNode Prepare(string? requiredClusterId, string? defaultClusterId)
+    private static readonly TimeSpan LookupBackoff = TimeSpan.FromSeconds(1);
+
+    private readonly BrokerConfiguration _configuration = options.Configuration;
+    private readonly string _metadataDirectory = LogDirectory.FullPath(options.Configuration.MetadataLogDir);
+    private readonly StorageFormatter _formatter = new(storage, random);
+
+    private string? GivenClusterId => options.ClusterId ?? options.DefaultClusterId;
+
+    /// <exception cref="BrokerStartException">The node must not start with these directories.</exception>
+    public async Task<PreparedNode> PrepareAsync(CancellationToken cancellation)
     {
-        string metadataDirectory = LogDirectory.FullPath(configuration.MetadataLogDir);
-        var formatter = new StorageFormatter(storage, random);
+        long began = options.Time.GetTimestamp();
         try
         {
-            // The metadata directory comes first, so that interrupted formatting can be resumed.
-            string[] directories = [metadataDirectory, .. configuration.LogDirs.Select(LogDirectory.FullPath).Distinct().Where(directory => directory != metadataDirectory && IsReadable(storage.Disk, directory, logger))];
-            FormatEmpty(directories, formatter, requiredClusterId ?? defaultClusterId);
-            if (BootstrapServers.FirstMalformed(configuration) is { } malformed)
+            for (int attempt = 0; ; attempt++)
             {
-                LogMalformed(malformed);
-            }
+                StartFacts facts = ReadFacts();
+                StartDecision decision = StartRules.Decide(facts);
+                if (decision is not StartDecision.Wait wait)
+                {
+                    return CarryOut(decision, facts);
+                }
 
-            var metas = directories.ToDictionary(directory => directory, ReadMeta);
-            RequireOneCluster(metas, metadataDirectory);
-            if (requiredClusterId is not null && metas[metadataDirectory].ClusterId != requiredClusterId)
-            {
-                throw new BrokerStartException($"{metadataDirectory} belongs to cluster {metas[metadataDirectory].ClusterId}, but the broker must belong to cluster {requiredClusterId}.");
-            }
+                if (options.Time.GetElapsedTime(began).TotalMilliseconds >= _configuration.InitialBrokerRegistrationTimeoutMs)
+                {
+                    throw new BrokerStartException(wait.Reason);
+                }
 
-            var bootstrap = formatter.ReadBootstrap(metadataDirectory).Select(MetadataRecordCodec.Decode).ToArray();
-            return new(new(configuration.NodeId, metas[metadataDirectory].ClusterId), metas[metadataDirectory].DirectoryId ?? Guid.Empty, FirstRecords(bootstrap), VotersOf(metadataDirectory));
+                if (attempt == 0)
+                {
+                    LogWaiting(wait.Reason);
+                }
+
+                await Task.Delay(LookupBackoff, options.Time, cancellation).ConfigureAwait(false);
+            }
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or RaftStorageException or UnauthorizedAccessException)
         {
@@ -53,107 +66,142 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         }
     }
 
+    private StartFacts ReadFacts()
+    {
+        MetaProperties? own = ReadMeta(_metadataDirectory);
+        List<DirectoryContents> directories = [DirectoryContents.Read(storage.Disk, _metadataDirectory, own?.ClusterId)];
+        foreach (string path in _configuration.LogDirs.Select(LogDirectory.FullPath).Except([_metadataDirectory]))
+        {
+            if (!IsReadable(storage.Disk, path, logger))
+            {
+                directories.Add(new DirectoryContents(path) { IsUnreadable = true });
+                continue;
+            }
+
+            MetaProperties? meta = ReadMeta(path);
+            var contents = DirectoryContents.Read(storage.Disk, path, meta?.ClusterId);
+
+            // A symbolic link may lead to the metadata directory.
+            directories.Add(meta is not null && meta.DirectoryId == own?.DirectoryId ? contents with { HasMetadataLog = false } : contents);
+        }
+
+        QuorumDirectory? log = QuorumDirectory.Read(storage.Disk, _metadataDirectory);
+
+        // No later start depends on the name service, or waits for it.
+        bool needsLookup = _configuration.IsController && (own is null || log is { IsMarked: true });
+        return new StartFacts(_configuration, directories)
+        {
+            Log = log,
+            Servers = BootstrapServers.Locate(_configuration, needsLookup ? options.LookUpHost : static _ => []),
+            HasClusterId = GivenClusterId is not null,
+        };
+    }
+
+    private PreparedNode CarryOut(StartDecision decision, StartFacts facts)
+    {
+        IReadOnlyList<int> voters = decision switch
+        {
+            StartDecision.Resume resume => resume.Voters,
+            StartDecision.Create create => create.Voters,
+            StartDecision.Join join => join.Voters,
+            _ => throw new BrokerStartException(((StartDecision.Refuse)decision).Reason),
+        };
+        RequireOneCluster(facts);
+
+        // Recorded first: a formatted directory without the mark would look as if it was meant to join.
+        if (decision is StartDecision.Create && facts.Log is null or { IsBlank: true })
+        {
+            QuorumDirectory.MarkAsOnlyVoter(storage.Disk, _metadataDirectory, _configuration.NodeId);
+        }
+        else if (decision is StartDecision.Join && facts.Log is { IsMarked: true })
+        {
+            QuorumDirectory.RemoveMark(storage.Disk, _metadataDirectory);
+        }
+
+        FormatEmpty(facts);
+        Warn(facts, voters);
+        MetaProperties meta = ReadMeta(_metadataDirectory)!;
+        if (decision is StartDecision.Create)
+        {
+            LogCreating(meta.ClusterId, _metadataDirectory);
+        }
+
+        VersionedRecord[] bootstrap = [.. _formatter.ReadBootstrap(_metadataDirectory).Select(MetadataRecordCodec.Decode)];
+        var identity = new BrokerIdentity(_configuration.NodeId, meta.ClusterId);
+        return new PreparedNode(identity, meta.DirectoryId ?? Guid.Empty, FirstRecords(bootstrap), voters)
+        {
+            BootstrapRefusal = StartRules.WhyNoNewCluster(facts),
+        };
+    }
+
     /// <summary>A migration begins at the version of the brokers, even if the controllers were formatted for a release that has no ZooKeeper mode.</summary>
     private IReadOnlyList<VersionedRecord> FirstRecords(VersionedRecord[] formatted)
     {
-        if (!configuration.ZooKeeper.IsMigrating)
+        if (!_configuration.ZooKeeper.IsMigrating)
         {
             return formatted.Length > 0 ? formatted : BootstrapRecords.Create(MetadataVersion.Default);
         }
 
         MetadataVersion version = MetadataImage.Empty.After(formatted).Features.MetadataVersion;
-        return MigrationControl.Bootstrap(version is { SupportsZkMigrationRecords: true, SupportsMetadataTransactions: true } ? version : configuration.ZooKeeper.ProtocolVersion!);
+        return MigrationControl.Bootstrap(version is { SupportsZkMigrationRecords: true, SupportsMetadataTransactions: true } ? version : _configuration.ZooKeeper.ProtocolVersion!);
     }
 
-    /// <summary>
-    /// A controller without configured voters is the only voter if it was at its last start. At its first start it must also be a broker and have no bootstrap
-    /// servers. Otherwise it was formatted to join a quorum, and leading one of its own would split the cluster.
-    /// </summary>
-    private int[] VotersOf(string metadataDirectory)
+    private void Warn(StartFacts facts, IReadOnlyList<int> voters)
     {
-        if (configuration.QuorumVoters.Count > 0 || !configuration.IsController)
+        if (BootstrapServers.FirstMalformed(_configuration) is { } malformed)
         {
-            return [.. configuration.QuorumVoters.Select(static voter => voter.Id)];
+            LogMalformed(malformed);
         }
 
-        bool wasOnlyVoter = QuorumDirectory.LastVoters(storage.Disk, metadataDirectory) is { } last
-            ? last is [var only] && only == configuration.NodeId
-            : configuration is { IsBroker: true, QuorumBootstrapServers.Count: 0 };
-        if (wasOnlyVoter && BootstrapServers.NameAnotherNode(configuration))
+        if (voters.Count > 0 && BootstrapServers.NameAnotherNode(_configuration))
         {
             LogOwnCluster();
         }
 
-        return wasOnlyVoter ? [configuration.NodeId] : [];
+        foreach (DirectoryContents directory in StartRules.MisplacedLogs(facts))
+        {
+            LogUnusedMetadataLog(directory.Path, _metadataDirectory);
+        }
     }
 
-    private void FormatEmpty(string[] directories, StorageFormatter formatter, string? givenClusterId)
+    private void FormatEmpty(StartFacts facts)
     {
-        string[] unformatted = [.. directories.Where(directory => !IsFormatted(directory))];
-        if (unformatted.Length == 0)
+        DirectoryContents[] readable = [.. facts.Directories.Where(static directory => !directory.IsUnreadable)];
+        if (readable.All(static directory => directory.ClusterId is not null))
         {
             return;
         }
 
-        if (unformatted.FirstOrDefault(HasData) is { } used)
+        IReadOnlyList<string> formatted = _formatter.Format(new FormatOptions
         {
-            throw new BrokerStartException($"{used} holds data but no {MetaProperties.FileName}: it is not a log directory of this cluster. Set log.dirs to an empty directory.");
-        }
-
-        if (unformatted.Contains(directories[0]) && directories.Except(unformatted).FirstOrDefault() is { } other)
-        {
-            // Starting a new metadata log would lose every topic.
-            throw new BrokerStartException(
-                $"{directories[0]} should hold the cluster's metadata but is empty, while {other} belongs to cluster {ReadMeta(other).ClusterId}. Is its disk mounted, and was metadata.log.dir or the order of log.dirs changed?");
-        }
-
-        string? clusterId = directories.Except(unformatted).Select(directory => ReadMeta(directory).ClusterId).FirstOrDefault();
-        if (clusterId is null && BootstrapServers.FirstMalformed(configuration) is { } malformed)
-        {
-            throw new BrokerStartException($"controller.quorum.bootstrap.servers has the entry '{malformed}'. Write each server as host:port, and separate them with commas.");
-        }
-
-        bool founds = clusterId is null && configuration is { IsBroker: true, IsController: true }
-            && configuration.QuorumVoters.All(voter => voter.Id == configuration.NodeId) && BootstrapServers.AreThisNode(configuration);
-        if (clusterId is null && !founds && configuration.ControllerListenerNames.Count == 0)
-        {
-            throw new BrokerStartException("controller.quorum.bootstrap.servers is set, but this node has no controller listener. Add one, or remove the key for a single node.");
-        }
-
-        if ((clusterId ?? givenClusterId) is null && !founds)
-        {
-            throw new BrokerStartException(
-                $"{unformatted[0]} is not formatted, and the configuration names other nodes. Format each node of a cluster with the cluster's id before its first start.");
-        }
-
-        formatter.Format(new()
-        {
-            LogDirectories = directories,
-            MetadataDirectory = LogDirectory.FullPath(configuration.MetadataLogDir),
-            ClusterId = clusterId ?? givenClusterId ?? formatter.NewClusterId(),
-            NodeId = configuration.NodeId,
+            // The metadata directory comes first, so that interrupted formatting can be resumed.
+            LogDirectories = [.. readable.Select(static directory => directory.Path)],
+            MetadataDirectory = _metadataDirectory,
+            ClusterId = facts.MetadataDirectory.ClusterId ?? GivenClusterId ?? _formatter.NewClusterId(),
+            NodeId = _configuration.NodeId,
             BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.Default).Select(record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
         });
-        if (founds && configuration is { QuorumVoters.Count: 0, QuorumBootstrapServers.Count: > 0 })
-        {
-            QuorumDirectory.MarkAsOnlyVoter(storage.Disk, directories[0], configuration.NodeId);
-        }
-
-        foreach (string directory in unformatted)
+        foreach (string directory in formatted)
         {
             LogFormatted(directory);
         }
     }
 
-    private static void RequireOneCluster(Dictionary<string, MetaProperties> metas, string metadataDirectory)
+    private void RequireOneCluster(StartFacts facts)
     {
-        string clusterId = metas[metadataDirectory].ClusterId;
-        foreach (var (directory, meta) in metas)
+        if (facts.MetadataDirectory.ClusterId is not { } clusterId)
         {
-            if (meta.ClusterId != clusterId)
-            {
-                throw new BrokerStartException($"{directory} belongs to cluster {meta.ClusterId}, but {metadataDirectory} to cluster {clusterId}.");
-            }
+            return;
+        }
+
+        if (facts.Directories.FirstOrDefault(directory => (directory.ClusterId ?? clusterId) != clusterId) is { } other)
+        {
+            throw new BrokerStartException($"{other.Path} belongs to cluster {other.ClusterId}, but {_metadataDirectory} to cluster {clusterId}.");
+        }
+
+        if (options.ClusterId is { } required && clusterId != required)
+        {
+            throw new BrokerStartException($"{_metadataDirectory} belongs to cluster {clusterId}, but the broker must belong to cluster {required}.");
         }
     }
 
@@ -174,26 +222,20 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
         }
     }
 
-    private bool IsFormatted(string directory) => storage.Disk.DirectoryExists(directory) && storage.Disk.FileExists(Path.Combine(directory, MetaProperties.FileName));
-
-    /// <summary>
-    /// Ignores lost+found, which a new file system contains, and the files of interrupted formatting, whole or partial. Any other visible entry is user data.
-    /// </summary>
-    private bool HasData(string directory) =>
-        storage.Disk.DirectoryExists(directory)
-        // The directories of partitions all have a dash in their names. Others, such as lost+found or a scratch cluster, are not the broker's.
-        && storage.Disk.Directories(directory).Where(static name => name.Contains('-')).Concat(storage.Disk.Files(directory)).Any(static name => !name.StartsWith('.')
-            && !name.StartsWith(StorageFormatter.BootstrapFileName, StringComparison.Ordinal) && !name.StartsWith(MetaProperties.FileName, StringComparison.Ordinal));
-
-    private MetaProperties ReadMeta(string directory)
+    /// <summary>Returns null if the directory is not formatted.</summary>
+    private MetaProperties? ReadMeta(string directory)
     {
-        var meta = MetaProperties.Read(storage.Disk, directory) ?? throw new BrokerStartException($"{directory} has no {MetaProperties.FileName}.");
-        if (meta.NodeId != configuration.NodeId)
+        if (!storage.Disk.DirectoryExists(directory) || MetaProperties.Read(storage.Disk, directory) is not { } meta)
         {
-            throw new BrokerStartException($"{directory} belongs to node {meta.NodeId}, but node.id is {configuration.NodeId}.");
+            return null;
         }
 
-        if (meta.IsOfZooKeeperMode && configuration.IsController)
+        if (meta.NodeId != _configuration.NodeId)
+        {
+            throw new BrokerStartException($"{directory} belongs to node {meta.NodeId}, but node.id is {_configuration.NodeId}.");
+        }
+
+        if (meta.IsOfZooKeeperMode && _configuration.IsController)
         {
             throw new BrokerStartException(
                 $"{directory} belongs to a cluster on ZooKeeper. Set zookeeper.connect and remove process.roles, or migrate as docs/zookeeper.md says and set process.roles=broker.");
@@ -211,6 +253,17 @@ internal sealed partial class LogDirectoryPreparation(BrokerConfiguration config
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Formatted {Directory}")]
     private partial void LogFormatted(string directory);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Creating the new cluster {ClusterId}, with its metadata in {Directory}")]
+    private partial void LogCreating(string clusterId, string directory);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Reason} The node retries until initial.broker.registration.timeout.ms has passed")]
+    private partial void LogWaiting(string reason);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Directory} has a second __cluster_metadata-0, which is not used and can be deleted. This broker's copy of the metadata is in {Used}")]
+    private partial void LogUnusedMetadataLog(string directory, string used);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Threading.Channels;
+using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
@@ -273,6 +274,11 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         if (term != _term || term.IsActive)
         {
             return;
+        }
+
+        if (_options.BootstrapRefusal is { } refusal && _controller.Image.IsEmpty)
+        {
+            throw new BrokerStartException(refusal);
         }
 
         term.IsActive = true;

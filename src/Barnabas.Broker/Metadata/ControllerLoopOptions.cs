@@ -24,6 +24,9 @@ public sealed record ControllerLoopOptions
     /// <summary>How often broker sessions, snapshots and retention are checked, in milliseconds.</summary>
     public int TickIntervalMs { get; init; } = 1000;
 
+    /// <summary>If set, the node fails with this message instead of writing <see cref="Bootstrap"/>.</summary>
+    internal string? BootstrapRefusal { get; init; }
+
     /// <summary>Runs the loop.</summary>
     internal Threads Threads { get; init; } = Threads.System;
 }

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
@@ -62,6 +63,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             {
                 Threads = options.Threads,
                 Bootstrap = bootstrap,
+                BootstrapRefusal = node.BootstrapRefusal,
                 Registration = _registration,
                 MaxBytesBetweenSnapshots = configuration.MetadataLogMaxRecordBytesBetweenSnapshots,
                 MaxSnapshotIntervalMs = configuration.MetadataLogMaxSnapshotIntervalMs,
@@ -114,6 +116,9 @@ internal sealed class QuorumMetadata : INodeMetadata
             .. ClusterChangesBy(ActiveController),
         ];
     }
+
+    /// <summary>Called on the metadata loop, before the broker registers, if the settings leave open whether this is a single node and it turns out to be one.</summary>
+    public Action? OnSingleNode { get; init; }
 
     public MetadataImage Image => Loop.Image;
 
@@ -174,6 +179,11 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     public async Task JoinAsync(BrokerRegistrationRequest? broker, Action listen, CancellationToken cancellation)
     {
+        if (_options.Configuration.IsSingleNode && BootstrapServers.AreInDoubt(_options.Configuration))
+        {
+            Loop.Post(ReportSingleNode);
+        }
+
         await RegisterControllerAsync().ConfigureAwait(false);
         Migration?.Start();
         if (broker is not null)
@@ -292,5 +302,13 @@ internal sealed class QuorumMetadata : INodeMetadata
         await _options.Threads.CancelAsync(over).ConfigureAwait(false);
         await work.ConfigureAwait(false);
         return true;
+    }
+
+    private void ReportSingleNode()
+    {
+        if (_member.IsOnlyVoter)
+        {
+            OnSingleNode?.Invoke();
+        }
     }
 }

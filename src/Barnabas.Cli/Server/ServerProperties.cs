@@ -39,11 +39,17 @@ internal static class ServerProperties
         return properties;
     }
 
+    /// <summary>Whether a file is mounted where a container reads its settings.</summary>
+    public static bool HasMountedFile() => File.Exists(MountedFile) || FileOfBitnami(root: "") is not null;
+
+    private static string? FileOfBitnami(string root) =>
+        BitnamiVariables.ConfigDirectories.Select(directory => $"{root}{directory}/server.properties").FirstOrDefault(File.Exists);
+
     private static Dictionary<string, string> OfContainer(
         string? file, IReadOnlyCollection<string> overrides, Dictionary<string, string> environment, string root)
     {
         file ??= File.Exists(root + MountedFile) ? root + MountedFile : null;
-        string? ofBitnami = file is null ? BitnamiVariables.ConfigDirectories.Select(directory => $"{root}{directory}/server.properties").FirstOrDefault(File.Exists) : null;
+        string? ofBitnami = file is null ? FileOfBitnami(root) : null;
         file ??= ofBitnami;
         Dictionary<string, string> properties = file is null ? new(StringComparer.Ordinal) : PropertiesReader.ReadFile(file);
         foreach (var (key, value) in ContainerEnvironment.Properties(environment))

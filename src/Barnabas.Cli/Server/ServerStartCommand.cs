@@ -47,6 +47,7 @@ internal static class ServerStartCommand
                 Logging = logging,
                 ClusterId = container is null ? null : ContainerEnvironment.ValueOf(container, ContainerEnvironment.ClusterId),
                 DefaultClusterId = container is null ? null : ContainerEnvironment.DefaultClusterId(container),
+                HasConfigurationFile = arguments.File(parsed) is not null || (container is not null && ServerProperties.HasMountedFile()),
             };
             await using var http = HttpService.Begin(configuration, logging);
             await using var broker = await KafkaBroker.StartAsync(options, stop.Token);

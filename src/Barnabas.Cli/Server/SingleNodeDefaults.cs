@@ -22,17 +22,17 @@ internal static class SingleNodeDefaults
 
         properties.TryAdd("process.roles", "broker,controller");
         var draft = BrokerConfiguration.Unchecked(properties);
-        if (draft.ExpectsOtherNodes || !BootstrapServers.AreThisNode(draft))
+
+        // If a host name leaves it open, the broker decides once it knows the voters.
+        if (draft.ExpectsOtherNodes || BootstrapServers.AreInDoubt(draft) || !BootstrapServers.AreThisNode(draft))
         {
             return;
         }
 
-        // With Kafka's default of three replicas, a single broker could not create these topics.
-        properties.TryAdd("offsets.topic.replication.factor", "1");
-        properties.TryAdd("transaction.state.log.replication.factor", "1");
-        properties.TryAdd("transaction.state.log.min.isr", "1");
-        properties.TryAdd("share.coordinator.state.topic.replication.factor", "1");
-        properties.TryAdd("share.coordinator.state.topic.min.isr", "1");
+        foreach (string key in SingleNodeReplicas.Keys)
+        {
+            properties.TryAdd(key, "1");
+        }
     }
 
     /// <summary>Only this machine's programs can connect, because the broker has no authentication.</summary>

@@ -128,6 +128,32 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
     }
 
     [Fact]
+    public async Task Voter_that_has_lost_its_metadata_log_copies_it_but_a_majority_of_such_voters_starts_no_empty_cluster()
+    {
+        const string three = "controller.quorum.voters=1@node-1:9093,2@node-2:9093,3@node-3:9093", log = "/data/__cluster_metadata-0";
+        KafkaBroker[] nodes = await Task.WhenAll(StartAsync(1, ClusterId, three), StartAsync(2, ClusterId, three), StartAsync(3, ClusterId, three));
+        await QuorumSite.CreateTopicAsync(nodes[0], "orders", 1, 2, 3);
+        await QuorumSite.UntilAsync(() => _disks.Values.All(static disk => disk.DirectoryExists("/data/orders-0")));
+
+        await nodes[0].StopAsync();
+        _disks[1].DeleteDirectory(log);
+        nodes[0] = await StartAsync(1, ClusterId, three);
+        Assert.NotNull(nodes[0].Image.Topics.Find("orders"));
+
+        await Task.WhenAll(nodes.Select(static node => node.KillAsync()));
+        _disks[1].DeleteDirectory(log);
+        _disks[2].DeleteDirectory(log);
+        using CancellationTokenSource stop = new();
+        Task[] starts = [KafkaBroker.StartAsync(OptionsOf(1, ClusterId, [three]), stop.Token), KafkaBroker.StartAsync(OptionsOf(2, ClusterId, [three]), stop.Token)];
+
+        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => Task.WhenAny(starts).Unwrap());
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<Exception>(() => Task.WhenAll(starts));
+        Assert.Contains("holds the partition orders-0", refusal.Message);
+        Assert.All(_disks.Values, static disk => Assert.True(disk.DirectoryExists("/data/orders-0")));
+    }
+
+    [Fact]
     public async Task Voter_of_several_warns_if_its_bootstrap_servers_name_no_other()
     {
         const string both = "controller.quorum.bootstrap.servers=node-1:9093,node-2:9093";

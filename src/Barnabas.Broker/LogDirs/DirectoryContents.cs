@@ -1,0 +1,62 @@
+using Barnabas.Raft.Formatting;
+using Barnabas.Raft.Log;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Broker.LogDirs;
+
+/// <summary>What a start finds in a log directory before it opens any log. Immutable.</summary>
+internal sealed record DirectoryContents(string Path)
+{
+    /// <summary>Null if the directory is not formatted.</summary>
+    public string? ClusterId { get; init; }
+
+    public bool IsUnreadable { get; init; }
+
+    public bool HasMetadataLog { get; init; }
+
+    /// <summary>The name of one partition's directory; null if there is none.</summary>
+    public string? Partition { get; init; }
+
+    /// <summary>Whether there is anything besides a metadata log and what formatting or a new file system leaves.</summary>
+    public bool HasOtherData { get; init; }
+
+    /// <summary>Whether a registered broker has closed the directory, which shows that its cluster exists.</summary>
+    public bool WasInService { get; init; }
+
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static DirectoryContents Read(IDisk disk, string path, string? clusterId)
+    {
+        if (!disk.DirectoryExists(path))
+        {
+            return new DirectoryContents(path);
+        }
+
+        string metadataLog = System.IO.Path.GetFileName(MetadataLog.PathIn(path));
+        string[] files = disk.Files(path);
+
+        // The directories of partitions all have a dash in their names. Others, such as lost+found or a scratch cluster, are not the broker's.
+        string[] directories = [.. disk.Directories(path).Where(name => name.Contains('-') && name != metadataLog)];
+        return new DirectoryContents(path)
+        {
+            ClusterId = clusterId,
+            HasMetadataLog = disk.DirectoryExists(MetadataLog.PathIn(path)),
+            Partition = directories.Where(IsPartition).Min(StringComparer.Ordinal),
+            HasOtherData = directories.Concat(files).Any(IsData),
+
+            // The marker alone proves nothing: it is hidden, so it survives "rm -r *".
+            WasInService = files.Contains(LogDirectory.HighWatermarkFile)
+                && CleanShutdownFile.Exists(disk, path)
+                && CleanShutdownFile.ReadBrokerEpoch(disk, path) >= 0,
+        };
+    }
+
+    private static bool IsPartition(string name) => TopicPartition.TryParse(name, out _)
+        || PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Future, out _)
+        || PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out _);
+
+    private static bool IsData(string name) => !name.StartsWith('.')
+        && !name.StartsWith(StorageFormatter.BootstrapFileName, StringComparison.Ordinal)
+        && !name.StartsWith(MetaProperties.FileName, StringComparison.Ordinal);
+}
