@@ -54,6 +54,12 @@ internal sealed class DataDirectory : IDisposable
     {
         if (!_disk.FileExists(NotePath))
         {
+            if (_path != LogPath && _disk.DirectoryExists(MetadataLog.PathIn(_path)))
+            {
+                throw new InvalidDataException(
+                    $"The log is in {_path}, but is expected in {LogPath}, so this server would start empty: check whether dataDir and dataLogDir are swapped.");
+            }
+
             KeeperMachine own = _original.Import(_options.Logger);
             _originalZxid = own.ImportedZxid;
             return own;

@@ -173,6 +173,19 @@ public sealed class ServerTests : Lab
     }
 
     [Fact]
+    public async Task Swapped_directories_are_refused()
+    {
+        string data = NewPath(), log = NewPath();
+        ZooKeeperServer first = await StartAsync(Configure($"dataDir={data}", $"dataLogDir={log}"));
+        await ConnectAsync(first.Address);
+        await first.DisposeAsync();
+
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => StartAsync(Configure($"dataDir={log}", $"dataLogDir={data}")));
+
+        Assert.Contains("swapped", refusal.Message);
+    }
+
+    [Fact]
     public async Task A_read_only_endpoint_shows_what_is_published_and_refuses_writes()
     {
         await using var endpoint = new ReadOnlyEndpoint(new(), TimeProvider.System, NullLogger.Instance);
