@@ -238,7 +238,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         if (meta.IsOfZooKeeperMode && _configuration.IsController)
         {
             throw new BrokerStartException(
-                $"{directory} belongs to a cluster on ZooKeeper. Set zookeeper.connect and remove process.roles, or migrate as docs/zookeeper.md says and set process.roles=broker.");
+                $"{directory} belongs to a cluster on ZooKeeper. Set zookeeper.connect and remove process.roles, or migrate as docs/operate/zookeeper.md says and set process.roles=broker.");
         }
 
         if (meta.DirectoryId is null)
@@ -268,7 +268,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "This node is the only voter of its own cluster, although controller.quorum.bootstrap.servers names other nodes. If those were started the same way, each is a "
-            + "separate cluster. docs/operations.md explains how a single node grows")]
+            + "separate cluster. docs/operate/growing.md explains how a single node grows")]
     private partial void LogOwnCluster();
 
     [LoggerMessage(

@@ -189,7 +189,7 @@ internal sealed class BrokerLoop
         if (Store.Reader.Controller.IsOfQuorum && _quorumImage is null)
         {
             throw new BrokerStartException(
-                $"KRaft controller {Store.Reader.Controller.NodeId} has taken over this cluster. Set zookeeper.metadata.migration.enable or process.roles: see docs/zookeeper.md.");
+                $"KRaft controller {Store.Reader.Controller.NodeId} has taken over this cluster. Set zookeeper.metadata.migration.enable or process.roles: see docs/operate/zookeeper.md.");
         }
     }
 

@@ -20,7 +20,7 @@ internal static class ConfiguredVoters
         {
             throw new RaftStorageException(
                 $"controller.quorum.voters names the voters {after}, but node {nodeId} last ran with the voters {before}. The new voters could elect a second "
-                + "leader, or one that lacks metadata. Restore the setting, and change the voters as docs/operations.md describes. If the other voters are "
+                + "leader, or one that lacks metadata. Restore the setting, and change the voters as docs/operate/controllers.md describes. If the other voters are "
                 + $"lost for good, delete {stateFile} to go on with the metadata of this node. If all nodes have already run with the new voters under "
                 + "an earlier release, put them into currentVoters in that file.");
         }
