@@ -9,6 +9,9 @@ namespace Barnabas.Broker.LogDirs;
 /// <summary>What a start finds in a log directory before it opens any log. Immutable.</summary>
 internal sealed record DirectoryContents(string Path)
 {
+    /// <summary>The file that a node leaves in each of its directories when it creates a cluster. Only its presence counts.</summary>
+    public const string CreationFile = "cluster-created";
+
     /// <summary>Null if the directory is not formatted.</summary>
     public string? ClusterId { get; init; }
 
@@ -22,7 +25,7 @@ internal sealed record DirectoryContents(string Path)
     /// <summary>Whether there is anything besides a metadata log and what formatting or a new file system leaves.</summary>
     public bool HasOtherData { get; init; }
 
-    /// <summary>Whether a registered broker has closed the directory, which shows that its cluster exists.</summary>
+    /// <summary>Whether the directory has the <see cref="CreationFile"/>, or a registered broker has closed it. Either shows that its cluster exists.</summary>
     public bool WasInService { get; init; }
 
     /// <exception cref="IOException">The disk failed.</exception>
@@ -44,13 +47,15 @@ internal sealed record DirectoryContents(string Path)
             HasMetadataLog = disk.DirectoryExists(MetadataLog.PathIn(path)),
             Partition = directories.Where(IsPartition).Min(StringComparer.Ordinal),
             HasOtherData = directories.Concat(files).Any(IsData),
-
-            // The marker alone proves nothing: it is hidden, so it survives "rm -r *".
-            WasInService = files.Contains(LogDirectory.HighWatermarkFile)
-                && CleanShutdownFile.Exists(disk, path)
-                && CleanShutdownFile.ReadBrokerEpoch(disk, path) >= 0,
+            WasInService = files.Contains(CreationFile) || WasClosedByBroker(disk, path, files),
         };
     }
+
+    /// <summary>The marker of a clean shutdown alone proves nothing: it is hidden, so it survives "rm -r *".</summary>
+    private static bool WasClosedByBroker(IDisk disk, string path, string[] files) =>
+        files.Contains(LogDirectory.HighWatermarkFile)
+        && CleanShutdownFile.Exists(disk, path)
+        && CleanShutdownFile.ReadBrokerEpoch(disk, path) >= 0;
 
     private static bool IsPartition(string name) => TopicPartition.TryParse(name, out _)
         || PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Future, out _)

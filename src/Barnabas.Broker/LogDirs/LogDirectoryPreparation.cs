@@ -123,6 +123,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         MetaProperties meta = ReadMeta(_metadataDirectory)!;
         if (decision is StartDecision.Create)
         {
+            RecordCreation(facts, meta.ClusterId);
             LogCreating(meta.ClusterId, _metadataDirectory);
         }
 
@@ -184,6 +185,16 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         foreach (string directory in formatted)
         {
             LogFormatted(directory);
+        }
+    }
+
+    /// <summary>Without this record, a node that has lost its metadata log and has no partitions would look newly formatted.</summary>
+    private void RecordCreation(StartFacts facts, string clusterId)
+    {
+        string text = $"Node {_configuration.NodeId} created cluster {clusterId}. This file keeps it from doing so again.\n";
+        foreach (DirectoryContents directory in facts.Directories)
+        {
+            storage.Disk.ReplaceFile(Path.Combine(directory.Path, DirectoryContents.CreationFile), text);
         }
     }
 

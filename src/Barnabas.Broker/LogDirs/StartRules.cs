@@ -56,7 +56,7 @@ internal static class StartRules
     {
         foreach (DirectoryContents directory in facts.Directories)
         {
-            // A failed first start passes on the marker that it has found, so the marker counts only before any start.
+            // A failed first start leaves the same signs of use, but it also leaves a metadata log without records.
             if (directory.Partition is not null || (directory.WasInService && facts.Log is null))
             {
                 string evidence = directory.Partition is { } name ? $"holds the partition {name}" : "has been in use";

@@ -47,6 +47,21 @@ public sealed class SingleNodeStartTests : IAsyncDisposable
         Assert.Equal(1, await ProduceAsync());
     }
 
+    [Theory]
+    [InlineData("log.dirs=/a,/b")]
+    [InlineData("log.dirs=/b")]
+    public async Task Killed_node_without_partitions_does_not_create_its_cluster_again(string directories)
+    {
+        const string voter = "controller.quorum.voters=1@kafka:9093";
+        await StartAsync(voter);
+        await _node!.KillAsync();
+        _disk.MoveDirectory($"/a/{Log}", "/elsewhere");
+
+        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync(voter, directories));
+
+        Assert.Contains("has been in use", refusal.Message);
+    }
+
     [Fact]
     public async Task Metadata_log_of_configured_voters_moves_to_another_log_directory()
     {
