@@ -121,6 +121,9 @@ public sealed class HandoverTests : ScriptedConsumers
         await Time.RunAsync(commit);
         Assert.Equal([1, 2], Cluster.Received<OffsetCommitRequest>().Select(static request => request.GenerationIdOrMemberEpoch));
         Assert.Equal(1, Cluster.Group("g").Offsets[("t", 0)].Offset);
+
+        // If the SyncGroup is still in flight, the LeaveGroup waits behind a fetch, which ends only if time passes.
+        await Time.RunAsync(consumer.DisposeAsync().AsTask());
     }
 
     [Theory]
