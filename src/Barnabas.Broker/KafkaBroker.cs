@@ -132,6 +132,9 @@ public sealed class KafkaBroker : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
 
+    /// <summary>Closes all connections before a kill. Unlike <see cref="Disconnect"/>, it warns of none.</summary>
+    internal void BreakConnections() => _parts.Server.Disconnect(static _ => true, CloseCause.Stopped, "the broker is killed");
+
     private static async Task<BrokerParts> StartInTimeAsync(BrokerOptions options, CancellationToken cancellation)
     {
         long limitMs = options.Configuration.ServerMaxStartupTimeMs;

@@ -93,7 +93,7 @@ public sealed class KafkaNode
         if (_broker is { } broker)
         {
             _broker = null;
-            broker.Disconnect();
+            broker.BreakConnections();
             _tap.End();
             await broker.KillAsync().ConfigureAwait(false);
             await AwaitSelfStopAsync(broker).ConfigureAwait(false);

@@ -38,6 +38,20 @@ public sealed class StartAndStopLogTests
         Assert.True(log.All.Count <= mostLines, string.Join('\n', log.All));
     }
 
+    [Fact]
+    public async Task Embedded_broker_does_not_warn_of_the_connections_that_are_open_at_its_end()
+    {
+        using Lines log = new();
+        using ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddProvider(log).SetMinimumLevel(LogLevel.Warning));
+        await using (var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { Logging = logging }))
+        {
+            await kafka.CreateTopicAsync("orders", 1);
+            await kafka.KillAsync();
+        }
+
+        Assert.DoesNotContain(log.All, static line => line.StartsWith("Closed connection", StringComparison.Ordinal));
+    }
+
     private sealed class Handler : IRecordHandler<string, string>
     {
         public Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation) => Task.CompletedTask;
