@@ -125,7 +125,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
                 FetchReader.ReleaseRecords(read);
                 context.ReleaseBody();
                 var left = limit - _time.GetElapsedTime(began);
-                using var wait = new FetchWait(limits.MinBytes - outcome.Bytes, left > TimeSpan.Zero ? left : TimeSpan.Zero, _time);
+                using var wait = new FetchWait(MissingBytes(limits, outcome, read), left > TimeSpan.Zero ? left : TimeSpan.Zero, _time);
                 if (limits.ReplicaId >= 0)
                 {
                     _followers.Add(limits.ReplicaId, wait);
@@ -147,6 +147,12 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
             fetch.End();
         }
     }
+
+    /// <summary>How many bytes have to arrive before another read is worthwhile. One small marker can release all that an open transaction holds back.</summary>
+    private static long MissingBytes(FetchLimits limits, FetchOutcome outcome, List<(FetchedPartition Partition, FetchPartitionResult Result)> read) =>
+        limits.Isolation == IsolationLevel.ReadCommitted && read.Exists(static entry => entry.Result.LastStableOffset < entry.Result.HighWatermark)
+            ? 1
+            : limits.MinBytes - outcome.Bytes;
 
     /// <summary>Reads records that are not in memory, on a thread that may wait for the disk.</summary>
     private Task<(List<(FetchedPartition, FetchPartitionResult)> Results, FetchOutcome Outcome)> ReadAsideAsync(

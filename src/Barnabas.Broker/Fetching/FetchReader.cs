@@ -54,7 +54,7 @@ public sealed partial class FetchReader(PartitionTable partitions)
             left -= result.Records.Length;
             bytes += result.Records.Length;
             isUrgent |= result.Error != ErrorCode.None || result.DivergingEpoch is not null || result.PreferredReplica is not null;
-            isUrgent |= result.IsInClosedSegment;
+            isUrgent |= result.CannotGrow;
             isUrgent |= limits.ReplicaId >= 0 && partition is { IsReadFromFollowers: true } && asked[i].WasToldLessThan(result.HighWatermark);
             results.Add((asked[i], result));
         }

@@ -31,8 +31,8 @@ public readonly record struct FetchPartitionResult(
     /// <summary>Whether the fetcher has all records, so that another read would return the same until the partition changes.</summary>
     internal bool IsAtEnd { get; init; }
 
-    /// <inheritdoc cref="Storage.LogReadResult.IsInClosedSegment"/>
-    internal bool IsInClosedSegment { get; init; }
+    /// <summary>Whether waiting would add nothing to the records, because they are in a closed segment, or because the next batch does not fit.</summary>
+    internal bool CannotGrow { get; init; }
 
     public static FetchPartitionResult Failed(ErrorCode error) =>
         new(error, UnknownOffset, UnknownOffset, UnknownOffset, RecordData.Empty);

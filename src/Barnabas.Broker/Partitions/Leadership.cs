@@ -379,9 +379,11 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Advances the high watermark as far as the in-sync replicas allow. Called under the lock.</summary>
     private void Commit(LeaderState leading, long nowMs, ref Effects effects)
     {
+        bool commitsInherited = _highWatermark < _inheritedEnd;
         if (TryAdvance(leading.CommittedEnd(nowMs, context.MaxLagMs, context.ActiveEpochOf)))
         {
-            effects.CommittedBytes = _uncommitted.TakeBytes(_highWatermark);
+            // The size of inherited records is not known, and a consumer must not go on waiting for bytes that are there.
+            effects.CommittedBytes = _uncommitted.TakeBytes(_highWatermark) + (commitsInherited ? PartitionWatchers.Plenty : 0);
             effects.Committed = _uncommitted.TakeWaits(_highWatermark);
         }
     }

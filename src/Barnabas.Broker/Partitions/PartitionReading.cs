@@ -90,7 +90,7 @@ internal static class PartitionReading
         {
             // The first batch does not fit completely. Without records the client simply fetches again, but it would treat an incomplete batch as an error.
             read.Records?.Dispose();
-            return new(ErrorCode.None, highWatermark, stable, read.LogStartOffset, RecordData.Empty);
+            return new(ErrorCode.None, highWatermark, stable, read.LogStartOffset, RecordData.Empty) { CannotGrow = true };
         }
 
         return new(ErrorCode.None, highWatermark, stable, read.LogStartOffset, read.Records is { } records ? new RecordData(records) : RecordData.Empty)
@@ -98,7 +98,7 @@ internal static class PartitionReading
             AbortedTransactions = aborted,
             IsThrottled = isThrottled,
             IsAtEnd = isAtEnd,
-            IsInClosedSegment = read.IsInClosedSegment,
+            CannotGrow = read.IsInClosedSegment,
         };
     }
 
