@@ -147,7 +147,7 @@ internal sealed partial class PartitionPublisher(
                     stalled.Check(log);
                 }
 
-                if (known is not null && StartsOver(known, replica))
+                if (known is not null && (StartsOver(known, replica) || MayMissTombstones(known, replica.New)))
                 {
                     Unhost(topicId, [replica.Partition], isDeleted: false);
                     known = null;
@@ -295,6 +295,11 @@ internal sealed partial class PartitionPublisher(
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
         return partition;
     }
+
+    private bool MayMissTombstones(Partition known, PartitionRegistration state) =>
+        known.LeaderEpoch != state.LeaderEpoch
+        && known.Log is { IsFailed: false, Config.IsCompacted: true, LogEndOffset: > 0 }
+        && TombstoneHolds.MayBeOutdated(context.BrokerId, state);
 
     private void DeleteOutdated(TopicPartition id)
     {

@@ -25,8 +25,8 @@ internal sealed class TombstoneHolds(PartitionTable table, LogManager logs, Func
         [.. state.Replicas.Where(replica => !state.Isr.Contains(replica) || (partition.Role.IsLeader && !partition.IsInSync(replica)))];
 
     /// <summary>
-    /// Whether a compacted log that a broker finds on its disk has to be copied anew. It may be left from an earlier assignment that ended while the broker was
-    /// down, and nobody keeps tombstones for a replica that is not assigned.
+    /// Whether a compacted log has to be copied anew when its broker opens it, or learns of a new leader epoch. Nobody keeps tombstones for a replica that is
+    /// not assigned. So the log may be left from an earlier assignment, or have a record from one leader whose tombstone the next one had removed before.
     /// </summary>
     public static bool MayBeOutdated(int brokerId, PartitionRegistration state) =>
         state.AddingReplicas.Contains(brokerId)
