@@ -11,6 +11,7 @@ namespace Barnabas.Simulation.Replication;
 internal sealed class BrokerLogs(SimulatedBroker broker, SimulatedCluster cluster, StorageContext storage)
 {
     private const int FileDeleteDelay = 1000;
+    private const int ShortDeleteRetention = 1000;
 
     /// <summary>The buffer holds a few batches, so that a segment takes several writes.</summary>
     private static readonly CompactionOptions Cleaner = new() { BufferBytes = 512 };
@@ -57,15 +58,17 @@ internal sealed class BrokerLogs(SimulatedBroker broker, SimulatedCluster cluste
         }
     }
 
-    public void Compact()
+    public void Compact(Func<PartitionLog, bool> mayExpire)
     {
         foreach (var (index, log) in _logs)
         {
             log.DeleteDueFiles(storage.Now);
             if (log.Dirty(storage.Now) is { } dirty)
             {
+                var options = Cleaner with { MayExpire = _ => mayExpire(log) };
+
                 // A run that fails may still have replaced some segments.
-                broker.Trace(log.TryCompact(dirty, Cleaner, CancellationToken.None) ? "has compacted up to" : "cannot compact up to", index, dirty.End);
+                broker.Trace(log.TryCompact(dirty, options, CancellationToken.None) ? "has compacted up to" : "cannot compact up to", index, dirty.End);
                 cluster.Ledgers[index].OnCompacted(broker, log);
             }
         }
@@ -122,6 +125,7 @@ internal sealed class BrokerLogs(SimulatedBroker broker, SimulatedCluster cluste
     {
         var checkpoint = Disk.Checkpoints.GetValueOrDefault(index);
         var settings = cluster.Settings;
+        var defaults = new LogConfig();
         Disk.Files.CreateDirectory(BrokerDisk.LogDirectory);
         return PartitionLog.Open(new()
         {
@@ -135,6 +139,8 @@ internal sealed class BrokerLogs(SimulatedBroker broker, SimulatedCluster cluste
                 FlushMessages = settings.FlushesEveryRecord ? 1 : long.MaxValue,
                 CleanupPolicy = settings.Has(Situations.Compaction) ? CleanupPolicy.Compact | CleanupPolicy.Delete : CleanupPolicy.Delete,
                 FileDeleteDelayMs = FileDeleteDelay,
+                DeleteRetentionMs = settings.TombstonesExpire ? ShortDeleteRetention : defaults.DeleteRetentionMs,
+                MinCleanableDirtyRatio = settings.TombstonesExpire ? 0 : defaults.MinCleanableDirtyRatio,
             },
             RecoveryPoint = checkpoint.RecoveryPoint,
             LogStartOffset = checkpoint.LogStart,

@@ -35,7 +35,7 @@ internal sealed class Consumer : Client
         var request = new FetchRequest
         {
             MaxWaitMs = 200,
-            MinBytes = 1,
+            MinBytes = Cluster.Settings.MinBytesOf(Draw),
             IsolationLevel = (sbyte)(_readsCommitted ? 1 : 0),
             MaxBytes = Cluster.Settings.FetchBytes,
             SessionId = session.Id,

@@ -39,7 +39,10 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
             request.ForgottenTopicsData.ForEach(topic => topic.Partitions.ForEach(index => offsets.Remove(index)));
         }
 
-        var poll = new Poll(request.ReplicaState.ReplicaId, session?.Id ?? 0, request.IsolationLevel == 1, offsets, Now);
+        var poll = new Poll(request.ReplicaState.ReplicaId, session?.Id ?? 0, request.IsolationLevel == 1, offsets, Now)
+        {
+            MinBytes = Math.Min(request.MinBytes, request.MaxBytes),
+        };
         foreach (var (index, offset) in offsets)
         {
             _askedAt[(poll.ReplicaId, index)] = Now;
@@ -76,7 +79,7 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
         }
     }
 
-    /// <summary>No long poll waits while there are records for it.</summary>
+    /// <summary>No long poll waits while there are enough records for it.</summary>
     public void CheckPolls()
     {
         foreach (var (follower, index) in _askedAt.Keys)
@@ -91,7 +94,7 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
         {
             foreach (var (index, offset) in poll.Offsets)
             {
-                if (broker.Partitions.GetValueOrDefault(index) is { } partition && HasRecords(partition, offset, ReadableEnd(poll, partition)))
+                if (broker.Partitions.GetValueOrDefault(index) is { } partition && HasRecords(poll, partition, offset))
                 {
                     throw new InvariantException($"a fetch of {poll.ReplicaId} waits at broker {broker.Id}, although partition {index} has records from {offset} on");
                 }
@@ -146,17 +149,14 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_pending")]
     private static extern ref IsrChange? PendingOf(LeaderState leader);
 
-    /// <summary>Compaction may have removed everything between the two offsets.</summary>
-    private static bool HasRecords(Partition partition, long from, long end)
-    {
-        using var records = from < end ? partition.Log.Read(from, maxBytes: 1, minOneMessage: true, end).Records : null;
-        return records is not null;
-    }
-
     private static long ReadableEnd(Poll poll, Partition partition) =>
         poll.ReplicaId >= 0 ? StateOf(partition)?.End ?? -1
         : poll.ReadsCommitted ? Math.Min(partition.Log.LastStableOffset, partition.HighWatermark)
         : partition.HighWatermark;
+
+    /// <summary>Asks the ledger, because the broker's own read may be what is wrong. Compaction may have removed everything from the offset on.</summary>
+    private bool HasRecords(Poll poll, Partition partition, long from) =>
+        cluster.Ledgers[partition.Id.Partition].HasBytes(broker, from, ReadableEnd(poll, partition), poll.MinBytes);
 
     private bool IsRefused(Poll poll, int index, long offset) => broker.Partitions.GetValueOrDefault(index) is not { } partition
         || offset < partition.Log.LogStartOffset || offset > partition.Log.LogEndOffset || (poll.ReplicaId >= 0 && !partition.Role.IsLeader);
@@ -171,6 +171,8 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
         public bool ReadsCommitted { get; } = readsCommitted;
 
         public SortedDictionary<int, long> Offsets { get; } = offsets;
+
+        public required int MinBytes { get; init; }
 
         public long At { get; } = at;
 

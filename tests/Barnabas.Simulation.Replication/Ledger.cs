@@ -10,7 +10,7 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
     /// <summary>By process, because two may have the same broker id.</summary>
     private readonly Dictionary<SimulatedBroker, Replica> _replicas = [];
 
-    public CommittedLog Committed { get; } = new();
+    public CommittedLog Committed { get; } = new(cluster.Settings.TombstonesExpire);
 
     public int End => Committed.End;
 
@@ -41,6 +41,7 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
         int agreed = replica.AgreesWith(Committed, IsCompacted);
         if (agreed < highWatermark)
         {
+            CheckRevived(broker.Id, replica, agreed);
             throw Broken($"broker {broker.Id} has another record at offset {agreed} than was committed there");
         }
 
@@ -91,7 +92,7 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
             throw Broken($"a consumer got record {entry.Value} at offset {offset}, where it was not committed");
         }
 
-        if (!entry.HasRecord && (offset >= End || !IsCompacted || !Committed.IsObsolete((int)offset)))
+        if (!entry.HasRecord && (offset >= End || !IsCompacted || !(Committed.IsObsolete((int)offset) || Committed.MayExpire((int)offset))))
         {
             throw Broken($"a consumer got no record at offset {offset}");
         }
@@ -162,6 +163,12 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
     /// <summary>A broker has deleted a log that it was told to give up. Nobody may count on that log any more.</summary>
     public void OnDeleted(SimulatedBroker broker) => _replicas.Remove(broker);
 
+    /// <inheritdoc cref="Replica.HasBytes"/>
+    public bool HasBytes(SimulatedBroker broker, long from, long end, int bytes) => ReplicaOf(broker).HasBytes(from, end, bytes);
+
+    /// <summary>Whether every member of the ISR has compacted its log up to an offset.</summary>
+    public bool IsCompactedInIsr(long offset) => cluster.Registered(partition).Isr.All(member => ReplicaOf(member).CleanedUpTo >= offset);
+
     /// <summary>Whether the broker has lost records, and has not caught up since.</summary>
     public bool HasLost(int broker) => ReplicaOf(broker).LostIn != Replica.Complete;
 
@@ -218,12 +225,21 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
         replica.Stable = stable;
     }
 
+    private void CheckRevived(int broker, Replica replica, int offset)
+    {
+        if (replica.RevivedWithout(offset, Committed) is { } revived)
+        {
+            throw Broken($"broker {broker} still has the record at offset {revived}, but not its tombstone or marker at {offset}");
+        }
+    }
+
     private void CheckMember(int member, string set)
     {
         var replica = ReplicaOf(member);
         int agreed = replica.AgreesWith(Committed, IsCompacted);
         if (agreed < End && !HasSecretlyLost(replica, member))
         {
+            CheckRevived(member, replica, agreed);
             throw Broken($"broker {member} is in the {set}, but lacks the committed record at offset {agreed}");
         }
     }

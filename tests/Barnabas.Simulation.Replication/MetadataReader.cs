@@ -14,6 +14,8 @@ internal sealed class MetadataReader(SimulatedBroker broker, SimulatedCluster cl
 
     public MetadataImage Image { get; private set; } = MetadataImage.Empty;
 
+    public bool HasReadAll => _next == cluster.Controller.Log.Count;
+
     /// <summary>Publishes what the broker had read when it stopped, as one change.</summary>
     /// <param name="count">How many batches that are.</param>
     public void Start(int count)

@@ -55,4 +55,7 @@ internal enum Mistake
 
     /// <summary>A follower's session goes on vouching for a partition that has new records.</summary>
     KeepStaleFollower,
+
+    /// <summary>Tombstones and markers expire by time alone, although a replica is away.</summary>
+    ExpireWithoutReplicas,
 }

@@ -30,7 +30,8 @@ internal abstract class Producer(int id, int partition, SimulatedCluster cluster
         for (long value = Pending; value < Pending + Count; value++)
         {
             byte[]? key = Cluster.Settings.Has(Situations.Compaction) ? [CommittedLog.KeyOf(value)] : null;
-            batch.Append(value, key, new byte[1 + Draw(40)]);
+            byte[] bytes = new byte[1 + Draw(40)];
+            batch.Append(value, key, Ledger.Committed.IsTombstone(value) ? null : bytes);
         }
 
         return batch.ToArray();

@@ -12,6 +12,10 @@ internal sealed class Replica(int broker)
     public const long Complete = -1;
 
     private readonly List<LogEntry> _entries = [];
+
+    /// <summary>The size of each batch at its last offset, and 0 at all others.</summary>
+    private readonly List<int> _sizes = [];
+
     private int _agreed;
     private bool _hadRecords;
 
@@ -41,12 +45,15 @@ internal sealed class Replica(int broker)
     /// <summary>The registration of the latest loss, and where the log ended before it. Unlike <see cref="LostIn"/>, it is never reset.</summary>
     public (long Epoch, int End) LastLoss { get; set; }
 
+    public long CleanedUpTo { get; private set; }
+
     public LogEntry this[int offset] => _entries[offset];
 
     public Replica Copy()
     {
         var copy = new Replica(broker) { Flushed = Flushed, Start = Start };
         copy._entries.AddRange(_entries);
+        copy._sizes.AddRange(_sizes);
         return copy;
     }
 
@@ -90,6 +97,7 @@ internal sealed class Replica(int broker)
             Read(log);
         }
 
+        CleanedUpTo = log.CleanedUpTo;
         Flushed = Math.Min(Math.Max(Flushed, (int)log.RecoveryPoint), End);
         CheckEpochs(log, ReferenceEquals(log.Epochs.Entries, _epochs) ? known : 0);
     }
@@ -98,7 +106,7 @@ internal sealed class Replica(int broker)
     public int AgreesWith(CommittedLog committed, bool isCompacted)
     {
         while (_agreed < Math.Min(End, committed.End)
-            && (_agreed < Start || _entries[_agreed] == committed[_agreed] || (isCompacted && !_entries[_agreed].HasRecord && committed.IsObsolete(_agreed))))
+            && (_agreed < Start || _entries[_agreed] == committed[_agreed] || (isCompacted && MayLack(_agreed, committed))))
         {
             _agreed++;
         }
@@ -106,10 +114,30 @@ internal sealed class Replica(int broker)
         return _agreed;
     }
 
+    /// <summary>Returns a record that is still here although the tombstone or marker at an offset is not, or null.</summary>
+    public int? RevivedWithout(int offset, CommittedLog committed) => offset < End && !_entries[offset].HasRecord && committed.MayExpire(offset)
+        ? committed.DependentOn(offset).Cast<int?>().FirstOrDefault(other => other >= Start && _entries[other.Value].HasRecord)
+        : null;
+
+    /// <summary>Whether the batches that end between two offsets have at least so many bytes.</summary>
+    public bool HasBytes(long from, long end, int bytes)
+    {
+        for (long offset = from; from >= Start && offset < Math.Min(end, End) && bytes > 0; offset++)
+        {
+            bytes -= _sizes[(int)offset];
+        }
+
+        return bytes <= 0;
+    }
+
+    private bool MayLack(int offset, CommittedLog committed) =>
+        !_entries[offset].HasRecord && (committed.IsObsolete(offset) || (committed.MayExpire(offset) && RevivedWithout(offset, committed) is null));
+
     private void Forget(int from)
     {
         if (from < End)
         {
+            _sizes.RemoveRange(from, End - from);
             _entries.RemoveRange(from, End - from);
             _agreed = Math.Min(_agreed, from);
         }
@@ -120,6 +148,7 @@ internal sealed class Replica(int broker)
         while (End < offset)
         {
             _entries.Add(LogEntry.None);
+            _sizes.Add(0);
         }
     }
 
@@ -159,6 +188,8 @@ internal sealed class Replica(int broker)
                 var batch = batches.Current;
                 FillUpTo(batch.BaseOffset);
                 _entries.AddRange(LogEntry.Of(memory.Memory.Slice(batches.Position, batch.SizeInBytes)).AsSpan(End - (int)batch.BaseOffset));
+                _sizes.AddRange(new int[End - _sizes.Count]);
+                _sizes[^1] = batch.SizeInBytes;
             }
         }
     }

@@ -76,5 +76,10 @@ internal sealed record Settings
     /// <summary><c>replica.fetch.wait.max.ms</c></summary>
     public int MaxWait { get; }
 
+    public bool TombstonesExpire => Has(Situations.Compaction) && Has(Situations.ExpiringTombstones);
+
+    /// <summary>Draws <c>fetch.min.bytes</c>, which is at times more than a fetch may return.</summary>
+    public int MinBytesOf(Func<int, int> draw) => Has(Situations.FetchMinimums) && draw(2) == 0 ? 1 + draw(400) : 1;
+
     public bool Has(Situations situation) => (Situations & situation) != 0;
 }

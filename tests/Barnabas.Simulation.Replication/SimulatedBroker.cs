@@ -1,5 +1,6 @@
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 
@@ -249,6 +250,12 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
     private void Host(int index, MetadataImage image)
     {
         var assigned = image.Topics.Partition(SimulatedCluster.Topic, index)!;
+        if (_cluster.Settings.TombstonesExpire && _logs.Indexes.Contains(index)
+            && _partitions.GetValueOrDefault(index)?.LeaderEpoch != assigned.LeaderEpoch && TombstoneHolds.MayBeOutdated(Id, assigned))
+        {
+            Delete(index);
+        }
+
         if ((_partitions.GetValueOrDefault(index) ?? TryOpen(index, image.Topics.Find(SimulatedCluster.Topic)!.Id)) is not { } partition)
         {
             In(OpenRetry, () =>
@@ -320,6 +327,7 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
                 BrokerId = Id,
                 BrokerEpoch = () => RegisteredEpoch,
                 MaxWaitMs = _cluster.Settings.MaxWait,
+                MinBytes = _cluster.Settings.MinBytesOf(random.Next),
                 MaxBytes = _cluster.Settings.FetchBytes,
                 PartitionMaxBytes = _cluster.Settings.FetchBytes,
             });
@@ -344,8 +352,24 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
 
     private void Compact()
     {
-        _logs.Compact();
+        _logs.Compact(MayExpire);
         In(random.Next(2 * CleanerBackoff), Compact);
+    }
+
+    /// <summary>
+    /// The rule of <see cref="TombstoneHolds"/>, within what it assumes: delete.retention.ms is longer than a follower's metadata lags, and than one in-sync
+    /// replica's cleaner lags behind another's. A second is too short for both, so the simulation sees to them.
+    /// </summary>
+    private bool MayExpire(PartitionLog log)
+    {
+        int index = log.TopicPartition.Partition;
+        if (!_partitions.TryGetValue(index, out var partition) || !_cluster.Ledgers[index].IsCompactedInIsr(log.CleanedUpTo))
+        {
+            return false;
+        }
+
+        return _cluster.Mistake == Mistake.ExpireWithoutReplicas
+            || (_metadata.HasReadAll && TombstoneHolds.OutOfSync(partition, Image.Topics.Partition(SimulatedCluster.Topic, index)!).Length == 0);
     }
 
     private void CheckFollowers()

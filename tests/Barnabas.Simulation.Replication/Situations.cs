@@ -24,5 +24,11 @@ internal enum Situations
     /// <summary>Closed segments are flushed late, and a loss of power cuts a log file at any byte, so that recovery has to repair the log.</summary>
     TornWrites = 32,
 
-    All = IdleLeaders | ReplacedProcesses | Transactions | Compaction | FullDisks | TornWrites,
+    /// <summary>Consumers and followers ask for a minimum of bytes.</summary>
+    FetchMinimums = 64,
+
+    /// <summary>With <see cref="Compaction"/>, keys are deleted, and tombstones and markers expire after a second.</summary>
+    ExpiringTombstones = 128,
+
+    All = IdleLeaders | ReplacedProcesses | Transactions | Compaction | FullDisks | TornWrites | FetchMinimums | ExpiringTombstones,
 }

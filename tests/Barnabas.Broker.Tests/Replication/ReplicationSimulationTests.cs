@@ -8,6 +8,8 @@ public sealed class ReplicationSimulationTests
     /// <summary>A deliberate mistake must be found within this many seeds.</summary>
     private const int SeedsToNotice = 30;
 
+    private const Situations Takeovers = Situations.IdleLeaders | Situations.ReplacedProcesses | Situations.Compaction;
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -30,20 +32,24 @@ public sealed class ReplicationSimulationTests
     public void Seed_739_a_cancelled_move_keeps_the_second_copy() => Assert.Null(SimulatedCluster.Run(739, hasMoves: true, situations: Situations.None).Failure);
 
     [Fact]
-    public void Seed_1063_a_follower_forgets_a_transaction_that_was_never_committed() => Assert.Null(SimulatedCluster.Run(1063, hasMoves: true).Failure);
+    public void Seed_1063_a_follower_forgets_a_transaction_that_was_never_committed() =>
+        Assert.Null(SimulatedCluster.Run(1063, hasMoves: true, situations: Takeovers | Situations.Transactions | Situations.TornWrites).Failure);
 
     [Fact]
     public void Seed_275140201_a_broker_that_stops_without_a_response_to_its_registration_stays_eligible() =>
-        Assert.Null(SimulatedCluster.Run(275140201).Failure);
+        Assert.Null(SimulatedCluster.Run(275140201, situations: Situations.Compaction).Failure);
 
     [Fact]
-    public void Seed_21455247_a_gap_at_the_start_of_the_log_does_not_hide_a_divergence() => Assert.Null(SimulatedCluster.Run(21455247, hasMoves: true).Failure);
+    public void Seed_21455247_a_gap_at_the_start_of_the_log_does_not_hide_a_divergence() =>
+        Assert.Null(SimulatedCluster.Run(21455247, hasMoves: true, situations: Takeovers | Situations.Transactions).Failure);
 
     [Fact]
-    public void Seed_21455864_a_new_epoch_does_not_commit_a_record_whose_flush_failed() => Assert.Null(SimulatedCluster.Run(21455864, hasMoves: true).Failure);
+    public void Seed_21455864_a_new_epoch_does_not_commit_a_record_whose_flush_failed() =>
+        Assert.Null(SimulatedCluster.Run(21455864, hasMoves: true, situations: Takeovers | Situations.FullDisks).Failure);
 
     [Fact]
-    public void Seed_6_a_truncation_that_fails_on_a_full_disk_leaves_no_hole() => Assert.Null(SimulatedCluster.Run(6, hasMoves: true).Failure);
+    public void Seed_6_a_truncation_that_fails_on_a_full_disk_leaves_no_hole() =>
+        Assert.Null(SimulatedCluster.Run(6, hasMoves: true, situations: Takeovers | Situations.FullDisks).Failure);
 
     [Theory]
     [MemberData(nameof(Mistakes))]
@@ -51,8 +57,13 @@ public sealed class ReplicationSimulationTests
     {
         var mistake = Enum.Parse<Mistake>(name);
 
-        // Few seeds draw both transactions and frequent truncations.
-        Situations? situations = mistake == Mistake.ReopenTransactions ? Situations.IdleLeaders | Situations.Transactions : null;
+        // Few seeds draw all that these mistakes need.
+        Situations? situations = mistake switch
+        {
+            Mistake.ReopenTransactions => Situations.IdleLeaders | Situations.Transactions,
+            Mistake.ExpireWithoutReplicas => Situations.Compaction | Situations.ExpiringTombstones | Situations.Transactions,
+            _ => null,
+        };
         var failures = Enumerable.Range(1, SeedsToNotice).Select(
             seed => SimulatedCluster.Run(seed, mistake, hasMoves: mistake == Mistake.TrustNewReplicas, situations: situations).Failure);
 
@@ -64,6 +75,7 @@ public sealed class ReplicationSimulationTests
             Mistake.ReopenTransactions => "the last stable offset of",
             Mistake.MissWakeUp => "has records from",
             Mistake.KeepStaleFollower => "has been silent for",
+            Mistake.ExpireWithoutReplicas => "but not its tombstone or marker",
             _ => "FAILED",
         };
         Assert.Contains(failures, failure => failure?.Contains(finding, StringComparison.Ordinal) == true);
