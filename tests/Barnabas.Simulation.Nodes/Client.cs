@@ -42,6 +42,9 @@ internal sealed class Client
 
     public Random Random { get; }
 
+    /// <summary>Returns <c>fetch.min.bytes</c> for the next fetch.</summary>
+    public required Func<Random, int> MinBytesOf { get; init; }
+
     public int Nodes => _links.Length;
 
     /// <summary>Milliseconds since the epoch.</summary>

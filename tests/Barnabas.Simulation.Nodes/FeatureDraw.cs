@@ -12,19 +12,26 @@ internal readonly record struct FeatureDraw(Features With = Features.None, Featu
     private const Features OnlyInKRaft =
         Features.ConsumerGroups | Features.ShortMetadataLog | Features.SeparateMetadataDisk | Features.UnflushedRecords | Features.DuplicateProcesses;
 
+    /// <summary>These lose what was not synced, which nothing makes up for if all other replicas were killed too.</summary>
+    private const Features LosingPages = Features.UnflushedRecords | Features.DuplicateProcesses | Features.FailedSyncs;
+
     public Features Of(int seed, MetadataHome home = MetadataHome.KRaft)
     {
         // The generators of neighbouring seeds return related numbers, so a hash decides.
         Features features = With;
-        foreach (Features feature in Enum.GetValues<Features>().Where(static feature => int.IsPow2((int)feature)))
+        foreach (Features feature in Enum.GetValues<Features>().Where(static feature => long.IsPow2((long)feature)))
         {
             features |= XxHash3.HashToUInt64(BitConverter.GetBytes(seed), (long)feature) % 100 < PercentOf(feature) ? feature : Features.None;
         }
 
         features &= ~Without;
         features = home == MetadataHome.KRaft ? features : (features & ~OnlyInKRaft) | Features.OldTransactions;
+        features &= ~Unless(Features.Crashes, Features.KillsWithoutFlush);
+        features &= features.HasFlag(Features.KillsWithoutFlush) ? ~LosingPages : Features.All;
         return features & ~(Unless(Features.SeveralDirectories, Features.DirectoryMoves | Features.FailedDisks)
             | Unless(Features.SeveralDirectories | Features.DirectoryMoves, Features.SlowMoves)
+            | Unless(Features.FullDisks, Features.LastingFullDisks)
+            | Unless(Features.Compaction, Features.ExpiringTombstones)
             | Unless(Features.Transactions, Features.OldTransactions | Features.ExpiringIds)
             | Unless(Features.ConsumerGroups | Features.ClassicGroups, Features.MixedGroups));
 
@@ -36,6 +43,7 @@ internal readonly record struct FeatureDraw(Features With = Features.None, Featu
         Features.Crashes or Features.Pauses or Features.CutLinks or Features.FullDisks or Features.DirectoryMoves => 75,
         Features.Transactions or Features.UnflushedRecords or Features.ClockJumps or Features.SchemaRegistry => 33,
         Features.OldTransactions or Features.ExpiringIds or Features.DuplicateProcesses => 25,
+        Features.KillsWithoutFlush or Features.FetchMinimums => 25,
         _ => 50,
     };
 }

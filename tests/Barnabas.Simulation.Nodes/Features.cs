@@ -2,7 +2,7 @@ namespace Barnabas.Simulation.Nodes;
 
 /// <summary>What a seed turns on. Leaving some out matters as much: one kind of fault can keep a run from ever reaching the state in which another does harm.</summary>
 [Flags]
-internal enum Features
+internal enum Features : long
 {
     None = 0,
 
@@ -77,5 +77,23 @@ internal enum Features
     /// <summary>Schemas are registered, deleted and read through all nodes.</summary>
     SchemaRegistry = 1 << 27,
 
-    All = (1 << 28) - 1,
+    /// <summary>For a while each sync on a disk takes up to two seconds.</summary>
+    SlowSyncs = 1 << 28,
+
+    /// <summary>One sync fails, and what it should have written may be lost.</summary>
+    FailedSyncs = 1 << 29,
+
+    /// <summary>A full disk gets room only from what its broker frees.</summary>
+    LastingFullDisks = 1 << 30,
+
+    /// <summary>A topic has tombstones, which expire within seconds.</summary>
+    ExpiringTombstones = 1L << 31,
+
+    /// <summary>Records are not flushed, and any process may be killed, also all at once. No machine loses its power.</summary>
+    KillsWithoutFlush = 1L << 32,
+
+    /// <summary>Followers and share consumers ask for a minimum of bytes, and so do the readers of transactions.</summary>
+    FetchMinimums = 1L << 33,
+
+    All = (1L << 34) - 1,
 }

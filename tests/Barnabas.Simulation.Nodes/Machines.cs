@@ -63,6 +63,9 @@ internal sealed class Machines
         Isolation,
         FullDisk,
         FailedDisk,
+        SlowSyncs,
+        FailedSync,
+        CrashOfAll,
         ZooKeeperPowerCut,
         CutToZooKeeper,
         CutFromZooKeeper,
@@ -70,7 +73,7 @@ internal sealed class Machines
 
     public Node this[int id] => _nodes[id - 1];
 
-    public Client NewClient() => new(_world, _network, ++_clients, Count, new Random(_random.Next()));
+    public Client NewClient() => new(_world, _network, ++_clients, Count, new Random(_random.Next())) { MinBytesOf = _settings.MinBytesOf };
 
     /// <summary>Ends all faults.</summary>
     public void Heal()
@@ -80,7 +83,7 @@ internal sealed class Machines
         foreach (Node node in _nodes)
         {
             node.Rest(TimeSpan.Zero);
-            (node.FullDirectory, node.FailedDirectory) = (null, null);
+            node.Disks.Repair();
             foreach (Node other in _nodes)
             {
                 _network.Mend(node.Name, other.Name);
@@ -130,6 +133,9 @@ internal sealed class Machines
         FaultKind.Pause => settings.Has(Features.Pauses),
         FaultKind.OneWayCut or FaultKind.TwoWayCut or FaultKind.Isolation => settings.Has(Features.CutLinks),
         FaultKind.FailedDisk => settings.Has(Features.FailedDisks),
+        FaultKind.SlowSyncs => settings.Has(Features.SlowSyncs),
+        FaultKind.FailedSync => settings.Has(Features.FailedSyncs),
+        FaultKind.CrashOfAll => settings.Has(Features.KillsWithoutFlush),
         FaultKind.FullDisk => settings.Has(Features.FullDisks),
         _ => settings.Home != MetadataHome.KRaft && settings.Has(kind == FaultKind.ZooKeeperPowerCut ? Features.Crashes : Features.CutLinks),
     });
@@ -172,6 +178,7 @@ internal sealed class Machines
         {
             // A full disk may end the process too.
             case FaultKind.PowerCut or FaultKind.PowerCutWhileWriting or FaultKind.Crash or FaultKind.FullDisk or FaultKind.FailedDisk when !node.MayCrash:
+            case FaultKind.FailedSync when !node.MayCrash:
             case FaultKind.Stop:
                 node.Rest(duration);
                 node.Stop();
@@ -206,8 +213,23 @@ internal sealed class Machines
                 Fill(node, 2 * duration);
                 break;
             case FaultKind.FailedDisk:
-                node.FailedDirectory = _settings.LogDirectories[^1];
-                _network.In(2 * duration, () => node.FailedDirectory = null);
+                node.Disks.FailedDirectory = _settings.LogDirectories[^1];
+                _network.In(2 * duration, () => node.Disks.FailedDirectory = null);
+                break;
+            case FaultKind.SlowSyncs:
+                node.Disks.SlowDirectory = AnyDirectory();
+                _network.In(2 * duration, () => node.Disks.SlowDirectory = null);
+                break;
+            case FaultKind.FailedSync:
+                node.Disks.FailsNextSync = _random.Next(4) == 0 ? _settings.MetadataDirectory : _settings.LogDirectories[^1];
+                break;
+            case FaultKind.CrashOfAll:
+                foreach (Node killed in _nodes)
+                {
+                    killed.Rest(duration * _random.NextDouble());
+                    killed.Crash();
+                }
+
                 break;
             case FaultKind.ZooKeeperPowerCut:
                 _zooKeeper!.Kill(duration);
@@ -225,15 +247,32 @@ internal sealed class Machines
         }
     }
 
-    private void Fill(Node node, TimeSpan duration)
+    private string AnyDirectory()
     {
         string[] directories = [.. _settings.LogDirectories.Union([_settings.MetadataDirectory])];
-        node.FullDirectory = directories[_random.Next(directories.Length)];
+        return directories[_random.Next(directories.Length)];
+    }
+
+    /// <summary>Only one disk stays full, so that the others can still commit records.</summary>
+    private void Fill(Node node, TimeSpan duration)
+    {
+        if (node.Disks.IsFullForGood)
+        {
+            return;
+        }
+
+        if (_settings.Has(Features.LastingFullDisks) && !Array.Exists(_nodes, static other => other.Disks.IsFullForGood))
+        {
+            node.Disks.FillForGood(AnyDirectory());
+            return;
+        }
+
+        node.Disks.FullDirectory = AnyDirectory();
         _network.In(duration, () =>
         {
-            if (!_isHealed)
+            if (!_isHealed && !node.Disks.IsFullForGood)
             {
-                node.FullDirectory = null;
+                node.Disks.FullDirectory = null;
             }
         });
     }

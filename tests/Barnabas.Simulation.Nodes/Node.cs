@@ -52,9 +52,11 @@ internal sealed class Node
     /// <summary>The process that another has taken the place of, until it stops.</summary>
     private Process? _replaced;
 
+    /// <summary>The process that has taken a directory offline after a failed sync.</summary>
+    private Process? _awaitsRemount;
+
     private long _restsUntil;
     private int _failedStarts;
-    private bool _hasHadFailedDisk;
     private bool _hasServed;
     private bool _isMigrated;
 
@@ -63,6 +65,7 @@ internal sealed class Node
         (_world, _network, _ledger, _settings, _id, _random) = (world, network, ledger, settings, id, random);
         _configuration = new(settings, id);
         _clock = new(world);
+        Disks = new(Log);
         var time = new SimulatedTime(new Process(world, id, Name, random), _clock);
         _disk = new PowerCutDisk(time);
         if (settings.Home != MetadataHome.KRaft && _configuration.IsBroker)
@@ -97,42 +100,18 @@ internal sealed class Node
 
     public bool HasReplacedProcess => _replaced is not null;
 
-    /// <summary>The directory whose disk is full, if any.</summary>
-    public string? FullDirectory
-    {
-        get;
-        set
-        {
-            if (field != value)
-            {
-                Log(value is null ? $"has room in {field} again" : $"has no room in {value}");
-                field = value;
-            }
-        }
-    }
-
-    /// <summary>The directory whose disk has failed, if any.</summary>
-    public string? FailedDirectory
-    {
-        get;
-        set
-        {
-            if (field != value)
-            {
-                Log(value is null ? $"has {field} repaired" : $"cannot write to {value}");
-                (field, _hasHadFailedDisk) = (value, true);
-            }
-        }
-    }
+    public DiskFaults Disks { get; }
 
     /// <summary>A directory that went offline comes back only with a restart.</summary>
-    public bool NeedsRestart => _processDisk?.HasFailed == true && FailedDirectory is null;
+    public bool NeedsRestart => (_processDisk?.HasFailed == true && Disks.FailedDirectory is null) || (_process is not null && _process == _awaitsRemount);
 
     /// <summary>Changes the handlers of each process, after <see cref="Settings.Decorate"/>.</summary>
     public Func<IApiHandler, IApiHandler> Tap { get; set; } = static handler => handler;
 
     /// <summary>A disk that is not about to lose its power counts down from <see cref="int.MaxValue"/>.</summary>
     private bool IsLosingPower => _disk.ChangesLeft < int.MaxValue / 2;
+
+    private bool KeepsPower => _settings.Has(Features.KillsWithoutFlush);
 
     public static string NameOf(int id) => $"node{id}";
 
@@ -194,6 +173,12 @@ internal sealed class Node
 
     public void Start()
     {
+        if (_processDisk?.UnsyncedDirectory is not null)
+        {
+            // The cache still has what could not be synced, until the operator mounts the disk again.
+            Kill();
+        }
+
         Log("starts");
         if (DoubledPartitions.On(_disk, _settings.LogDirectories).FirstOrDefault(partition => !MayBeDoubled(partition)) is { } doubled)
         {
@@ -203,8 +188,7 @@ internal sealed class Node
         var process = _process = new Process(_world, _id, Name, new Random(_random.Next()));
         var time = new SimulatedTime(process, _clock);
         var dialer = new Dialer(_network, process, time);
-        var disk = _processDisk = new ProcessDisk(
-            _settings.WithRules(_disk, time, _random), () => process == _process ? FullDirectory : null, () => process == _process ? FailedDirectory : null);
+        var disk = _processDisk = new ProcessDisk(_settings.WithRules(_disk, time, _random), process, Disks, (directory, path) => OnFailedSync(process, directory, path));
         var witness = _witness = new Witness(process, _ledger, _settings, _clock, disk);
         _isMigrated |= _hasServed && _ledger.HasMigrated && _random.Next(2) == 0;
         var options = new BrokerOptions
@@ -228,16 +212,17 @@ internal sealed class Node
     /// <summary>Keeps the process from starting again for a while.</summary>
     public void Rest(TimeSpan duration) => _restsUntil = _world.Now + duration.Ticks;
 
-    /// <summary>Ends the process between two events. Of what was not synced, any part may be lost.</summary>
+    /// <summary>Ends the process between two events. Of what was not synced, any part may be lost, unless the machine <see cref="KeepsPower"/>.</summary>
     public void Kill()
     {
         if (_process is { } process)
         {
-            Log("loses its power");
+            Log(KeepsPower ? "is killed" : "loses its power");
             End(process);
         }
 
-        _disk = _disk.AfterPowerCut(_random);
+        _disk.ChangesLeft = int.MaxValue;
+        _disk = KeepsPower ? _disk : _disk.AfterPowerCut(_random);
     }
 
     /// <summary>Ends only the process. The next one finds all that it wrote, although a later loss of power may still take it.</summary>
@@ -260,7 +245,7 @@ internal sealed class Node
             disk.ChangesLeft = _random.Next(1, 30);
             _network.In(LongestAgony, () =>
             {
-                if (_disk == disk)
+                if (_disk == disk && IsLosingPower)
                 {
                     Kill();
                 }
@@ -288,7 +273,7 @@ internal sealed class Node
     /// <summary>Freezes the process, and lets another start at its address with a copy of its disks. The old one continues when the new one serves clients.</summary>
     public void Replace()
     {
-        if (_process is { } process && _broker is not null && _replaced is null && !IsLosingPower)
+        if (_process is { } process && _broker is not null && _replaced is null && !IsLosingPower && _processDisk?.UnsyncedDirectory is null)
         {
             Log("is frozen, and replaced by another process");
             process.IsReplaced = true;
@@ -307,6 +292,12 @@ internal sealed class Node
             _broker = null;
             process.Post(() => _ = StopAsync(process, broker));
         }
+    }
+
+    private void OnFailedSync(Process process, string directory, string path)
+    {
+        Log($"cannot sync {path}");
+        FailedSyncCheck.Begin(process, [.. _ledger.Topics.Select(static topic => topic.Name)], directory, path, () => _awaitsRemount = process);
     }
 
     private void KeepFrozen(Process process)
@@ -383,7 +374,7 @@ internal sealed class Node
     /// <summary>
     /// A partition that was moved away and back, or started empty by the operator, while its directory was offline has a second log when the directory returns.
     /// </summary>
-    private bool MayBeDoubled(string partition) => _hasHadFailedDisk && _ledger.HasLeft(partition, _id);
+    private bool MayBeDoubled(string partition) => Disks.HasEverFailed && _ledger.HasLeft(partition, _id);
 
     /// <summary>ZooKeeper does not record which log is the current one, so a broker with directories from that mode leaves the choice to its operator.</summary>
     private string? FindOutdatedLog(string refusal) =>
@@ -393,7 +384,7 @@ internal sealed class Node
 
     private void OnFailure(Exception failure, bool isExcused)
     {
-        if (!isExcused && !_disk.IsOff)
+        if (!isExcused && !_disk.IsOff && _processDisk?.UnsyncedDirectory is null)
         {
             _world.Fail($"{Name} has failed: {failure}");
             return;
@@ -401,7 +392,7 @@ internal sealed class Node
 
         Log($"cannot go on: {failure.Message}");
         Kill();
-        if (FullDirectory is not null && MayStart)
+        if (Disks.FullDirectory is not null && MayStart)
         {
             Rest(TimeSpan.FromSeconds(2));
         }

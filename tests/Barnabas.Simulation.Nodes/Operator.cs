@@ -28,7 +28,7 @@ internal sealed class Operator(Client client, Settings settings, IReadOnlyList<T
     private async Task MoveBetweenBrokersAsync()
     {
         // A move may leave a single replica in sync, and records that it has not flushed are not safe there.
-        TopicPlan topic = AnyTopic() is var any && (settings.FlushesEveryRecord || any.IsUnclean) && client.Chance(70) ? any : ShortLived;
+        TopicPlan topic = AnyTopic() is var any && (settings.IsOneReplicaSafe || any.IsUnclean) && client.Chance(70) ? any : ShortLived;
         int partition = client.Random.Next(topic.Partitions);
         await ReassignAsync(topic.Name, partition, AnyBrokers());
         for (int left = client.Chance(50) ? client.Random.Next(1, MostChanges + 1) : 0; left > 0; left--)

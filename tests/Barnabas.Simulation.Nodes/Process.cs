@@ -18,6 +18,8 @@ internal sealed class Process(World world, int number, string name, Random rando
 
     public World World { get; } = world;
 
+    public Random Random { get; } = random;
+
     public bool IsClient { get; init; }
 
     /// <summary>Whether another process has taken its id and its addresses. It keeps its connections.</summary>
@@ -36,23 +38,26 @@ internal sealed class Process(World world, int number, string name, Random rando
     /// <summary>Checks the state of the process after each of its events.</summary>
     public Action? AfterEvent { get; set; }
 
+    /// <summary>The pool or loop whose work is running, if any.</summary>
+    public Worker? Working { get; set; }
+
     public override Action<Action> Completions => Post;
 
     public void End() => IsOver = true;
 
     public void In(TimeSpan delay, Action @event) => World.In(delay, this, @event);
 
-    public override void Post(Action work) => In(new TimeSpan(random.NextInt64(LongestStart.Ticks)), work);
+    public override void Post(Action work) => In(new TimeSpan(Random.NextInt64(LongestStart.Ticks)), work);
 
-    public override Action<Action> Pool(string name, Func<int> limit) => Post;
+    public override Action<Action> Pool(string name, Func<int> limit) => new Worker(this).Post;
 
     public override async Task Run(string name, IEnumerable<Task> loop)
     {
-        await Yield();
-        foreach (Task wait in loop)
+        var worker = new Worker(this);
+        using var steps = loop.GetEnumerator();
+        while (await worker.StepAsync(steps) is { } wait)
         {
             await wait;
-            await Yield();
         }
     }
 

@@ -75,8 +75,8 @@ internal sealed class SettingChanger(Client client, Settings settings)
             yield return ("unclean.leader.election.enable", ["true", "false"]);
         }
 
-        // One replica is enough only if it flushes, and if no second process acknowledges records in its name.
-        if (settings.FlushesEveryRecord && !settings.HasPlainBroker)
+        // One replica is enough only if it loses nothing, and if no second process acknowledges records in its name.
+        if (settings.IsOneReplicaSafe && !settings.HasPlainBroker)
         {
             yield return ("min.insync.replicas", ["1", "2"]);
         }

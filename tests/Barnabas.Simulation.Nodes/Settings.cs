@@ -14,6 +14,8 @@ namespace Barnabas.Simulation.Nodes;
 /// <param name="BytesBetweenSnapshots">How often the nodes write snapshots.</param>
 internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan BetweenFaults, long BytesBetweenSnapshots)
 {
+    private const int MostMinBytes = 500;
+
     public static Settings Of(Random random, Features features, MetadataHome home = MetadataHome.KRaft) => new(
         TimeSpan.FromMilliseconds(0.2 + (10 * random.NextDouble() * random.NextDouble())),
         random.Next(10),
@@ -34,11 +36,15 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
 
     /// <summary>
     /// If set, records are not flushed, and all other nodes stop only cleanly: with min.insync.replicas=2, Kafka promises to survive the unclean shutdown of one replica
-    /// (KIP-966). Otherwise all nodes may lose their power at once, so every record is flushed.
+    /// (KIP-966). Otherwise all nodes may lose their power at once, so every record is flushed, unless the run has
+    /// <see cref="Features.KillsWithoutFlush"/>.
     /// </summary>
     public int? OnlyCrashingNode { get; init; }
 
-    public bool FlushesEveryRecord => OnlyCrashingNode is null;
+    public bool FlushesEveryRecord => IsOneReplicaSafe && !Has(Features.KillsWithoutFlush);
+
+    /// <summary>Whether a replica keeps all that it has acknowledged, because it flushes or because it never loses its power.</summary>
+    public bool IsOneReplicaSafe => OnlyCrashingNode is null;
 
     /// <summary>
     /// Whether the last broker is no controller, and a fourth node votes in its place. Only such a broker may be replaced while it runs, because no quorum survives two
@@ -60,6 +66,9 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
     internal Func<Process, IApiHandler, IApiHandler> Decorate { get; init; } = static (_, handler) => handler;
 
     public bool Has(Features feature) => (Features & feature) != 0;
+
+    /// <summary>Draws a consumer's <c>fetch.min.bytes</c>.</summary>
+    internal int MinBytesOf(Random random) => Has(Features.FetchMinimums) && random.Next(2) == 0 ? random.Next(1, MostMinBytes) : 1;
 
     internal IDisk WithRules(IDisk disk, TimeProvider time, Random random) =>
         IsOnWindows ? new WindowsDisk(disk) { Scanner = new(random.Next()), Time = time } : disk;
@@ -90,6 +99,12 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
         {
             properties["transactional.id.expiration.ms"] = "2000";
             properties["transaction.remove.expired.transaction.cleanup.interval.ms"] = "500";
+        }
+
+        if (features.HasFlag(Features.FetchMinimums))
+        {
+            properties["replica.fetch.min.bytes"] = $"{random.Next(1, MostMinBytes)}";
+            properties["replica.fetch.wait.max.ms"] = "100";
         }
 
         if (features.HasFlag(Features.ShortTimeouts))

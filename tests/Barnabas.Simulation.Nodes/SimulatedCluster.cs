@@ -18,6 +18,9 @@ internal sealed class SimulatedCluster
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Handover = TimeSpan.FromSeconds(15);
 
+    /// <summary>Long enough for a tombstone to be compacted, to expire, and to be compacted again.</summary>
+    private static readonly TimeSpan LongAbsence = TimeSpan.FromSeconds(12);
+
     private readonly World _world;
     private readonly Ledger _ledger;
     private readonly Machines _machines;
@@ -101,6 +104,7 @@ internal sealed class SimulatedCluster
             _schemas?.Finish(Recovery);
             FillDiskOfLeader();
             ReadBack();
+            FreeFullDisk();
         }
 
         string work = $"{_ledger.Acknowledged} topics {_writers.Sum(static writer => writer.Acknowledged)} records{(_coordinated is null ? "" : $", {_coordinated.Work}")}";
@@ -115,6 +119,11 @@ internal sealed class SimulatedCluster
         if (!_world.RunFor(Recovery, () => Progress().Index().All(node => node.Index == dead || node.Item > before[node.Index])))
         {
             _world.Fail($"Without any more trouble, a majority has not created a topic through each of its nodes within {Recovery.TotalSeconds} s.");
+        }
+
+        if (_settings.Has(Features.ExpiringTombstones))
+        {
+            _world.RunFor(LongAbsence);
         }
     }
 
@@ -145,8 +154,8 @@ internal sealed class SimulatedCluster
         }
 
         Node leader = _machines[id];
-        leader.FullDirectory = leader.DirectoryOf(TopicPlan.Lasting, 0);
-        if (leader.FullDirectory is not null && !_world.Poll(Handover, () => Partition().Leader != id || leader.DirectoryOf(TopicPlan.Lasting, 0) is { } now && now != leader.FullDirectory))
+        leader.Disks.FullDirectory = leader.DirectoryOf(TopicPlan.Lasting, 0);
+        if (leader.Disks.FullDirectory is not null && !_world.Poll(Handover, () => Partition().Leader != id || leader.DirectoryOf(TopicPlan.Lasting, 0) is { } now && now != leader.Disks.FullDirectory))
         {
             _world.Fail($"{leader.Name} still leads {Handover.TotalSeconds} s after its disk has filled up, although another replica is in sync.");
         }
@@ -157,7 +166,7 @@ internal sealed class SimulatedCluster
             _world.Fail($"Two replicas have room, but no record is acknowledged while the disk of {leader.Name} is full.");
         }
 
-        leader.FullDirectory = null;
+        leader.Disks.FullDirectory = null;
     }
 
     private void ReadBack()
@@ -166,6 +175,22 @@ internal sealed class SimulatedCluster
         if (!_world.RunFor(Recovery, () => Array.TrueForAll(_writers, static writer => writer.HasRead)))
         {
             _world.Fail($"Not all acknowledged records of {_writers.First(static writer => !writer.HasRead).Topic.Name} can be read.");
+        }
+    }
+
+    /// <summary>The simulated disks are too large for the metadata log to keep a reserve, so it must not be on the full one.</summary>
+    private void FreeFullDisk()
+    {
+        if (!_settings.Has(Features.LastingFullDisks) || (_settings.Home != MetadataHome.ZooKeeper && !_settings.Has(Features.SeparateMetadataDisk)))
+        {
+            return;
+        }
+
+        var remedy = new FullDiskRemedy(_machines.NewClient(), _machines);
+        remedy.Start();
+        if (!_world.RunFor(Recovery, () => remedy.IsDone))
+        {
+            _world.Fail($"Without any other trouble, {remedy.Step}.");
         }
     }
 

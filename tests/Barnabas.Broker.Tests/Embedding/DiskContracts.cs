@@ -1,3 +1,4 @@
+using Barnabas.Simulation.Nodes;
 using Barnabas.Simulation.Nodes.Disks;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tests.Contracts;
@@ -14,5 +15,11 @@ public static class DiskContracts
 
     public sealed class KillableDiskTests() : RealDiskContract(new KillableDisk(FileDisk.Instance));
 
-    public sealed class ProcessDiskTests() : RealDiskContract(new ProcessDisk(FileDisk.Instance, static () => null, static () => null));
+    public sealed class ProcessDiskTests() : RealDiskContract(HealthyProcessDisk());
+
+    private static ProcessDisk HealthyProcessDisk()
+    {
+        var process = new Process(new World(new Trace(log: null)), 1, "node1", new Random(1));
+        return new(FileDisk.Instance, process, new DiskFaults(static change => Assert.Fail(change)), static (_, path) => Assert.Fail($"{path} could not be synced."));
+    }
 }

@@ -16,11 +16,15 @@ public sealed class SimulatedNodesTests
     private const Features Alternatives = Features.OldTransactions | Features.MixedGroups | Features.UnflushedRecords | Features.SeparateMetadataDisk;
 
     [Fact]
-    public void Nodes_keep_their_promises_with_all_other_features() => AssertPasses(seed: 1, Features.All & ~Alternatives);
+    public void Nodes_keep_their_promises_with_all_other_features() => AssertPasses(seed: 1, Features.All & ~Alternatives & ~Features.KillsWithoutFlush);
 
     [Fact]
     public void Nodes_keep_their_promises_with_the_alternative_features() =>
         AssertPasses(seed: 2, Alternatives | Features.Transactions | Features.ConsumerGroups | Features.ClassicGroups | Features.RecreatedTopics | Features.Crashes);
+
+    [Fact]
+    public void Nodes_keep_their_promises_when_all_are_killed_without_flushing() =>
+        AssertPasses(seed: 3, Features.KillsWithoutFlush | Features.Crashes | Features.BrokerMoves | Features.IdempotentWrites | Features.ShortTimeouts);
 
     [Fact]
     public void Each_feature_is_drawn_by_some_seeds_and_not_by_others()

@@ -5,29 +5,41 @@ namespace Barnabas.Simulation.Nodes.Disks;
 
 /// <summary>
 /// The disks of a machine as one process sees them, of which one may be full. It then takes no new files or directories, and a file grows only to the end of its
-/// last block. Reading, overwriting, renaming and deleting still work. One may also have failed, and can then only be read.
+/// last block. Reading, overwriting, renaming and deleting still work. One may also have failed, and can then only be read. Syncs may be slow,
+/// or fail.
 /// </summary>
 /// <param name="disk">Holds the files.</param>
-/// <param name="fullDirectory">Returns the directory whose disk is full now, or null.</param>
-/// <param name="failedDirectory">Returns the directory whose disk has failed, or null.</param>
-internal sealed class ProcessDisk(IDisk disk, Func<string?> fullDirectory, Func<string?> failedDirectory) : IDisk
+/// <param name="process">Uses the disks. If it was replaced, it has disks of its own, without faults.</param>
+/// <param name="faults">What is wrong with the machine's disks.</param>
+/// <param name="onFailedSync">Gets the directory with the fault, and the path that could not be synced.</param>
+internal sealed class ProcessDisk(IDisk disk, Process process, DiskFaults faults, Action<string, string> onFailedSync) : IDisk
 {
     private const int IoError = 5;
     private const int NoSpace = 28;
     private const int BlockBytes = 64;
 
+    private static readonly TimeSpan SlowestSync = TimeSpan.FromSeconds(2);
+
     private readonly HashSet<string> _refusing = [];
+
+    /// <summary>The files and directories whose sync has failed. No later sync makes up for that.</summary>
+    private readonly HashSet<string> _unsynced = [];
+
+    /// <summary>The directory in which a sync of this process has failed, if any.</summary>
+    public string? UnsyncedDirectory { get; private set; }
 
     /// <summary>Whether the process has got an error from a failed disk.</summary>
     public bool HasFailed { get; private set; }
 
     public bool HasRefusedAny => _refusing.Count > 0;
 
+    private long Room => faults.Room ?? 0;
+
     /// <summary>Whether the process has been refused space in a directory.</summary>
     public bool HasRefused(string directory) => _refusing.Contains(directory);
 
     public IDiskFile Open(string path, bool create) =>
-        create && IsFull(path) && !disk.FileExists(path) ? throw Refuse() : new OpenFile(this, path, disk.Open(create ? Writable(path) : path, create));
+        create && IsFull(path) && Room == 0 && !disk.FileExists(path) ? throw Refuse() : new OpenFile(this, path, disk.Open(create ? Writable(path) : path, create));
 
     public bool FileExists(string path) => disk.FileExists(path);
 
@@ -37,7 +49,12 @@ internal sealed class ProcessDisk(IDisk disk, Func<string?> fullDirectory, Func<
 
     public void SetLastModified(string path, long milliseconds) => disk.SetLastModified(path, milliseconds);
 
-    public void DeleteFile(string path) => disk.DeleteFile(Writable(path));
+    public void DeleteFile(string path)
+    {
+        long length = faults.IsFullForGood && disk.FileExists(path) ? disk.FileLength(path) : 0;
+        disk.DeleteFile(Writable(path));
+        OnResized(path, length, 0);
+    }
 
     public void MoveFile(string from, string to) => disk.MoveFile(Writable(from), to);
 
@@ -45,7 +62,7 @@ internal sealed class ProcessDisk(IDisk disk, Func<string?> fullDirectory, Func<
 
     public void CreateDirectory(string path)
     {
-        if (IsFull(path) && !disk.DirectoryExists(path))
+        if (IsFull(path) && Room == 0 && !disk.DirectoryExists(path))
         {
             throw Refuse();
         }
@@ -55,7 +72,12 @@ internal sealed class ProcessDisk(IDisk disk, Func<string?> fullDirectory, Func<
 
     public void MoveDirectory(string from, string to) => disk.MoveDirectory(Writable(from), to);
 
-    public void DeleteDirectory(string path) => disk.DeleteDirectory(Writable(path));
+    public void DeleteDirectory(string path)
+    {
+        long length = faults.IsFullForGood && disk.DirectoryExists(path) ? disk.Files(path).Sum(name => Blocks(disk.FileLength(Path.Combine(path, name)))) : 0;
+        disk.DeleteDirectory(Writable(path));
+        OnResized(path, length, 0);
+    }
 
     public string[] Files(string directory) => disk.Files(directory);
 
@@ -63,15 +85,51 @@ internal sealed class ProcessDisk(IDisk disk, Func<string?> fullDirectory, Func<
 
     public IDisposable? TryLock(string path) => disk.TryLock(Writable(path));
 
-    public (long Total, long Usable) Space(string path) => IsFull(path) ? disk.Space(path) with { Usable = 0 } : disk.Space(path);
+    public (long Total, long Usable) Space(string path) => IsFull(path) ? disk.Space(path) with { Usable = Room } : disk.Space(path);
 
-    public void SyncDirectory(string path) => disk.SyncDirectory(Writable(path));
+    public void SyncDirectory(string path) => Sync(path, () => disk.SyncDirectory(path));
 
-    public bool IsFull(string path) => fullDirectory() is { } full && path.StartsWith(Path.GetFullPath(full), StringComparison.Ordinal);
+    public bool IsFull(string path) => Has(faults.FullDirectory, path);
+
+    private static long Blocks(long bytes) => (bytes + BlockBytes - 1) / BlockBytes * BlockBytes;
+
+    private bool Has(string? faulty, string path) => !process.IsReplaced && DiskFaults.Covers(faulty, path);
+
+    private void OnResized(string path, long before, long after)
+    {
+        if (faults.IsFullForGood && IsFull(path))
+        {
+            faults.Room = Math.Max(0, Room + Blocks(before) - Blocks(after));
+        }
+    }
+
+    private void Sync(string path, Action sync)
+    {
+        Writable(path);
+        if (Has(faults.SlowDirectory, path))
+        {
+            process.Working?.Occupy(SlowestSync * process.Random.NextDouble());
+        }
+
+        if (Has(faults.FailsNextSync, path))
+        {
+            UnsyncedDirectory = faults.FailsNextSync!;
+            faults.FailsNextSync = null;
+            _unsynced.Add(path);
+            onFailedSync(UnsyncedDirectory, path);
+            IOException cause = process.Random.Next(2) == 0 ? new("No space left on device", NoSpace) : new("Input/output error", IoError);
+            throw new SyncFailedException(path, cause.Message, cause);
+        }
+
+        if (!_unsynced.Contains(path))
+        {
+            sync();
+        }
+    }
 
     private string Writable(string path)
     {
-        if (failedDirectory() is { } failed && path.StartsWith(Path.GetFullPath(failed), StringComparison.Ordinal))
+        if (Has(faults.FailedDirectory, path))
         {
             HasFailed = true;
             throw new IOException("Input/output error", IoError);
@@ -82,7 +140,7 @@ internal sealed class ProcessDisk(IDisk disk, Func<string?> fullDirectory, Func<
 
     private IOException Refuse()
     {
-        _refusing.Add(fullDirectory()!);
+        _refusing.Add(faults.FullDirectory!);
         return new("No space left on device", NoSpace);
     }
 
@@ -96,10 +154,12 @@ internal sealed class ProcessDisk(IDisk disk, Func<string?> fullDirectory, Func<
 
         public void Write(ReadOnlySpan<byte> bytes, long position)
         {
-            long room = disk.IsFull(disk.Writable(path)) ? ((Length + BlockBytes - 1) / BlockBytes * BlockBytes) - position : long.MaxValue;
+            long before = Length;
+            long room = disk.IsFull(disk.Writable(path)) ? Blocks(before) + disk.Room - position : long.MaxValue;
             if (room > 0)
             {
                 file.Write(bytes[..(int)Math.Min(room, bytes.Length)], position);
+                disk.OnResized(path, before, Length);
             }
 
             if (bytes.Length > Math.Max(room, 0))
@@ -111,14 +171,12 @@ internal sealed class ProcessDisk(IDisk disk, Func<string?> fullDirectory, Func<
         public void SetLength(long length)
         {
             disk.Writable(path);
+            long before = Length;
             file.SetLength(length);
+            disk.OnResized(path, before, length);
         }
 
-        public void Flush()
-        {
-            disk.Writable(path);
-            file.Flush();
-        }
+        public void Flush() => disk.Sync(path, file.Flush);
 
         public void Dispose() => file.Dispose();
     }

@@ -12,7 +12,8 @@ internal sealed class QueueRun
 {
     /// <summary>They need the topics of <see cref="SimulatedCluster"/>, or have nothing to do with queues.</summary>
     private const Features Unused =
-        Features.RecreatedTopics | Features.UncleanElections | Features.ConsumerGroups | Features.ClassicGroups | Features.SchemaRegistry;
+        Features.RecreatedTopics | Features.UncleanElections | Features.ConsumerGroups | Features.ClassicGroups | Features.SchemaRegistry
+        | Features.ExpiringTombstones;
 
     private static readonly TimeSpan Chaos = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(90);

@@ -69,7 +69,7 @@ internal sealed class ShareSession(ShareConsumer member, ShareGroup group, Clien
             ShareSessionEpoch = _epoch,
             IsRenewAck = renews,
             MaxWaitMs = renews ? 0 : client.Random.Next(500),
-            MinBytes = renews ? 0 : 1,
+            MinBytes = renews ? 0 : client.MinBytesOf(client.Random),
             MaxBytes = renews ? 0 : client.Chance(20) ? client.Random.Next(1, 2000) : 1 << 20,
             MaxRecords = renews ? 0 : client.Random.Next(1, client.Chance(40) ? 10 : 200),
             BatchSize = renews ? 0 : client.Random.Next(1, 200),

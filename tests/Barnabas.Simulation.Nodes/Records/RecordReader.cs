@@ -26,6 +26,12 @@ internal sealed class RecordReader(World world, Client client, TopicPlan topic, 
 
                 foreach (var (offset, value) in expected.Where(record => record.Key >= start))
                 {
+                    if (topic.IsTombstone(value) && !records.ContainsKey(offset))
+                    {
+                        CheckDeleted(node, offset, value - TopicPlan.TombstoneDistance, records);
+                        continue;
+                    }
+
                     if (records.TryGetValue(offset, out int found) ? found != value : !IsCompactedAway(offset, value, records))
                     {
                         world.Fail($"Record {value} belongs at offset {offset} of {topic.Name}-{partition}, but {Node.NameOf(node)} has "
@@ -36,9 +42,18 @@ internal sealed class RecordReader(World world, Client client, TopicPlan topic, 
         }
     }
 
-    /// <summary>After an unclean election, the record that replaced it may have been truncated.</summary>
+    private void CheckDeleted(int node, long tombstone, int value, SortedDictionary<long, int> records)
+    {
+        if (records.Any(record => record.Key < tombstone && record.Value == value))
+        {
+            world.Fail($"{Node.NameOf(node)} has record {value} of {topic.Name}-{partition}, but not its tombstone at offset {tombstone}.");
+        }
+    }
+
+    /// <summary>After an unclean election, the record that replaced it may have been truncated. A tombstone may have expired without being acknowledged.</summary>
     private bool IsCompactedAway(long offset, int value, SortedDictionary<long, int> records) =>
-        topic.IsCompacted && (topic.IsUnclean || records.Any(later => later.Key > offset && RecordWriter.KeyOf(later.Value) == RecordWriter.KeyOf(value)));
+        topic.IsCompacted && (topic.IsUnclean || topic.IsTombstone(value + TopicPlan.TombstoneDistance)
+            || records.Any(later => later.Key > offset && RecordWriter.KeyOf(later.Value) == RecordWriter.KeyOf(value)));
 
     /// <summary>Reads up to the high watermark, and at least up to <paramref name="end"/>. Returns null if the node has no replica.</summary>
     private async Task<(long Start, SortedDictionary<long, int> Records)?> ReadAsync(Func<int?> replica, long end)
@@ -100,7 +115,7 @@ internal sealed class RecordReader(World world, Client client, TopicPlan topic, 
             using var batch = BatchRecords.Open(batches, 1 << 24);
             foreach (var record in batch)
             {
-                records[record.Offset] = BitConverter.ToInt32(record.ValueSpan);
+                records[record.Offset] = record.HasValue ? BitConverter.ToInt32(record.ValueSpan) : BitConverter.ToInt32(record.KeySpan) + TopicPlan.TombstoneDistance;
             }
 
             next = header.NextOffset;

@@ -91,7 +91,8 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
         foreach (int value in values)
         {
             byte[] bytes = [.. BitConverter.GetBytes(value), .. topic.IsRecreated ? _route.Id.ToByteArray() : []];
-            batch.Append(client.NowMs, BitConverter.GetBytes(KeyOf(value)), bytes);
+            bool deletes = topic.IsTombstone(value);
+            batch.Append(client.NowMs, BitConverter.GetBytes(deletes ? value - TopicPlan.TombstoneDistance : KeyOf(value)), deletes ? null : bytes);
         }
 
         var request = new ProduceRequest

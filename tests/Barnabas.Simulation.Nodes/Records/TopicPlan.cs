@@ -9,7 +9,15 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
     /// <summary>The topic that every run of <see cref="SimulatedCluster"/> has.</summary>
     public const string Lasting = "records";
 
+    /// <summary>About two seconds of writing, so that a replica often has a record when it leaves, but not its tombstone.</summary>
+    public const int TombstoneDistance = 22;
+
     public int MostRecordsPerBatch { get; init; } = 3;
+
+    public short Replicas { get; init; } = Machines.Count;
+
+    /// <summary>Whether its writer deletes keys: see <see cref="IsTombstone"/>.</summary>
+    public bool HasTombstones { get; init; }
 
     public bool IsCompacted { get; init; }
 
@@ -40,6 +48,9 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
         ["cleanup.policy"] = !IsCompacted ? "delete" : IsTrimmed ? "compact,delete" : "compact",
     };
 
+    /// <summary>Whether the record with a number deletes the one that came <see cref="TombstoneDistance"/> before it, which has a key of its own.</summary>
+    public bool IsTombstone(int value) => HasTombstones && value > TombstoneDistance && value % 4 == 3;
+
     /// <summary>Returns the topics that get a <see cref="RecordWriter"/>.</summary>
     public static IEnumerable<TopicPlan> OfWriters(Settings settings, Random random)
     {
@@ -61,7 +72,17 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
 
         if (settings.Has(Features.UncleanElections))
         {
-            yield return Any("unclean") with { IsUnclean = true };
+            yield return Any("unclean") with { IsUnclean = true, Replicas = 2 };
+        }
+
+        if (settings.Has(Features.ExpiringTombstones))
+        {
+            yield return new("deleting", Partitions: 1)
+            {
+                IsCompacted = true,
+                HasTombstones = true,
+                MoreConfigs = [new("delete.retention.ms", "3000"), new("min.cleanable.dirty.ratio", "0")],
+            };
         }
 
         TopicPlan Any(string name) => new(name)

@@ -30,7 +30,7 @@ internal sealed class TopicRoute(Client client, TopicPlan topic)
                 {
                     Name = topic.Name,
                     NumPartitions = topic.Partitions,
-                    ReplicationFactor = (short)(topic.IsUnclean ? 2 : Machines.Count),
+                    ReplicationFactor = topic.Replicas,
                     Configs = [.. topic.Configs.Select(static config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Key, Value = config.Value })],
                 },
             ],

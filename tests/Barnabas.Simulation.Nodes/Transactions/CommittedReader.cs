@@ -31,7 +31,7 @@ internal sealed class CommittedReader(Client client, int partition, Routes route
             var request = new FetchRequest
             {
                 IsolationLevel = 1,
-                MinBytes = 1,
+                MinBytes = client.MinBytesOf(client.Random),
                 MaxWaitMs = 500,
                 Topics = [new() { Topic = Routes.Topic, Partitions = [new() { Partition = partition, FetchOffset = _next, PartitionMaxBytes = client.Random.Next(1, MostBytes) }] }],
             };

@@ -6,7 +6,7 @@ namespace Barnabas.Simulation.Nodes.Transactions;
 internal static class TransactionRun
 {
     /// <summary>They need the topics of <see cref="SimulatedCluster"/>.</summary>
-    private const Features Unused = Features.Retention | Features.RecreatedTopics | Features.UncleanElections;
+    private const Features Unused = Features.Retention | Features.RecreatedTopics | Features.UncleanElections | Features.ExpiringTombstones;
 
     private const Features Always = Features.Transactions | Features.ShortTimeouts;
 

@@ -1,0 +1,85 @@
+namespace Barnabas.Simulation.Nodes.Disks;
+
+/// <summary>What is wrong with the disks of a machine. Each directory is on a disk of its own.</summary>
+internal sealed class DiskFaults(Action<string> log)
+{
+    /// <summary>The directory whose disk is full, if any.</summary>
+    public string? FullDirectory
+    {
+        get;
+        set
+        {
+            Room = null;
+            if (field != value)
+            {
+                log(value is null ? $"has room in {field} again" : $"has no room in {value}");
+                field = value;
+            }
+        }
+    }
+
+    /// <summary>The bytes that were freed on the full disk and can be used again. Null if another program takes them at once.</summary>
+    public long? Room { get; set; }
+
+    public bool IsFullForGood => Room is not null;
+
+    /// <summary>The directory whose disk has failed, if any.</summary>
+    public string? FailedDirectory
+    {
+        get;
+        set
+        {
+            if (field != value)
+            {
+                log(value is null ? $"has {field} repaired" : $"cannot write to {value}");
+                field = value;
+                HasEverFailed = true;
+            }
+        }
+    }
+
+    public bool HasEverFailed { get; private set; }
+
+    /// <summary>The directory in which each sync takes long, if any.</summary>
+    public string? SlowDirectory
+    {
+        get;
+        set
+        {
+            if (field != value)
+            {
+                log(value is null ? $"syncs {field} quickly again" : $"syncs {value} slowly");
+                field = value;
+            }
+        }
+    }
+
+    /// <summary>The directory in which the next sync fails, if any. Only that one fails, so a retry would seem to succeed.</summary>
+    public string? FailsNextSync
+    {
+        get;
+        set
+        {
+            field = value;
+            HasEverFailed |= value is not null;
+        }
+    }
+
+    public static bool Covers(string? directory, string path) =>
+        directory is not null && path.StartsWith(Path.GetFullPath(directory), StringComparison.Ordinal);
+
+    /// <summary>From now on a directory has only the space that is freed in it.</summary>
+    public void FillForGood(string directory)
+    {
+        FullDirectory = directory;
+        Room = 0;
+    }
+
+    public void Repair()
+    {
+        FullDirectory = null;
+        FailedDirectory = null;
+        SlowDirectory = null;
+        FailsNextSync = null;
+    }
+}
