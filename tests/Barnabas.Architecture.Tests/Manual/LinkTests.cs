@@ -56,6 +56,14 @@ public sealed partial class LinkTests
     [MemberData(nameof(ReleasedPages))]
     public void A_page_that_a_release_names_is_still_there(string page) => Assert.True(Exists($"docs/{page}.md", ""));
 
+    /// <summary>A released warning sends operators to the old page, where stopping early would leave their records with one copy.</summary>
+    [Fact]
+    public void The_forwarding_page_has_the_current_steps_for_growing()
+    {
+        string steps = Repository.Read("docs/operate/growing.md").Split("\n4. ")[1].Split("\n6. ")[0];
+        Assert.Contains(steps, Repository.Read("docs/operations.md"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_index_lists_every_page_for_users()
     {
