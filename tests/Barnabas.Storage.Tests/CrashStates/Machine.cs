@@ -140,7 +140,8 @@ internal sealed class Machine
             Operation.LoseBytes => () => Start(Disk.AfterPowerCut(keepsNames: true, static file => file.Extremes[1])),
             Operation.LosePages => () => Start(Disk.AfterPowerCut(keepsNames: true, static file => file.Extremes[2])),
             Operation.LoseCheckpoints => LoseCheckpoints,
-            _ => static () => { },
+            _ => static () => { }
+            ,
         };
         apply();
     }
