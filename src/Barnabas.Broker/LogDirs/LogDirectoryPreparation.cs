@@ -57,7 +57,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
                     LogWaiting(wait.Reason);
                 }
 
-                await Task.Delay(LookupBackoff, options.Time, cancellation).ConfigureAwait(false);
+                await options.Threads.Delay(LookupBackoff, options.Time, cancellation).ConfigureAwait(false);
             }
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or RaftStorageException or UnauthorizedAccessException)
