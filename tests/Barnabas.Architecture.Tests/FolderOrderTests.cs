@@ -18,7 +18,15 @@ public sealed partial class FolderOrderTests
     [Theory]
     [MemberData(nameof(Assemblies))]
     public void The_order_lists_each_folder_once(string name) =>
-        Assert.Equal(FilesOf(name).Select(FolderOf).Distinct().Order(StringComparer.Ordinal), OrderOf(name).Order(StringComparer.Ordinal));
+        Assert.Equal(FilesOf(name).Select(file => file.Folder).Distinct().Order(StringComparer.Ordinal), OrderOf(name).Order(StringComparer.Ordinal));
+
+    /// <summary>So the parents have an order too.</summary>
+    [Fact]
+    public void The_folders_of_a_parent_are_listed_together()
+    {
+        string[] parents = [.. OrderOf("Broker").Select(static folder => folder.Split('/')[0])];
+        Assert.Equal(parents.GroupBy(static parent => parent).SelectMany(static group => group), parents);
+    }
 
     [Theory]
     [MemberData(nameof(Assemblies))]
@@ -57,17 +65,26 @@ public sealed partial class FolderOrderTests
     private static bool IsHandWritten(TypeDefinition type) => type.Namespace.StartsWith("Barnabas.", StringComparison.Ordinal) && !type.Name.Contains('<');
 
     /// <summary>Reads the sources, because a released type keeps its namespace when its file moves. A part in Compatibility counts as its class.</summary>
-    private static Dictionary<string, string> FoldersOfTypes(string name) => FilesOf(name).SelectMany(static path =>
+    private static Dictionary<string, string> FoldersOfTypes(string name) => FilesOf(name).SelectMany(static file =>
     {
-        string source = Repository.Read(path);
+        string source = Repository.Read(file.Path);
         string space = Namespace().Match(source).Groups[1].Value;
-        return Declaration().Matches(source).Select(type => ($"{space}.{type.Groups["name"].Value}", FolderOf(path)));
+        return Declaration().Matches(source).Select(type => ($"{space}.{type.Groups["name"].Value}", file.Folder));
     }).GroupBy(static type => type.Item1, static type => type.Item2)
         .ToDictionary(static type => type.Key, static folders => folders.Distinct().SingleOrDefault(static folder => folder != Compatibility, Compatibility));
 
-    private static IEnumerable<string> FilesOf(string name) => Sources.HandWrittenFiles($"src/Barnabas.{name}");
+    private static IEnumerable<(string Path, string Folder)> FilesOf(string name)
+    {
+        HashSet<string> parents = [.. OrderOf(name).Where(static row => row.Contains('/')).Select(static row => row.Split('/')[0])];
+        return Sources.HandWrittenFiles($"src/Barnabas.{name}").Select(path => (path, FolderOf(path, parents)));
+    }
 
-    private static string FolderOf(string path) => path.Split('/') is [_, _, string folder, _, ..] ? folder : Root;
+    private static string FolderOf(string path, HashSet<string> parents) => path.Split('/') switch
+    {
+        [_, _, string parent, string folder, _, ..] when parents.Contains(parent) => $"{parent}/{folder}",
+        [_, _, string folder, _, ..] => folder,
+        _ => Root,
+    };
 
     private static List<string> OrderOf(string name)
     {
@@ -81,6 +98,6 @@ public sealed partial class FolderOrderTests
     [GeneratedRegex(@"^(public|internal) ([a-z]+ )*((class|struct|interface|enum|record) (?<name>[A-Z]\w*)|delegate [^(]* (?<name>\w+)(<[^(]*>)?\()", RegexOptions.Multiline)]
     private static partial Regex Declaration();
 
-    [GeneratedRegex(@"^\| `([\w.]+)` \|", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| `([\w./]+)` \|", RegexOptions.Multiline)]
     private static partial Regex Row();
 }
