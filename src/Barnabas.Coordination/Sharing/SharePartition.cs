@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Barnabas.Coordination.ShareState;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Coordination.Sharing;
 
@@ -10,6 +11,7 @@ namespace Barnabas.Coordination.Sharing;
 internal sealed class SharePartition
 {
     private readonly RecordRanges _ranges;
+    private readonly SharePartitionInvariants? _invariants = Invariants.AreChecked ? new() : null;
     private long _logStart;
     private long _firstDeliverable;
     private bool _hasQueuedChanges;
@@ -248,6 +250,7 @@ internal sealed class SharePartition
         }
 
         (IsWriting, _hasQueuedChanges, _isStartUnwritten) = (true, false, false);
+        _invariants?.Check(this, _logStart);
         return new(stateEpoch, leaderEpoch, StartOffset, (int)Math.Min(complete, int.MaxValue), batches);
     }
 
@@ -407,5 +410,7 @@ internal sealed class SharePartition
                 NextDueMs = Math.Min(NextDueMs, range.DueMs);
             }
         }
+
+        _invariants?.Check(this, _logStart);
     }
 }

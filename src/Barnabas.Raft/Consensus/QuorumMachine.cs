@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Voters;
@@ -19,6 +20,7 @@ internal sealed class QuorumMachine
     private readonly LeaderTracker _leaderTracker;
     private readonly Elections _elections;
     private readonly SelfReport _report;
+    private readonly QuorumInvariants? _invariants;
 
     /// <param name="node">This node. It is an observer if it is not among the voters.</param>
     /// <param name="times">The quorum's timeouts.</param>
@@ -37,6 +39,7 @@ internal sealed class QuorumMachine
         _leaderTracker = new LeaderTracker(node.Key, times, _state);
         _elections = new Elections(node.Key, times, random, log, _state, _leaderTracker, _requests);
         _report = new SelfReport(node, voters, times);
+        _invariants = Invariants.AreChecked ? new QuorumInvariants(node.Id, _state, log) : null;
     }
 
     public QuorumRole Role => _state.Role;
@@ -54,6 +57,7 @@ internal sealed class QuorumMachine
     /// <summary>Returns what has to be done now, in order.</summary>
     public IReadOnlyList<QuorumEffect> TakeEffects()
     {
+        _invariants?.Check(_effects);
         QuorumEffect[] effects = [.. _effects];
         _effects.Clear();
         return effects;
@@ -64,6 +68,8 @@ internal sealed class QuorumMachine
     /// <param name="state">What <see cref="SaveElection"/> wrote last, or null on the first start.</param>
     public void Start(long now, QuorumState? state)
     {
+        _invariants?.Saved = state;
+
         // A killed process may have left unsynced records, and this node is about to tell others that it has them.
         _effects.Add(new FlushLog());
         if (state is null || state.LeaderEpoch < Log.End.Epoch)

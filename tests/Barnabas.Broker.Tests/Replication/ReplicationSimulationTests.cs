@@ -64,8 +64,8 @@ public sealed class ReplicationSimulationTests
             Mistake.ExpireWithoutReplicas => Situations.Compaction | Situations.ExpiringTombstones | Situations.Transactions,
             _ => null,
         };
-        var failures = Enumerable.Range(1, SeedsToNotice).Select(
-            seed => SimulatedCluster.Run(seed, mistake, hasMoves: mistake == Mistake.TrustNewReplicas, situations: situations).Failure);
+        var failures = Enumerable.Range(1, SeedsToNotice).Select(seed => InvariantWatch.Tolerate(
+            () => SimulatedCluster.Run(seed, mistake, hasMoves: mistake == Mistake.TrustNewReplicas, situations: situations).Failure));
 
         // These rarely cost a record within one run, so they must be noticed by the check that sees the damage itself.
         string finding = mistake switch

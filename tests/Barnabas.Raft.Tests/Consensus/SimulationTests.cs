@@ -32,8 +32,9 @@ public sealed class SimulationTests
 
     [Theory]
     [MemberData(nameof(Mistakes))]
-    public void A_mistake_is_noticed(string mistake) =>
-        Assert.Contains(Enumerable.Range(1, SeedsToNotice), seed => Cluster.Run(seed, Enum.Parse<Sabotage>(mistake)).Failure is not null);
+    public void A_mistake_is_noticed(string mistake) => Assert.Contains(
+        Enumerable.Range(1, SeedsToNotice),
+        seed => InvariantWatch.Tolerate(() => Cluster.Run(seed, Enum.Parse<Sabotage>(mistake))).Failure is not null);
 
     [Fact]
     public void The_seeds_lead_to_everything_that_a_node_can_do()

@@ -18,6 +18,7 @@ public sealed class ReconfigurationTests
     {
         _voters.RestartAfter(default, new VoterState(1, new VoterSet([NodeOf(1), NodeOf(2), NodeOf(3)])));
         _machine = Create();
+        _machine.Start(_now, null);
     }
 
     [Fact]
@@ -233,7 +234,6 @@ public sealed class ReconfigurationTests
 
     private void Lead(bool isCommitted = true)
     {
-        _machine.Start(_now, null);
         _machine.Tick(_now = 2 * Times.ElectionTimeout);
         for (int round = 0; round < 2; round++)
         {

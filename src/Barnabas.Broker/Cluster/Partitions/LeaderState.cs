@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
 
@@ -22,6 +23,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
 
     /// <summary>The ISR that the controller has confirmed.</summary>
     public ImmutableArray<int> Isr => _isr;
+
+    /// <summary>The proposal that the controller may still accept.</summary>
+    public IsrChange? Pending => _pending;
 
     /// <summary>The offset up to which this broker's records are as durable as configured.</summary>
     public long End { get; private set; }
@@ -86,6 +90,8 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         {
             follower.IsWithdrawn = partition.DirectoryOf(follower.BrokerId) == KafkaUuid.LostDirectory;
         }
+
+        CheckInvariants();
     }
 
     public void OnAppended(long end) => End = Math.Max(End, end);
@@ -179,7 +185,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         }
 
         _proposedIsr = proposed;
-        return _pending = new(leaderEpoch, _partitionEpoch, WithEpochs(proposed, selfEpoch));
+        _pending = new IsrChange(leaderEpoch, _partitionEpoch, WithEpochs(proposed, selfEpoch));
+        CheckInvariants();
+        return _pending;
     }
 
     /// <summary>Handles the controller's response to a proposal. Returns whether the proposal has to be resent.</summary>
@@ -211,6 +219,19 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             default:
                 return true;
         }
+    }
+
+    public Follower? Find(int replica)
+    {
+        foreach (var follower in _followers)
+        {
+            if (follower.BrokerId == replica)
+            {
+                return follower;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Runs for every fetch, so it allocates nothing unless the ISR has to change.</summary>
@@ -246,19 +267,6 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         return next.Length < _isr.Length ? next : null;
     }
 
-    private Follower? Find(int replica)
-    {
-        foreach (var follower in _followers)
-        {
-            if (follower.BrokerId == replica)
-            {
-                return follower;
-            }
-        }
-
-        return null;
-    }
-
     /// <summary>
     /// A follower that was proposed in vain may be shutting down or have lost its disk, so it is neither waited for nor proposed until it has fetched again. That
     /// also holds if the partition epoch that comes with a refusal arrives before the response.
@@ -276,6 +284,26 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         _isr = isr;
         _proposedIsr = [];
         _pending = null;
+        CheckInvariants();
+    }
+
+    /// <summary>Follows every change of the ISR or of the proposal. <see cref="LeaderInvariants"/> has the other rules.</summary>
+    private void CheckInvariants()
+    {
+        if (!Invariants.AreChecked)
+        {
+            return;
+        }
+
+        Invariants.Require(
+            _proposedIsr.Length == (_pending?.Isr.Length ?? 0),
+            "The replicas that count for a commit are not those of the pending proposal.");
+        Invariants.Require(
+            _pending is null || _pending.PartitionEpoch == _partitionEpoch,
+            $"A proposal of partition epoch {_pending?.PartitionEpoch} is still pending in epoch {_partitionEpoch}.");
+        Invariants.Require(
+            _pending is null || _proposedIsr.Contains(brokerId) || !_isr.Contains(brokerId),
+            $"The leader {brokerId} proposes an ISR without itself.");
     }
 
     /// <summary>A broker that has registered again since its last fetch may have lost records.</summary>

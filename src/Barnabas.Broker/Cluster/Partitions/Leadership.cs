@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Disk;
 
@@ -16,6 +17,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     private readonly Lock _gate = new();
     private readonly UncommittedRecords _uncommitted = new();
     private readonly PriorityQueue<ReplicationWait, long> _deletions = new();
+    private readonly LeaderInvariants? _invariants = Invariants.AreChecked ? new(partition) : null;
     private volatile PartitionRole _role = PartitionRole.None;
     private volatile bool _hasEnoughInSync;
     private volatile bool _isAtMinInSync;
@@ -47,6 +49,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     public void Begin(long highWatermark)
     {
         _highWatermark = highWatermark;
+        _invariants?.HighWatermark = highWatermark;
         partition.Log.UpdateHighWatermark(highWatermark);
     }
 
@@ -89,6 +92,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             _leading = null;
             _hasEnoughInSync = false;
             waits = TakeAllWaits();
+            CheckInvariants();
         }
 
         End(waits, outcome);
@@ -109,6 +113,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
                 _uncommitted.Add(end, bytes);
                 RequestCheckIfUnsettled(leading);
                 Commit(leading, context.Time.MonotonicMs, ref effects);
+                CheckInvariants();
             }
         }
 
@@ -135,6 +140,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
             var wait = new ReplicationWait(offset, limit, context.Time);
             _uncommitted.Add(wait);
+            CheckInvariants();
             ended = EndAsync(wait);
             unheard = [.. _leading.Unheard];
         }
@@ -201,6 +207,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             long nowMs = context.Time.MonotonicMs;
             isKnown = _leading?.OnFetch(fetch, logEnd, nowMs) == true;
             effects = Evaluate(nowMs, mayShrink: false);
+            CheckInvariants();
         }
 
         CarryOut(effects);
@@ -273,6 +280,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         {
             bool follows = _leading is null && _role.LeaderEpoch == leaderEpoch;
             moved = follows && TryAdvance(Math.Min(highWatermark, partition.Log.LogEndOffset));
+            CheckInvariants();
             return follows;
         }
     }
@@ -286,6 +294,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
             // A log that has started over may begin above it, and this replica may have to lead before it fetches again.
             TryAdvance(partition.Log.LogStartOffset);
+            _invariants?.HighWatermark = _highWatermark;
         }
     }
 
@@ -330,6 +339,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         {
             change(_leading);
             effects = Evaluate(context.Time.MonotonicMs, mayShrink);
+            CheckInvariants();
         }
 
         CarryOut(effects);
@@ -387,6 +397,9 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             effects.Committed = _uncommitted.TakeWaits(_highWatermark);
         }
     }
+
+    /// <summary>Ends every event. Called under the lock.</summary>
+    private void CheckInvariants() => _invariants?.Check(this, _leading, _uncommitted, _awaitsCheck);
 
     private void CarryOut(in Effects effects)
     {
