@@ -57,9 +57,11 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
     {
         ServiceTransactions? transactions = service.TransactionalProducer is { } producer ? new(producer(services), context) : null;
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
-        var consumer = new KafkaConsumer<TKey, TValue>(context.Consumer);
+        var bytes = new PolledBytes();
+        var consumer = new KafkaConsumer<TKey, TValue>(context.Consumer with { OnRead = bytes.Keep });
         var commits = new ServiceCommits<TKey, TValue>(consumer, transactions, context);
-        return new(consumer, new BatchDispatcher<TKey, TValue>(consumer, commits, transactions, handler, remedy, context), commits, [], listener, context);
+        var dispatcher = new BatchDispatcher<TKey, TValue>(consumer, bytes, commits, transactions, handler, remedy, context);
+        return new(consumer, dispatcher, commits, [], listener, context);
     }
 
     private PollLoop<byte[]?, byte[]?> RecordLoop<TKey, TValue>(ServiceContext context, HandlerTable<TKey, TValue> handlers)

@@ -78,4 +78,7 @@ internal static partial class ConsumerServiceLog
 
     [LoggerMessage(25, LogLevel.Information, "DeadLetterAfter cannot be checked against the share.delivery.count.limit of share group {Group}: {Reason}")]
     public static partial void DeliveryLimitUnknown(ILogger logger, string group, string reason);
+
+    [LoggerMessage(26, LogLevel.Warning, "An interceptor returned other records for a repeated batch, so the handler gets the same {Count} objects as before.")]
+    public static partial void NotReadAgain(ILogger logger, int count);
 }

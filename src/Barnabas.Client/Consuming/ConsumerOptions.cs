@@ -97,6 +97,9 @@ public record ConsumerOptions : ClientOptions
     /// <summary>Topics that ignore <see cref="AutoOffsetReset"/>, because none of their records may be skipped: a hosted consumer's retry topics.</summary>
     internal IReadOnlyCollection<string> EarliestTopics { get; init; } = [];
 
+    /// <summary>Receives the bytes of each record that a poll has deserialized, so that a hosted consumer can read it again.</summary>
+    internal Action<ConsumerRecord<byte[]?, byte[]?>>? OnRead { get; init; }
+
     internal AutoOffsetReset ResetOf(TopicPartition partition) => EarliestTopics.Contains(partition.Topic) ? AutoOffsetReset.Earliest : AutoOffsetReset;
 
     /// <summary>

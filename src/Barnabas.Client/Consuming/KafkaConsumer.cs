@@ -103,6 +103,11 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     /// <summary>The positions that are known, without waiting for the others, and without those in deleted topics. The caller owns the result.</summary>
     internal Dictionary<TopicPartition, OffsetAndMetadata> Positions() => _assignment.PositionsIn(Cluster.View);
 
+    /// <summary>Passes the bytes from <see cref="ConsumerOptions.OnRead"/> through the deserializers and the interceptors again.</summary>
+    /// <exception cref="RecordDeserializationException">A deserializer has thrown.</exception>
+    /// <exception cref="SchemaRegistryUnavailableException">A record may be readable later.</exception>
+    internal ConsumerRecords<TKey, TValue> ReadAgain(IEnumerable<ConsumerRecord<byte[]?, byte[]?>> bytes) => _records.ReadAgain(bytes);
+
     public void Subscribe(IReadOnlyCollection<string> topics, IConsumerRebalanceListener? listener = null) => Subscribe(() => _group.Subscribe(Named(topics, static topic => topic), listener));
 
     public void Subscribe(Regex pattern, IConsumerRebalanceListener? listener = null) => Subscribe(() => _group.Subscribe(pattern, listener));

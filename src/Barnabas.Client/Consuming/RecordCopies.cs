@@ -25,6 +25,14 @@ internal static class RecordCopies
         };
     }
 
+    /// <summary>The same record with copies of the key, the value and the headers that it has in its fetched batch.</summary>
+    public static ConsumerRecord<byte[]?, byte[]?> WithBytesOf<TKey, TValue>(this ConsumerRecord<TKey, TValue> record, in Record fetched)
+    {
+        byte[]? key = fetched.HasKey ? fetched.KeySpan.ToArray() : null;
+        byte[]? value = fetched.HasValue ? fetched.ValueSpan.ToArray() : null;
+        return record.With(key, value, (IReadOnlyList<Header>?)HeadersOf(fetched) ?? []);
+    }
+
     /// <summary>Copies the headers out of a fetched batch; null if the record has none.</summary>
     public static Headers? HeadersOf(in Record record)
     {

@@ -124,6 +124,17 @@ internal sealed class RecordReader<TKey, TValue>(
         return read is null ? null : new(read, positions!);
     }
 
+    /// <summary>Deserializes a record from the bytes that <see cref="ConsumerOptions.OnRead"/> received.</summary>
+    public ConsumerRecord<TKey, TValue> ReadAgain(ConsumerRecord<byte[]?, byte[]?> bytes)
+    {
+        // A deserializer may change the headers, but a later call needs them as they were.
+        Headers? headers = bytes.Headers.Count == 0 ? null : new Headers(bytes.Headers);
+        TopicPartition partition = bytes.TopicPartition;
+        TKey key = Deserialize(keys, bytes.Key, bytes.Key is null, RecordPart.Key, partition, bytes.Offset, headers);
+        TValue value = Deserialize(values, bytes.Value, bytes.Value is null, RecordPart.Value, partition, bytes.Offset, headers);
+        return bytes.With(key, value, headers ?? bytes.Headers);
+    }
+
     private bool Open()
     {
         lock (assignment.Gate)
@@ -146,6 +157,7 @@ internal sealed class RecordReader<TKey, TValue>(
             }
 
             ConsumerRecord<TKey, TValue> record = Deserialize(records);
+            options.OnRead?.Invoke(record.WithBytesOf(records.Current));
             // Start with the size of the last result, so that the list need not grow.
             (read ??= new(_lastCount)).Add(record);
             before = records.Position;

@@ -40,6 +40,10 @@ internal sealed class RecordSource<TKey, TValue>(
         return interceptors.OnConsume(read);
     }
 
+    /// <inheritdoc cref="KafkaConsumer{TKey, TValue}.ReadAgain"/>
+    public ConsumerRecords<TKey, TValue> ReadAgain(IEnumerable<ConsumerRecord<byte[]?, byte[]?>> bytes) =>
+        interceptors.OnConsume(new ConsumerRecords<TKey, TValue>(bytes.Select(reader.ReadAgain)));
+
     /// <inheritdoc cref="IKafkaConsumer{TKey, TValue}.ReadAllAsync"/>
     public async IAsyncEnumerable<ConsumerRecord<TKey, TValue>> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellation)
     {

@@ -3,6 +3,7 @@ using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Serialization;
 using Barnabas.Network.Connecting;
 using Barnabas.Testing;
 using Microsoft.Extensions.Configuration;
@@ -66,6 +67,12 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
         StartAsync(services => services
             .AddSingleton(new Batches(handle, answer ?? (static _ => AfterFailure.Stop)))
             .AddKafkaConsumerService<Batches, string, string>(WithProducer(service), Configure));
+
+    public Task<Instance> StartBatchesAsync<THandler, TValue>(ConsumerServiceOptions service, THandler handler, IDeserializer<TValue> values)
+        where THandler : class, IRecordHandler<string, TValue> =>
+        StartAsync(services => services
+            .AddSingleton(handler)
+            .AddKafkaConsumerService<THandler, string, TValue>(WithProducer(service), options => Configure(options) with { ValueDeserializer = values }));
 
     public async Task<HealthReportEntry> HealthAsync() =>
         (await Host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["kafka-consumers"];

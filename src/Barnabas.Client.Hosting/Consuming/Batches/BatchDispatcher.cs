@@ -13,6 +13,7 @@ namespace Barnabas.Client.Hosting.Consuming.Batches;
 /// <remarks><c>remedy</c> tells the operator how the code could get past an unreadable record.</remarks>
 internal sealed class BatchDispatcher<TKey, TValue>(
     KafkaConsumer<TKey, TValue> consumer,
+    PolledBytes bytes,
     ServiceCommits<TKey, TValue> commits,
     ServiceTransactions? transactions,
     Func<IServiceProvider, IRecordHandler<TKey, TValue>> handlerOf,
@@ -34,6 +35,9 @@ internal sealed class BatchDispatcher<TKey, TValue>(
 
     /// <summary>This many records at the start of the backlog go to the handler one by one, to find the one that fails.</summary>
     private int _suspects;
+
+    /// <summary>This many records at the start of the backlog have been given to a handler, which may have changed them.</summary>
+    private int _handedOut;
     private int _attempts;
     private int _aborts;
     private long _failedAt;
@@ -50,8 +54,18 @@ internal sealed class BatchDispatcher<TKey, TValue>(
 
     public bool Accepts(TopicPartition partition) => _backlog.Count == 0 && _pause == TimeSpan.Zero;
 
-    public void Add(ConsumerRecords<TKey, TValue> records) =>
-        _backlog = _backlog.Count == 0 ? records : records.Count == 0 ? _backlog : new([.. _backlog, .. records]);
+    public void Add(ConsumerRecords<TKey, TValue> records)
+    {
+        if (records.Count > 0)
+        {
+            _backlog = _backlog.Count == 0 ? records : new([.. _backlog, .. records]);
+        }
+        else if (_backlog.Count == 0)
+        {
+            // What is left belongs to revoked partitions, or to records that an interceptor has dropped.
+            bytes.Clear();
+        }
+    }
 
     public void HoldBack(Dictionary<TopicPartition, OffsetAndMetadata> positions) => HoldBack(positions, finished: 0);
 
@@ -61,6 +75,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     {
         HashSet<TopicPartition> gone = [.. partitions];
         _suspects = _backlog.Take(_suspects).Count(record => !gone.Contains(record.TopicPartition));
+        _handedOut = _backlog.Take(_handedOut).Count(record => !gone.Contains(record.TopicPartition));
         _backlog = new(_backlog.Where(record => !gone.Contains(record.TopicPartition)));
     }
 
@@ -76,7 +91,11 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         {
             stopping.ThrowIfCancellationRequested();
             int count = _suspects > 0 ? 1 : _sizer.Size;
-            await HandleAsync(count >= _backlog.Count ? _backlog : new(_backlog.Take(count))).ConfigureAwait(false);
+            if (Take(count) is { } batch)
+            {
+                await HandleAsync(batch).ConfigureAwait(false);
+            }
+
             return TimeSpan.Zero;
         }
 
@@ -112,6 +131,50 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    /// <summary>The first records of the backlog, as objects that no handler has seen. Null if they have to be polled again.</summary>
+    private ConsumerRecords<TKey, TValue>? Take(int count)
+    {
+        ConsumerRecords<TKey, TValue> batch = count >= _backlog.Count ? _backlog : new(_backlog.Take(count));
+        bool isRepeat = _handedOut > 0;
+        _handedOut = Math.Max(_handedOut, batch.Count);
+        if (!isRepeat)
+        {
+            return batch;
+        }
+
+        try
+        {
+            if (bytes.ReadAgain(batch, consumer) is { } again)
+            {
+                return again;
+            }
+
+            // An interceptor that drops duplicates would lose these records.
+            ConsumerServiceLog.NotReadAgain(context.Logger, batch.Count);
+            return batch;
+        }
+        catch (Exception failure) when (failure is RecordDeserializationException or SchemaRegistryUnavailableException)
+        {
+            // The next poll meets the same record, and its failure is treated like any other of a poll.
+            ConsumerServiceLog.WillRetry(context.Logger, failure, "deserialize a repeated batch", _attempts + _aborts);
+            Rewind();
+            return null;
+        }
+    }
+
+    private void Rewind()
+    {
+        Dictionary<TopicPartition, OffsetAndMetadata> positions = consumer.Positions();
+        HoldBack(positions);
+        TopicPartition[] partitions = [.. _backlog.Partitions];
+        foreach (TopicPartition partition in partitions.Where(positions.ContainsKey))
+        {
+            consumer.Seek(partition, positions[partition]);
+        }
+
+        Forget(partitions);
+    }
 
     private async Task HandleAsync(ConsumerRecords<TKey, TValue> batch)
     {
@@ -221,6 +284,12 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     {
         _backlog = count == _backlog.Count ? ConsumerRecords<TKey, TValue>.Empty : new(_backlog.Skip(count));
         _suspects = Math.Max(0, _suspects - count);
+        _handedOut = Math.Max(0, _handedOut - count);
+        if (_backlog.Count == 0)
+        {
+            bytes.Clear();
+        }
+
         OnSucceeded();
     }
 
