@@ -14,8 +14,8 @@ using Barnabas.Tools.Schemas;
 namespace Barnabas.Tools.Consuming;
 
 /// <summary>
-/// Decodes values by their schema ids, and passes them on as JSON. A key is decoded if it is printed and has an id. A key or value for which the properties
-/// name a deserializer is left to that. Owned by one loop.
+/// Decodes the keys and values that are printed and have a schema id, and passes them on as JSON. A key or value for which the properties name a deserializer
+/// is left to that. Owned by one loop.
 /// </summary>
 internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
 {
@@ -26,14 +26,18 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
     private readonly CancellationToken _cancellation;
     private readonly bool _decodesKeys;
     private readonly bool _decodesValues;
+    private readonly bool _requiresIds;
     private readonly string? _idSeparator;
     private readonly ArrayBufferWriter<byte> _json = new();
 
-    public DecodingRecordFormatter(IRecordFormatter inner, IReadOnlyDictionary<string, string> properties, SchemaRegistryOptions fallback, Invocation run)
+    /// <remarks>With <c>requiresIds</c>, a value without a schema id is an error, as it is for Confluent's formatters.</remarks>
+    public DecodingRecordFormatter(
+        IRecordFormatter inner, IReadOnlyDictionary<string, string> properties, bool requiresIds, SchemaRegistryOptions fallback, Invocation run)
     {
         bool Flag(string key, bool standard) => properties.GetValueOrDefault(key)?.Trim().Equals("true", StringComparison.OrdinalIgnoreCase) ?? standard;
         bool isJson = inner is JsonRecordFormatter;
         _inner = inner;
+        _requiresIds = requiresIds;
         _registry = new(properties, fallback, run.Context.Time);
         _cancellation = run.Cancellation;
         _decodesKeys = (isJson || Flag("print.key", false)) && !properties.ContainsKey("key.deserializer");
@@ -68,7 +72,7 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
 
         if (!FramedData.TryRead(bytes, record.Headers.LastOrDefault(header => header.Key == SchemaHeaders.Name(isKey)).Value, out FramedData framed))
         {
-            return isKey ? null : throw new FormatException("Its value has no schema id.");
+            return isKey || !_requiresIds ? null : throw new FormatException("Its value has no schema id.");
         }
 
         SchemaId id = framed.Id;

@@ -75,8 +75,9 @@ internal abstract class PrintingTool : Tool
         SchemaRegistryOptions registry,
         Func<IRecordFormatter, Task<int>> loop)
     {
-        bool usesSchemas = SchemaProperties.AreUsed(output.Properties) || SchemaProperties.TypeOfClass(run.Get(Formatter), "MessageFormatter") is not null;
-        using var decoding = usesSchemas ? new DecodingRecordFormatter(output.Formatter, output.Properties, registry, run) : null;
+        bool requiresIds = SchemaProperties.TypeOfClass(run.Get(Formatter), "MessageFormatter") is not null;
+        bool usesSchemas = requiresIds || SchemaProperties.AreUsed(output.Properties);
+        using var decoding = usesSchemas ? new DecodingRecordFormatter(output.Formatter, output.Properties, requiresIds, registry, run) : null;
         int code = await loop(decoding ?? output.Formatter).ConfigureAwait(false);
         if (run.Has(SystestEvents))
         {

@@ -23,20 +23,30 @@ internal sealed class LineEncoder
 
     private LineEncoder(Part? key, Part value) => (_key, _value) = (key, value);
 
-    /// <summary>Registers or fetches the schemas.</summary>
+    /// <summary>Registers or fetches the schemas. Returns null if the lines stay text, because no schema is named or registered.</summary>
     /// <param name="run">The run.</param>
     /// <param name="topic">Names the subjects.</param>
     /// <param name="properties">Those of the reader.</param>
     /// <param name="type">The schema type that the reader's class implies.</param>
     /// <param name="fallback">What the producer's properties say.</param>
-    public static async Task<LineEncoder> CreateAsync(
+    public static async Task<LineEncoder?> CreateAsync(
         Invocation run, string topic, IReadOnlyDictionary<string, string> properties, string? type, SchemaRegistryOptions fallback)
     {
         using ToolRegistry registry = new(properties, fallback, run.Context.Time);
         Finder finder = new(registry.Client, topic, properties, SchemaRegistryBindings.ReadWriting(fallback, properties), type, run.Cancellation);
-        return await ToolRegistry.ReportingAsync(async () => new LineEncoder(
-            finder.HasSchema("key") ? await finder.FindAsync(RecordPart.Key, "key").ConfigureAwait(false) : null,
-            await finder.FindAsync(RecordPart.Value, "value").ConfigureAwait(false))).ConfigureAwait(false);
+        return await ToolRegistry.ReportingAsync(async () =>
+        {
+            try
+            {
+                Part? key = finder.HasSchema("key") ? await finder.FindAsync(RecordPart.Key, "key").ConfigureAwait(false) : null;
+                return new LineEncoder(key, await finder.FindAsync(RecordPart.Value, "value").ConfigureAwait(false));
+            }
+            catch (RegistryException missing) when (missing.IsNotFound && type is null && !SchemaProperties.NameSchema(properties))
+            {
+                await run.Context.Error.WriteLineAsync($"No schema is registered for {topic}, so the lines are sent as text.").ConfigureAwait(false);
+                return null;
+            }
+        }).ConfigureAwait(false);
     }
 
     /// <exception cref="ToolException">The key or the value is not JSON, or does not fit its schema.</exception>

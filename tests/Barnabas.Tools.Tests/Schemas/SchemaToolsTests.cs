@@ -14,6 +14,7 @@ public sealed class SchemaToolsTests(SecureCluster secure) : IClassFixture<Secur
 
     private readonly DirectoryInfo _files = Directory.CreateTempSubdirectory("barnabas-schemas-");
     private readonly string _topic = $"orders-{Guid.NewGuid():N}";
+    private Task? _created;
 
     private string Subject => $"--subject {_topic}-value";
 
@@ -97,6 +98,25 @@ public sealed class SchemaToolsTests(SecureCluster secure) : IClassFixture<Secur
     }
 
     [Fact]
+    public async Task Plain_text_passes_although_a_registry_is_named()
+    {
+        Assert.Contains("sent as text", (await ProduceAsync("a book\n\na pen\n")).Succeeded().Error);
+        (await ProduceAsync("{ \"customer\": \"ann\" }", $"value.schema={Order}")).Succeeded();
+
+        Assert.Equal("a book\n\na pen\n{\"customer\":\"ann\"}\n", (await ConsumeAsync(4)).Succeeded().Out.ReplaceLineEndings("\n"));
+        Assert.Equal("a book", (string?)JsonNode.Parse((await ConsumeAsync(1, "--output json")).Succeeded().Out)!["value"]);
+    }
+
+    [Fact]
+    public async Task Plain_text_is_refused_if_a_schema_is_asked_for()
+    {
+        Assert.Contains("not found", (await ProduceAsync("a book", "value.schema.type=avro")).Failed().Error);
+        (await ProduceAsync("a book")).Succeeded();
+
+        Assert.Contains("no schema id", (await ConsumeAsync(1, "--formatter AvroMessageFormatter")).Failed().Error);
+    }
+
+    [Fact]
     public async Task A_line_that_does_not_fit_stops_the_producer_after_the_lines_before_it()
     {
         int id = (int)JsonNode.Parse((await SchemasAsync($"register {Subject} --file {Save("1.avsc", Order)} --output json")).Out)![0]!["id"]!;
@@ -138,7 +158,7 @@ public sealed class SchemaToolsTests(SecureCluster secure) : IClassFixture<Secur
 
     private async Task<ToolResult> ProduceAsync(string lines, params string[] properties)
     {
-        await secure.Kafka.CreateTopicAsync(_topic);
+        await (_created ??= secure.Kafka.CreateTopicAsync(_topic));
         string[] flags = OurTool.Words($"{secure.As()} --topic {_topic} --request-timeout-ms 30000 --reader-config {Registry}");
         return await OurTool.RunAsync(
             "console-producer", [.. flags, .. properties.SelectMany(static property => new[] { "--reader-property", property })], lines);
