@@ -31,9 +31,9 @@ internal static class ServerProperties
         if (file is null)
         {
             SingleNodeDefaults.AddLocalListener(properties);
+            SingleNodeDefaults.AddDataDirectory(properties, SingleNodeDefaults.UserDataDirectory);
             SingleNodeDefaults.AddTo(properties);
             properties.TryAdd(HttpAddress.Key, HttpService.Automatic);
-            SingleNodeDefaults.AddDataDirectory(properties, SingleNodeDefaults.UserDataDirectory);
         }
 
         return properties;

@@ -1,4 +1,6 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
 
 namespace Barnabas.Cli.Server;
 
@@ -10,7 +12,8 @@ internal static class SingleNodeDefaults
     /// <summary>Makes the node broker and controller unless it uses ZooKeeper. If it names no other node, its internal topics get one replica.</summary>
     public static void AddTo(Dictionary<string, string> properties)
     {
-        if (properties.GetValueOrDefault("zookeeper.connect", "").Length > 0 && !properties.ContainsKey("process.roles"))
+        bool namesZooKeeper = properties.GetValueOrDefault("zookeeper.connect", "").Length > 0;
+        if (namesZooKeeper && !properties.ContainsKey("process.roles") && !HasKRaftData(BrokerConfiguration.Unchecked(properties)))
         {
             return;
         }
@@ -56,5 +59,21 @@ internal static class SingleNodeDefaults
         return data.Length > 0
             ? Path.Combine(data, "barnabas")
             : throw new ConfigurationException($"This user has no home directory for the data: name another one with --override {DataDirectory}=DIRECTORY.");
+    }
+
+    /// <summary>Releases without ZooKeeper mode ignored <c>zookeeper.connect</c>. A node that they formatted stays in KRaft mode, and warns about the key.</summary>
+    private static bool HasKRaftData(BrokerConfiguration draft) => !draft.ZooKeeper.IsMigrating && draft.LogDirs.Any(IsFormattedForKRaft);
+
+    private static bool IsFormattedForKRaft(string directory)
+    {
+        try
+        {
+            return MetaProperties.Read(FileDisk.Instance, directory) is { IsOfZooKeeperMode: false };
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            // The broker reports the directory when it opens it. Until then the other directories decide.
+            return false;
+        }
     }
 }

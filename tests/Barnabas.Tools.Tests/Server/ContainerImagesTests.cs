@@ -41,6 +41,27 @@ public sealed class ContainerImagesTests : IDisposable
         Assert.Equal((true, -1, 3), (node.ZooKeeper.IsMode, node.NodeId, node.OffsetsTopicReplicationFactor));
     }
 
+    [Theory]
+    [InlineData(false, "version=1\nnode.id=1", false)]
+    [InlineData(true, "version=1\nnode.id=1", true)]
+    [InlineData(true, "version=0\nbroker.id=1", false)]
+    [InlineData(true, "version=7", false)]
+    public void ZooKeeper_without_roles_leaves_data_of_KRaft_in_its_mode(bool isZooKeeperMode, string meta, bool isMigrating)
+    {
+        string data = Path.GetDirectoryName(Mount("/var/lib/kafka/data/meta.properties", $"cluster.id=5L6g3nShT-eMCtK--X86sw\n{meta}"))!;
+        string[] settings = ["zookeeper.connect=zk:2181", $"zookeeper.metadata.migration.enable={isMigrating}"];
+
+        var ofContainer = ServerProperties.Read(null, settings, Variables(), _root);
+        var withoutFile = ServerProperties.Read(null, [.. settings, $"log.dirs={data}"], environment: null);
+
+        Assert.All([ofContainer, withoutFile], properties =>
+        {
+            var node = BrokerConfiguration.Unchecked(properties);
+            Assert.Equal(isZooKeeperMode, node.ZooKeeper.IsMode);
+            Assert.Equal(!isZooKeeperMode, node.KeysNotActedOn.Contains("zookeeper.connect"));
+        });
+    }
+
     [Fact]
     public void Default_cluster_id_is_that_of_Apaches_image_unless_Bitnamis_variable_is_set()
     {
