@@ -17,4 +17,11 @@ public sealed class ImplicitUsingTests(PackedPackages packages)
     [Fact]
     public async Task Project_that_uses_the_same_names_for_other_types_still_compiles_without_warnings() =>
         Assert.True(File.Exists(await packages.MakeAsync("SameNames", "build") + ".dll"));
+
+    [Fact]
+    public async Task Project_that_checks_its_usings_compiles_whether_or_not_they_are_errors()
+    {
+        Assert.True(File.Exists(await packages.MakeAsync("Strict", "build") + ".dll"));
+        Assert.True(File.Exists(await packages.MakeAsync("Strict", "build", "-p:TreatWarningsAsErrors=false") + ".dll"));
+    }
 }

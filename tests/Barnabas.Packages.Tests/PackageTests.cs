@@ -48,15 +48,41 @@ public sealed class PackageTests(PackedPackages packages)
     }
 
     [Fact]
-    public void Packages_depend_on_packages_that_are_packed_too()
+    public void Packages_depend_on_exactly_the_packages_that_are_packed_with_them()
     {
         foreach (string name in PackedPackages.Names)
         {
             using ZipArchive package = ZipFile.OpenRead(packages.PathOf(name, "nupkg"));
             using Stream nuspec = package.GetEntry(name + ".nuspec")!.Open();
-            var needed = XDocument.Load(nuspec).Descendants().Where(static element => element.Name.LocalName == "dependency").Select(static element => element.Attribute("id")!.Value);
-            Assert.All(needed.Where(static id => id.StartsWith("Barnabas.", StringComparison.Ordinal)), static id => Assert.Contains(id, PackedPackages.Names));
+            var ours =
+                from element in XDocument.Load(nuspec).Descendants()
+                where element.Name.LocalName == "dependency"
+                let id = element.Attribute("id")!.Value
+                where id.StartsWith("Barnabas.", StringComparison.Ordinal)
+                select (Id: id, Version: element.Attribute("version")!.Value);
+            Assert.All(ours, dependency =>
+            {
+                Assert.Contains(dependency.Id, PackedPackages.Names);
+                Assert.Equal($"[{packages.Version}]", dependency.Version);
+            });
         }
+    }
+
+    /// <summary>NuGet takes a build folder without a framework as support for all of them, and then restores a package without its assembly.</summary>
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void Package_offers_nothing_to_other_frameworks(string name)
+    {
+        using ZipArchive package = ZipFile.OpenRead(packages.PathOf(name, "nupkg"));
+        var buildFiles = package.Entries.Select(static entry => entry.FullName).Where(static path => path.StartsWith("build", StringComparison.Ordinal));
+        Assert.All(buildFiles, static path => Assert.Equal("net10.0", path.Split('/')[1]));
+    }
+
+    [Fact]
+    public async Task Project_for_an_earlier_framework_is_told_which_one_it_needs()
+    {
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => packages.MakeAsync("OldFramework", "build"));
+        Assert.Matches("NU1202: Package Barnabas.Client .* supports: net10.0", failure.Message);
     }
 
     [Fact]

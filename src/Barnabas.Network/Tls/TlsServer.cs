@@ -6,7 +6,7 @@ using Barnabas.Network.Security;
 namespace Barnabas.Network.Tls;
 
 /// <summary>The server side of TLS for one listener. A reload replaces it with a new one. Thread-safe.</summary>
-internal sealed class TlsServer
+internal sealed partial class TlsServer
 {
     private readonly TlsSettings _settings;
     private readonly TlsTrust _trust;
