@@ -5,6 +5,7 @@ using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.OAuth;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
+using static Barnabas.Broker.Configuration.Definitions.SaslConfigs;
 
 namespace Barnabas.Broker.Authentication.OAuth;
 
@@ -14,8 +15,6 @@ namespace Barnabas.Broker.Authentication.OAuth;
 /// </summary>
 internal sealed class SigningKeys
 {
-    public const string UrlKey = "sasl.oauthbearer.jwks.endpoint.url";
-
     private readonly SaslSettings _settings;
     private readonly ProviderEndpoint _endpoint;
     private readonly ILogger _logger;
@@ -36,9 +35,9 @@ internal sealed class SigningKeys
     public SigningKeys(SaslSettings settings, ILogger logger, CancellationToken stopping)
     {
         (_settings, _logger, _stopping) = (settings, logger, stopping);
-        _endpoint = new(settings, UrlKey);
-        _refreshMs = settings.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms") ?? 0;
-        _pauseMs = settings.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms") ?? 0;
+        _endpoint = new(settings, SaslOAuthBearerJwksEndpointUrl.Name);
+        _refreshMs = settings.Number(SaslOAuthBearerJwksEndpointRefreshMs.Name) ?? 0;
+        _pauseMs = settings.Number(SaslOAuthBearerJwksEndpointRetryBackoffMaxMs.Name) ?? 0;
         _fetching = settings.Threads.Run(FetchAsync);
     }
 
