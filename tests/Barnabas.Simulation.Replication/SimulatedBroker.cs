@@ -77,10 +77,8 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
             gate.OnMetadataChange(change);
         });
         var proposals = new IsrReporter(this, _cluster);
-        _context = new()
+        _context = StandaloneReplication.Of(Id, clock, new OneThread(Post)) with
         {
-            BrokerId = Id,
-            Time = clock,
             MaxLagMs = _cluster.Settings.MaxLag,
             ActiveEpochOf = ActiveEpochOf,
             Checks = new(),

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Membership;
@@ -18,8 +19,7 @@ public sealed class BrokerRegistrar(ControllerLoop controller, BrokerRegistratio
         registration,
         () => controller.Image.Provenance.LastOffset,
         new() { HeartbeatInterval = Timeout.InfiniteTimeSpan, JoinLimit = TimeSpan.Zero, LeaveLimit = TimeSpan.Zero },
-        Threads.System,
-        TimeProvider.System,
+        new NodeTasks(Threads.System, TimeProvider.System, NullLogger.Instance),
         NullLogger.Instance);
 
     /// <summary>The epoch of the registration; -1 before the broker is registered.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Barnabas.Broker.Fetching;
 using Barnabas.Storage;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Partitions;
 
@@ -10,7 +11,7 @@ public sealed partial class Partition
     private static readonly ConditionalWeakTable<Partition, ConcurrentDictionary<FetchWait, PartitionWatch>> Polls = [];
 
     public Partition(TopicPartition id, Guid topicId, int replicas, PartitionLog log)
-        : this(id, topicId, log, log.LogEndOffset, new ReplicationContext { BrokerId = 0, Time = TimeProvider.System }) => _replicas = replicas;
+        : this(id, topicId, log, log.LogEndOffset, StandaloneReplication.Of(0, TimeProvider.System, Threads.System)) => _replicas = replicas;
 
     /// <summary>Leads the partition without followers.</summary>
     public void Lead(int leaderEpoch, int inSyncReplicas) => LeadAmong(

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Authorization;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Credentials;
 using Barnabas.Broker.Discovery;
@@ -10,6 +11,7 @@ using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Groups.Shares;
 using Barnabas.Broker.Groups.Streams;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Http;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.LogDirs;
@@ -62,7 +64,7 @@ internal sealed class BrokerParts
         var cluster = parts.Add(new DiscoveryPart(node, links, metadata));
         var requests = new RequestMetrics(node.Instruments, replication.Traffic, node.Time);
         _controllers = parts.Add(new ListenersPart(node, isOfController: true, tls, authentication.Sasl, () => Dispatcher(Handlers!.Controller, null)));
-        var following = parts.Add(new FollowingPart(node, metadata.Source));
+        var following = parts.Add(new FollowingPart(node, metadata));
         _clients = parts.Add(new ListenersPart(node, isOfController: false, tls, authentication.Sasl, () => Dispatcher(Handlers!.Broker, quotas.Clients)));
         ShareState = parts.Add(new ShareStatePart(node, links, metadata, replication.Partitions, topics.Creation));
         var groups = parts.Add(new GroupsPart(node, metadata, replication.Partitions, cluster.Peers, ShareState.Store));
@@ -75,7 +77,7 @@ internal sealed class BrokerParts
         var producing = parts.Add(new ProducingPart(node, metadata, replication.Partitions, transactions, Schemas));
         DeadLetters = parts.Add(new DeadLettersPart(node, links, metadata, replication.Partitions, producing, context.Threads));
         parts.Add(new FetchingPart(node, metadata, replication));
-        parts.Add(new SharingPart(node, metadata, replication.Partitions, context.Threads, ShareState.Store, DeadLetters.Writer));
+        parts.Add(new SharingPart(node, metadata, replication.Partitions, context.Threads, ShareState, DeadLetters.Writer));
         parts.Add(new MembershipPart(node, metadata, following, storage, replication, _clients));
         parts.Add(new MaintenancePart(node, disk, storage, metadata, replication));
         if (node.Configuration.ZooKeeper.Endpoint is { } address)
@@ -151,12 +153,13 @@ internal sealed class BrokerParts
         }
 
         Guid incarnation = KafkaUuid.Create(node.NewRandom());
+        NodeTasks tasks = node.NewTasks(node.Logging.CreateLogger(BrokerLog.Name));
         INodeMetadata source = node.Configuration.ZooKeeper.IsMode
-            ? new ZooKeeperMetadata(node.Options, setup.Links, setup.Prepared, storage.Logs, storage.Withdrawn, storage.Context, node.NewRandom())
-            : new QuorumMetadata(node.Options, setup.Links, setup.Prepared, storage.Logs, storage.Context, node.NewRandom(), incarnation)
+            ? new ZooKeeperMetadata(node.Options, setup.Links, setup.Prepared, storage.Logs, storage.Withdrawn, storage.Context, tasks, node.NewRandom())
+            : new QuorumMetadata(node.Options, setup.Links, setup.Prepared, storage.Logs, storage.Context, tasks, node.NewRandom(), incarnation)
             {
                 OnSingleNode = () => node.Current.UseOneReplica(node.Options.HasConfigurationFile),
             };
-        return new(node, storage, source, incarnation);
+        return new(node, storage, source, incarnation, tasks);
     }
 }

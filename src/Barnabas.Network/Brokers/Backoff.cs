@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Threading;
 
 namespace Barnabas.Client.Clusters;
 
@@ -9,13 +10,12 @@ namespace Barnabas.Client.Clusters;
 public readonly struct Backoff(int initialMs, int maxMs, Random random)
 {
     private const double Jitter = 0.2;
-    private const int MaxDoublings = 30;
 
     /// <summary>Returns the delay in milliseconds after this many consecutive failures, counted from 1.</summary>
     public int After(int failures)
     {
-        double longest = Math.Max(maxMs, initialMs);
-        double pause = Math.Min(longest, initialMs * Math.Pow(2, Math.Min(failures - 1, MaxDoublings)));
+        int longest = Math.Max(maxMs, initialMs);
+        double pause = ExponentialBackoff.After(failures, initialMs, longest);
         double place;
         lock (random)
         {

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Authentication.OAuth;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.Jaas;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -111,7 +112,7 @@ public sealed class TokenValidationTests : IDisposable
         };
         string content = $"{Encode(header)}.{Encode(claims)}";
         byte[] signature = key.SignData(Encoding.ASCII.GetBytes(content), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
-        SignedTokenValidator validator = new(settings, new(settings, NullLogger.Instance, default));
+        SignedTokenValidator validator = new(settings, new(settings, NullLogger.Instance, TestTasks.On(TimeProvider.System)));
         return Describe(await validator.ValidateAsync($"{content}.{Base64Url.EncodeToString(signature)}"));
     }
 }

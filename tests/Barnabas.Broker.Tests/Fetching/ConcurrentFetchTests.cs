@@ -34,7 +34,7 @@ public sealed class ConcurrentFetchTests : IDisposable
     public ConcurrentFetchTests()
     {
         _logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(_time, new Random(1)) { Disk = new MemoryDisk(_time) } });
-        var context = new ReplicationContext { BrokerId = Leader, Time = _time, ActiveEpochOf = static _ => 1, Checks = new() };
+        var context = StandaloneReplication.Of(Leader, _time, Threads.System) with { ActiveEpochOf = static _ => 1, Checks = new() };
         var registration = new PartitionRegistration
         {
             Replicas = [Leader, 2, 3],

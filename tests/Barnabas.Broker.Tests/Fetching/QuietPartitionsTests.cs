@@ -8,6 +8,7 @@ using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
+using Barnabas.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -248,10 +249,8 @@ public sealed class QuietPartitionsTests : IDisposable
 
     private void Host(int count, int[] replicas, int[]? isr = null)
     {
-        var context = new ReplicationContext
+        var context = StandaloneReplication.Of(Leader, _time, Threads.System) with
         {
-            BrokerId = Leader,
-            Time = _time,
             MaxLagMs = MaxLagMs,
             ActiveEpochOf = ActiveEpochOf,
             Checks = _checks,

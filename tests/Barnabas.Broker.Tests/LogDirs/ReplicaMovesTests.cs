@@ -1,12 +1,12 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 using Barnabas.Testing.Time;
-using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.LogDirs;
 
@@ -23,8 +23,9 @@ public sealed class ReplicaMovesTests
         partitions.Put(id.Topic, topicId, [new(id, topicId, 1, logs.GetOrCreate(id, topicId, LogConfig.Default, logs.Directories[0]))], []);
         var moved = new TaskCompletionSource<Partition>(TaskCreationOptions.RunContinuationsAsynchronously);
         var lines = new LogLines();
-        await using var moves = new ReplicaMoves(
-            partitions, logs, new(configuration), new(new(11, 1000), new FailsOnce()), moved.SetResult, Threads.System, time, happened => happened.Report(lines, null), lines);
+        await using var tasks = TestTasks.On(time, lines);
+        var moves = new ReplicaMoves(
+            partitions, logs, new(configuration), new(new(11, 1000), new FailsOnce()), moved.SetResult, tasks, happened => happened.Report(lines, null), lines);
 
         Assert.Equal(ErrorCode.None, moves.Begin(id, logs.Directories[1].DirectoryPath));
 

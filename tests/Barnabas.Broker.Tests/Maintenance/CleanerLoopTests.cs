@@ -2,11 +2,11 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
-using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.Maintenance;
 
@@ -26,9 +26,9 @@ public sealed class CleanerLoopTests
         var lines = new LogLines();
         var time = new WatchedTime();
         var holds = new TombstoneHolds(new PartitionTable(), logs, static () => MetadataImage.Empty, static () => true);
-        await using (var cleaner = new CleanerLoop(logs, holds, new(configuration), Threads.System, time, lines))
+        await using (var tasks = TestTasks.On(time, lines))
         {
-            cleaner.Start();
+            new CleanerLoop(logs, holds, new(configuration), tasks).Start();
             Assert.True(await time.FirstWait.WaitAsync(TimeSpan.FromSeconds(30)) > TimeSpan.FromDays(20));
         }
 

@@ -1,10 +1,9 @@
 using System.Threading.Channels;
 using Barnabas.Broker.Maintenance;
-using Barnabas.Broker.Tests.Configuration;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 using Barnabas.Testing.Time;
-using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.Maintenance;
 
@@ -20,8 +19,8 @@ public sealed class StorageLoopTests
         using var logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(time, new Random(1)) { Disk = disk } });
         logs.GetOrCreate(new("t", 0), Guid.NewGuid(), LogConfig.Default);
         var rounds = Channel.CreateUnbounded<bool>();
-        await using var loop = new StorageLoop(logs, EndRound, highWatermarkIntervalMs: 1000, Threads.System, time, new LogLines());
-        loop.Start();
+        await using var tasks = TestTasks.On(time);
+        new StorageLoop(logs, EndRound, highWatermarkIntervalMs: 1000, tasks).Start();
         await RoundAsync();
         disk.DeleteFile(Checkpoint);
         logs.GetOrCreate(new("t", 1), Guid.NewGuid(), LogConfig.Default);

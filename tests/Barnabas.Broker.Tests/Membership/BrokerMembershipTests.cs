@@ -3,6 +3,7 @@ using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Membership;
 using Barnabas.Broker.Publishing;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Metadata.Images;
@@ -32,8 +33,7 @@ public sealed class BrokerMembershipTests
             InMemoryController.RegistrationOf(InMemoryController.NodeId),
             () => 42,
             new() { HeartbeatInterval = Interval, JoinLimit = TimeSpan.FromSeconds(1), LeaveLimit = TimeSpan.FromSeconds(1) },
-            Threads.System,
-            _time,
+            TestTasks.On(_time, _log),
             _log)
         {
             LostDirectories = () => _lost,

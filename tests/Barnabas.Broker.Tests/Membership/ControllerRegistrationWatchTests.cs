@@ -1,4 +1,5 @@
 using Barnabas.Broker.Membership;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Metadata.Images;
@@ -14,7 +15,7 @@ public sealed class ControllerRegistrationWatchTests
     {
         var active = new InMemoryController();
         var registration = new ControllerRegistrationRequest { ControllerId = 7, IncarnationId = Guid.NewGuid() };
-        var watch = new ControllerRegistrationWatch(registration, active, NullLogger.Instance);
+        var watch = new ControllerRegistrationWatch(registration, active, TestTasks.On(TimeProvider.System), NullLogger.Instance);
         Publish();
         Assert.False(IsRegistered());
 

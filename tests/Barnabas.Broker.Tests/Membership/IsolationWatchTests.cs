@@ -1,4 +1,5 @@
 using Barnabas.Broker.Membership;
+using Barnabas.Broker.Tests.Background;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -13,7 +14,8 @@ public sealed class IsolationWatchTests
     {
         var time = new FakeTimeProvider();
         int signs = 0, disconnections = 0;
-        await using var watch = new IsolationWatch(() => signs, () => mayBeReplaced, () => disconnections++, 9000, time, NullLogger.Instance);
+        await using var tasks = TestTasks.On(time);
+        new IsolationWatch(() => signs, () => mayBeReplaced, () => disconnections++, 9000, NullLogger.Instance).Start(tasks);
 
         for (int outage = 0; outage < 2; outage++)
         {

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Replication;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Storage;
@@ -20,7 +21,7 @@ public sealed class DirectoryReporterTests
         logs.GetOrCreate(new("orders", 0), Guid.NewGuid(), LogConfig.Default);
         var controller = new InMemoryController();
         var log = new LogLines();
-        controller.Published = new DirectoryReporter(InMemoryController.NodeId, () => controller.Image.Cluster.Broker(InMemoryController.NodeId)!.Epoch, new(), new(), logs, controller, log).OnMetadataChange;
+        controller.Published = new DirectoryReporter(InMemoryController.NodeId, () => controller.Image.Cluster.Broker(InMemoryController.NodeId)!.Epoch, new(), new(), logs, controller, TestTasks.On(TimeProvider.System), log).OnMetadataChange;
 
         controller.IsUnavailable = true;
         controller.Create("orders");

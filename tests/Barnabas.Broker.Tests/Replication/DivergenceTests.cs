@@ -7,6 +7,7 @@ using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.Replication;
 
@@ -90,7 +91,7 @@ public sealed class DivergenceTests : IDisposable
             Directory = "/logs/t-0",
             Context = new(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System), Background = static _ => { } },
         });
-        var partition = new Partition(new("t", 0), Guid.NewGuid(), log, 0, new() { BrokerId = broker, Time = TimeProvider.System });
+        var partition = new Partition(new("t", 0), Guid.NewGuid(), log, 0, StandaloneReplication.Of(broker, TimeProvider.System, Threads.System));
         partition.Follow(State(leader: 3, FirstEpoch));
         return partition;
     }

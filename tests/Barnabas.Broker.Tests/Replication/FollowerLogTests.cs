@@ -5,6 +5,7 @@ using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.Replication;
 
@@ -24,7 +25,7 @@ public sealed class FollowerLogTests : IDisposable
             Directory = "/logs/t-0",
             Context = new(TimeProvider.System, new Random(1)) { Disk = _disk, Background = static _ => { } },
         });
-        _partition = new(new("t", 0), Guid.NewGuid(), log, 0, new() { BrokerId = 2, Time = TimeProvider.System });
+        _partition = new(new("t", 0), Guid.NewGuid(), log, 0, StandaloneReplication.Of(2, TimeProvider.System, Threads.System));
         _partition.Follow(new() { Replicas = [1, 2], Directories = [Guid.Empty, Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = Epoch, PartitionEpoch = 1 });
     }
 

@@ -2,6 +2,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
+using Barnabas.Threading;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Broker.Tests.Replication;
@@ -27,7 +28,7 @@ public sealed class FollowerRemindersTests
         List<int> hurried = [];
         using var reminders = new FollowerReminders(hurried.Add, time);
         using var logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(time, new Random(1)) { Disk = new MemoryDisk(time) } });
-        var context = new ReplicationContext { BrokerId = 1, Time = time, Reminders = reminders };
+        var context = StandaloneReplication.Of(1, time, Threads.System) with { Reminders = reminders };
         var topicId = Guid.NewGuid();
         Partition[] partitions =
             [.. Enumerable.Range(0, 100).Select(index => new Partition(new("orders", index), topicId, logs.GetOrCreate(new("orders", index), topicId, LogConfig.Default), 0, context))];

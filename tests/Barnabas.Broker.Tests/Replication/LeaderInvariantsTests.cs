@@ -5,6 +5,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.Replication;
 
@@ -27,7 +28,7 @@ public sealed class LeaderInvariantsTests : IDisposable
             Directory = "/logs/t-0",
             Context = new(time, new Random(1)) { Disk = new MemoryDisk(time), Background = static _ => { } },
         });
-        var context = new ReplicationContext { BrokerId = 1, Time = time, ActiveEpochOf = static _ => 1 };
+        var context = StandaloneReplication.Of(1, time, Threads.System) with { ActiveEpochOf = static _ => 1 };
         _partition = new Partition(log.TopicPartition, Guid.NewGuid(), log, 0, context);
         _partition.Lead(Registration);
         using var batch = new RecordBatchBuilder(new RecordBatchOptions());

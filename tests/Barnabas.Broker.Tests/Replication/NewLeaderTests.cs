@@ -6,6 +6,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.Replication;
 
@@ -25,10 +26,8 @@ public sealed class NewLeaderTests : IDisposable
             Directory = "/logs/t-0",
             Context = new(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System), Background = static _ => { } },
         });
-        _partition = new(new("t", 0), Guid.NewGuid(), log, 0, new()
+        _partition = new(new("t", 0), Guid.NewGuid(), log, 0, StandaloneReplication.Of(1, TimeProvider.System, Threads.System) with
         {
-            BrokerId = 1,
-            Time = TimeProvider.System,
             MaxLagMs = 3_600_000,
             ActiveEpochOf = static _ => 1,
             ReplicaNear = static (_, followers) => followers.Select(static follower => (int?)follower.BrokerId).LastOrDefault(),

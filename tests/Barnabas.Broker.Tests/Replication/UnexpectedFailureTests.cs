@@ -1,12 +1,12 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Replication;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.Replication;
@@ -46,12 +46,12 @@ public sealed class UnexpectedFailureTests
         using var logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System) } });
         var partition = new Partition(new("orders", 0), topic.Id, 1, logs.GetOrCreate(new("orders", 0), topic.Id, LogConfig.Default));
         int attempts = 0;
-        using var proposals = new IsrProposals(
+        await using var tasks = TestTasks.On(TimeProvider.System);
+        var proposals = new IsrProposals(
             InMemoryController.NodeId,
             () => attempts++ == 0 ? throw new InvalidOperationException("a bug") : 0,
             controller,
-            Threads.System,
-            TimeProvider.System,
+            tasks,
             NullLogger.Instance);
 
         proposals.Add(partition, new(0, 0, [(InMemoryController.NodeId, -1)]));

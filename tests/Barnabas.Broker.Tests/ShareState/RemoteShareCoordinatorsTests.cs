@@ -1,9 +1,9 @@
 using System.Threading.Channels;
 using Barnabas.Broker.ShareState;
 using Barnabas.Broker.ShareState.Apis;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Protocol.Errors;
-using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.ShareState;
 
@@ -19,7 +19,7 @@ public sealed class RemoteShareCoordinatorsTests
             Assert.True(_sent.Writer.TryWrite(request));
             return request.Response.Task;
         },
-        Threads.System);
+        TestTasks.On(TimeProvider.System));
 
     [Fact]
     public async Task Writes_that_arrive_during_a_request_share_the_next_one_unless_they_are_for_the_same_partition()

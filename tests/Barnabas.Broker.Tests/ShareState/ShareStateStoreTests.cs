@@ -1,29 +1,35 @@
 using System.Diagnostics.Metrics;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.ShareState;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Testing.Time;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.ShareState;
 
-public sealed class ShareStateStoreTests : IDisposable
+public sealed class ShareStateStoreTests : IAsyncDisposable
 {
     private static readonly SharePartitionKey Key = new("workers", Guid.NewGuid(), 0);
 
     private readonly Meter _meter = new("test");
     private readonly ManualTime _time = new();
+    private readonly NodeTasks _tasks;
     private readonly ShareStateStore _store;
     private Func<Task<ShareStateResult>> _attempt = static () => Task.FromResult(ShareStateResult.Of(ErrorCode.NotCoordinator));
     private MetadataImage _image = MetadataImage.Empty;
 
-    public ShareStateStoreTests() => _store = new((_, _) => _attempt(), () => _image, new(new(_meter, 10)), Threads.System, _time, NullLogger.Instance);
-
-    public void Dispose()
+    public ShareStateStoreTests()
     {
-        _store.Dispose();
+        _tasks = TestTasks.On(_time);
+        _store = new((_, _) => _attempt(), () => _image, new(new(_meter, 10)), _tasks, NullLogger.Instance);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _tasks.DisposeAsync();
         _meter.Dispose();
     }
 
@@ -57,7 +63,7 @@ public sealed class ShareStateStoreTests : IDisposable
     public async Task Retries_end_when_the_broker_stops()
     {
         var call = DeleteAsync();
-        _store.Dispose();
+        await _tasks.CancelAsync();
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await call).Error);
     }
 

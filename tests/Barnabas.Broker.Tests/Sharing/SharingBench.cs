@@ -5,6 +5,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing;
 using Barnabas.Broker.Sharing.DeadLetters;
+using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Coordination.ShareState;
@@ -36,7 +37,7 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
     {
         Partition = Disk.Add("mail");
         var configuration = BrokerConfiguration.Unchecked(broker.ToDictionary(static pair => pair.Key, static pair => pair.Value));
-        var context = new SharingContext(Disk.Partitions, this, this, () => Image, configuration, Threads.System, _diskThreads, Disk.Time, Log);
+        var context = new SharingContext(Disk.Partitions, this, this, () => Image, configuration, TestTasks.On(Disk.Time, Log), _diskThreads, Log);
         (Leaders, Metrics) = (new(context), context.Metrics);
         Sessions = new(Leaders, context);
         (_fetch, _acknowledge) = (new(Sessions, context, new(() => Image), default), new(Sessions, context, new(() => Image)));

@@ -7,6 +7,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.Transactions;
 
@@ -25,7 +26,7 @@ public sealed class FollowerTransactionTests : IDisposable
             Directory = "/logs/t-0",
             Context = new(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System), Background = static _ => { } },
         });
-        _partition = new(new("t", 0), Guid.NewGuid(), log, 0, new() { BrokerId = 2, Time = TimeProvider.System });
+        _partition = new(new("t", 0), Guid.NewGuid(), log, 0, StandaloneReplication.Of(2, TimeProvider.System, Threads.System));
         _partition.Follow(new() { Replicas = [1, 2], Directories = [Guid.Empty, Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = 1, PartitionEpoch = 1 });
         using var batch = new RecordBatchBuilder(new() { PartitionLeaderEpoch = 1, ProducerId = Producer, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true });
         batch.Append(0, default(ReadOnlyMemory<byte>?), new byte[1]);

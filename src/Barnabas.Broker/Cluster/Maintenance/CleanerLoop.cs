@@ -1,18 +1,16 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Replication;
 using Barnabas.Storage;
 using Barnabas.Storage.Compaction;
-using Barnabas.Threading;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Maintenance;
 
 /// <summary>
 /// The log cleaner. Every <c>log.cleaner.backoff.ms</c> it compacts all logs that are worth compacting, on <c>log.cleaner.threads</c> dedicated threads. It
-/// runs from <see cref="Start"/> to <see cref="DisposeAsync"/>, which cancels a compaction in progress.
+/// runs from <see cref="Start"/> until its part stops, which cancels a compaction in progress.
 /// </summary>
-internal sealed partial class CleanerLoop(
-    LogManager logs, TombstoneHolds holds, CurrentConfiguration configuration, Threads threads, TimeProvider time, ILogger logger) : IAsyncDisposable
+internal sealed class CleanerLoop(LogManager logs, TombstoneHolds holds, CurrentConfiguration configuration, NodeTasks tasks)
 {
     /// <summary>A backoff of 0 would keep a processor busy looking for logs to compact.</summary>
     private const long ShortestBackoffMs = 10;
@@ -20,43 +18,22 @@ internal sealed partial class CleanerLoop(
     /// <summary>About 25 days. A much longer delay would exceed the limit of a timer.</summary>
     private const long LongestBackoffMs = int.MaxValue;
 
-    private readonly CancellationTokenSource _stopped = new();
-    private Task _loop = Task.CompletedTask;
-
-    public void Start() => _loop = threads.Run(RunAsync);
-
-    public async ValueTask DisposeAsync()
-    {
-        await threads.CancelAsync(_stopped).ConfigureAwait(false);
-        await _loop.ConfigureAwait(false);
-        _stopped.Dispose();
-    }
+    public void Start() => tasks.StartLoop("compacting the logs", () => tasks.Threads.Run(RunAsync));
 
     private async Task RunAsync()
     {
-        while (!_stopped.IsCancellationRequested)
+        while (!tasks.IsStopping)
         {
-            try
-            {
-                long backoff = Math.Clamp(configuration.Value.LogCleanerBackoffMs, ShortestBackoffMs, LongestBackoffMs);
-                await threads.Delay(TimeSpan.FromMilliseconds(backoff), time, _stopped.Token).ConfigureAwait(false);
-                await CompactAsync(configuration.Value).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (_stopped.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception failure)
-            {
-                LogFailure(failure);
-            }
+            long backoff = Math.Clamp(configuration.Value.LogCleanerBackoffMs, ShortestBackoffMs, LongestBackoffMs);
+            await tasks.DelayAsync(TimeSpan.FromMilliseconds(backoff)).ConfigureAwait(false);
+            await CompactAsync(configuration.Value).ConfigureAwait(false);
         }
     }
 
     private Task CompactAsync(BrokerConfiguration now)
     {
         int count = now.LogCleanerThreads;
-        var throttle = new Throttle(now.LogCleanerIoMaxBytesPerSecond, threads, time);
+        var throttle = new Throttle(now.LogCleanerIoMaxBytesPerSecond, tasks.Threads, tasks.Time);
         var options = new CompactionOptions
         {
             KeyTableBytes = now.LogCleanerDedupeBufferSize / Math.Max(count, 1),
@@ -66,14 +43,11 @@ internal sealed partial class CleanerLoop(
             MayExpire = holds.MayExpire,
             OnExpiredKept = holds.OnKept,
         };
-        return Task.WhenAll(Enumerable.Range(0, count).Select(_ => threads.Run("log cleaner", () =>
+        return Task.WhenAll(Enumerable.Range(0, count).Select(_ => tasks.Threads.Run("log cleaner", () =>
         {
-            while (!_stopped.IsCancellationRequested && logs.CompactNext(options, _stopped.Token))
+            while (!tasks.IsStopping && logs.CompactNext(options, tasks.Stopping))
             {
             }
         })));
     }
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "The log cleaner failed, and will retry after log.cleaner.backoff.ms")]
-    private partial void LogFailure(Exception failure);
 }

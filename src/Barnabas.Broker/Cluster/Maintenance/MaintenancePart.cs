@@ -9,7 +9,7 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Broker.Maintenance;
 
 /// <summary>Background work on the logs: retention, checkpoints, compaction, and the replicas that are offline. It must not start before the logs have their topics' settings.</summary>
-internal sealed class MaintenancePart : NodePart
+internal sealed class MaintenancePart : BackgroundPart
 {
     private readonly NodeContext _node;
     private readonly ReserveDisk _disk;
@@ -19,10 +19,9 @@ internal sealed class MaintenancePart : NodePart
     private readonly OfflineReplicas _offline;
     private readonly ControllerContact _contact;
     private readonly TombstoneHolds _holds;
-    private StorageLoop? _loop;
-    private CleanerLoop? _cleaner;
 
     public MaintenancePart(NodeContext node, ReserveDisk disk, StoragePart storage, MetadataPart metadata, ReplicationPart replication)
+        : base(node.NewTasks(node.Logging.CreateLogger(BrokerLog.Name)))
     {
         (_node, _disk, _storage, _metadata, _replication) = (node, disk, storage, metadata, replication);
         _offline = new(node.Options, replication.Partitions, storage.Withdrawn, storage.Logs, metadata.Source, node.Fail);
@@ -37,22 +36,13 @@ internal sealed class MaintenancePart : NodePart
 
     public override Task StartAsync(CancellationToken cancellation)
     {
-        var logger = _node.Logging.CreateLogger(BrokerLog.Name);
-        _loop = new(_storage.Logs, CheckAsync, _node.Configuration.ReplicaHighWatermarkCheckpointIntervalMs, _node.Threads, _node.Time, logger);
-        _loop.Start();
+        new StorageLoop(_storage.Logs, CheckAsync, _node.Configuration.ReplicaHighWatermarkCheckpointIntervalMs, Tasks).Start();
         if (_node.Configuration.LogCleanerEnable)
         {
-            _cleaner = new(_storage.Logs, _holds, _node.Current, _node.Threads, _node.Time, logger);
-            _cleaner.Start();
+            new CleanerLoop(_storage.Logs, _holds, _node.Current, Tasks).Start();
         }
 
         return Task.CompletedTask;
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        await (_cleaner?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
-        await (_loop?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
     }
 
     private async Task CheckAsync()

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Lifecycle;
@@ -22,7 +23,7 @@ internal sealed partial class BrokerMembership : IDisposable
     private readonly ILogger _logger;
     private readonly long _began;
     private readonly ITimer _timer;
-    private readonly Threads _threads;
+    private readonly NodeTasks _tasks;
     private readonly Completion _registered;
     private readonly Completion _unfenced;
     private readonly Completion _left;
@@ -42,20 +43,22 @@ internal sealed partial class BrokerMembership : IDisposable
         BrokerRegistrationRequest registration,
         Func<long> metadataOffset,
         MembershipOptions options,
-        Threads threads,
-        TimeProvider time,
+        NodeTasks tasks,
         ILogger logger)
     {
         _controller = controller;
         _registration = registration;
         _metadataOffset = metadataOffset;
         _machine = new(options);
-        _threads = threads;
-        (_registered, _unfenced, _left, _wake) = (new(threads), new(threads), new(threads), new(threads));
-        _time = time;
+        _tasks = tasks;
+        _registered = new(tasks.Threads);
+        _unfenced = new(tasks.Threads);
+        _left = new(tasks.Threads);
+        _wake = new(tasks.Threads);
+        _time = tasks.Time;
         _logger = logger;
-        _began = time.GetTimestamp();
-        _timer = time.CreateTimer(_ => Post(static () => { }), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _began = _time.GetTimestamp();
+        _timer = _time.CreateTimer(_ => Post(static () => { }), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The ids of the log directories that have failed since the start.</summary>
@@ -94,7 +97,7 @@ internal sealed partial class BrokerMembership : IDisposable
 
         if (isFirst)
         {
-            _ = RunAsync();
+            _tasks.Start("sending heartbeats", RunAsync);
         }
 
         return _registered.Task;
@@ -148,6 +151,19 @@ internal sealed partial class BrokerMembership : IDisposable
 
     private async Task RunAsync()
     {
+        try
+        {
+            await SendAllAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            End(_machine.State == MembershipState.Left ? _machine.Problem : "The broker has been stopped.");
+            await _timer.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task SendAllAsync()
+    {
         _machine.Start(Now);
         while (_machine.State != MembershipState.Left)
         {
@@ -156,22 +172,14 @@ internal sealed partial class BrokerMembership : IDisposable
             if (pause != TimeSpan.Zero)
             {
                 _timer.Change(pause, Timeout.InfiniteTimeSpan);
-                await _wake.Task.ConfigureAwait(false);
+                await _wake.Task.WaitAsync(_tasks.Stopping).ConfigureAwait(false);
             }
 
             if (!ApplyPosted())
             {
-                End("The broker has been stopped.");
-                break;
+                return;
             }
         }
-
-        if (_machine.State == MembershipState.Left)
-        {
-            End(_machine.Problem);
-        }
-
-        await _timer.DisposeAsync().ConfigureAwait(false);
     }
 
     private async Task<TimeSpan> AskAsync()
@@ -180,7 +188,8 @@ internal sealed partial class BrokerMembership : IDisposable
         {
             if (_machine.State == MembershipState.Unregistered)
             {
-                return _machine.OnRegistration(await _controller.RegisterBrokerAsync(_registration).ConfigureAwait(false), Now);
+                var response = await _tasks.UntilStopping(_controller.RegisterBrokerAsync(_registration)).ConfigureAwait(false);
+                return _machine.OnRegistration(response, Now);
             }
 
             var heartbeat = new BrokerHeartbeatRequest
@@ -193,7 +202,7 @@ internal sealed partial class BrokerMembership : IDisposable
                 OfflineLogDirs = [.. LostDirectories()],
                 CordonedLogDirs = [.. CordonedDirectories()],
             };
-            var answer = await _controller.HeartbeatAsync(heartbeat).ConfigureAwait(false);
+            var answer = await _tasks.UntilStopping(_controller.HeartbeatAsync(heartbeat)).ConfigureAwait(false);
             Interlocked.Add(ref _heartbeats, answer.ErrorCode == ErrorCode.None ? 1 : 0);
             TimeSpan pause = _machine.OnHeartbeat(answer, Now, IsIdRegistered());
 
@@ -202,7 +211,7 @@ internal sealed partial class BrokerMembership : IDisposable
                 ? await AmendAsync(pause).ConfigureAwait(false)
                 : pause;
         }
-        catch (Exception failure)
+        catch (Exception failure) when (!_tasks.IsStop(failure))
         {
             return _machine.OnSilence(failure.Message, Now, IsOnlyController());
         }
@@ -212,7 +221,7 @@ internal sealed partial class BrokerMembership : IDisposable
     private async Task<TimeSpan> AmendAsync(TimeSpan pause)
     {
         _registration.LogDirs = [.. _registration.LogDirs.Except(LostDirectories())];
-        var response = await _controller.RegisterBrokerAsync(_registration).ConfigureAwait(false);
+        var response = await _tasks.UntilStopping(_controller.RegisterBrokerAsync(_registration)).ConfigureAwait(false);
         _hasAmended = response.ErrorCode == ErrorCode.None;
         return _hasAmended && response.BrokerEpoch != _machine.BrokerEpoch ? _machine.OnRegistration(response, Now) : pause;
     }
@@ -228,7 +237,7 @@ internal sealed partial class BrokerMembership : IDisposable
                 return false;
             }
 
-            (_wake, isReady, isLeaving) = (new(_threads), _isReady, _isLeaving);
+            (_wake, isReady, isLeaving) = (new(_tasks.Threads), _isReady, _isLeaving);
         }
 
         if (isReady && _machine.WantsFence)

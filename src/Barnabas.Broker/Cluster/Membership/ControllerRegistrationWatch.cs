@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Metadata;
@@ -11,8 +12,8 @@ namespace Barnabas.Broker.Membership;
 /// Registers this controller again if it is unregistered while it runs. Otherwise the cluster could be upgraded to a feature level that it does not support,
 /// and tools could not find it. Runs on the metadata loop.
 /// </summary>
-internal sealed partial class ControllerRegistrationWatch(ControllerRegistrationRequest registration, IClusterController active, ILogger logger)
-    : IMetadataPublisher
+internal sealed partial class ControllerRegistrationWatch(
+    ControllerRegistrationRequest registration, IClusterController active, NodeTasks tasks, ILogger logger) : IMetadataPublisher
 {
     private Task _attempt = Task.CompletedTask;
     private bool _wasRegistered;
@@ -25,7 +26,7 @@ internal sealed partial class ControllerRegistrationWatch(ControllerRegistration
         }
         else if (_wasRegistered && _attempt.IsCompleted)
         {
-            _attempt = RegisterAsync();
+            _attempt = tasks.RunAsync("registering this controller again", RegisterAsync);
         }
     }
 
@@ -40,7 +41,7 @@ internal sealed partial class ControllerRegistrationWatch(ControllerRegistration
         Unregistered(logger, registration.ControllerId);
         try
         {
-            await active.RegisterControllerAsync(registration).ConfigureAwait(false);
+            await tasks.UntilStopping(active.RegisterControllerAsync(registration)).ConfigureAwait(false);
         }
         catch (ControllerUnavailableException failure)
         {

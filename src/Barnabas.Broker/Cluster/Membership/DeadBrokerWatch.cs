@@ -1,8 +1,8 @@
 using System.Net.Sockets;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Metadata;
 using Barnabas.Client.Clusters;
 using Barnabas.Metadata.Images;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Membership;
@@ -11,11 +11,10 @@ namespace Barnabas.Broker.Membership;
 /// Detects that another broker's process has exited, long before its session expires. Each controller keeps an idle connection to every broker. If it closes
 /// and the port refuses the next one, the broker is gone, and the active controller can fence it. A false alarm is safe: a live broker is unfenced by its next
 /// heartbeat. A broker that is frozen or cut off keeps its session. <c>fence</c> fences a broker in the given epoch if this node is the active controller, and
-/// returns whether it is. Used by the metadata loop, until disposed.
+/// returns whether it is. Used by the metadata loop.
 /// </summary>
 internal sealed partial class DeadBrokerWatch(
-    int nodeId, string listenerName, IBrokerDialer dialer, Func<int, long, Task<bool>> fence, Threads threads, TimeProvider time, ILogger logger)
-    : IMetadataPublisher, IDisposable
+    int nodeId, string listenerName, IBrokerDialer dialer, Func<int, long, Task<bool>> fence, NodeTasks tasks, ILogger logger) : IMetadataPublisher
 {
     /// <summary>A proxy in front of a dead broker accepts every connection and closes it.</summary>
     private const int MostShortConnections = 3;
@@ -24,8 +23,6 @@ internal sealed partial class DeadBrokerWatch(
 
     /// <summary>The dead broker may have been the active controller too, and this node may be about to succeed it.</summary>
     private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromMilliseconds(100);
-
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<int, (long Epoch, CancellationTokenSource Ending)> _watched = [];
 
@@ -47,23 +44,16 @@ internal sealed partial class DeadBrokerWatch(
 
             if (!isWatched && !broker.Fenced && broker.Id != nodeId && EndpointOf(broker) is { } endpoint)
             {
-                var ending = new CancellationTokenSource();
+                var ending = CancellationTokenSource.CreateLinkedTokenSource(tasks.Stopping);
+                CancellationToken ended = ending.Token;
                 _watched.Add(broker.Id, (broker.Epoch, ending));
-                _ = KeepWatchingAsync(broker.Id, broker.Epoch, endpoint, ending.Token);
+                tasks.StartLoop($"watching broker {broker.Id}", () => WatchAsync(broker.Id, broker.Epoch, endpoint, ended));
             }
         }
 
         foreach (int gone in _watched.Keys.Where(id => change.Image.Cluster.Broker(id) is null).ToArray())
         {
             End(gone);
-        }
-    }
-
-    public void Dispose()
-    {
-        foreach (int id in _watched.Keys.ToArray())
-        {
-            End(id);
         }
     }
 
@@ -79,23 +69,6 @@ internal sealed partial class DeadBrokerWatch(
         }
     }
 
-    private async Task KeepWatchingAsync(int brokerId, long epoch, Endpoint endpoint, CancellationToken ending)
-    {
-        while (!ending.IsCancellationRequested)
-        {
-            try
-            {
-                await WatchAsync(brokerId, epoch, endpoint, ending).ConfigureAwait(false);
-                return;
-            }
-            catch (Exception failure)
-            {
-                LogFailed(failure, brokerId);
-                await threads.Delay(PauseAfterFailure, time, ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-    }
-
     private async Task WatchAsync(int brokerId, long epoch, Endpoint endpoint, CancellationToken ending)
     {
         // A refusal means nothing if the address has never been reachable from here.
@@ -106,13 +79,13 @@ internal sealed partial class DeadBrokerWatch(
             TimeSpan pause = Pause;
             try
             {
-                var connection = await dialer.ConnectAsync(endpoint.Host, endpoint.Port, new() { Threads = threads }, ending).ConfigureAwait(false);
+                var connection = await dialer.ConnectAsync(endpoint.Host, endpoint.Port, new() { Threads = tasks.Threads }, ending).ConfigureAwait(false);
                 await using (connection.ConfigureAwait(false))
                 {
                     hasWorked = true;
-                    long connected = time.GetTimestamp();
+                    long connected = tasks.Time.GetTimestamp();
                     await connection.Ended.WaitAsync(ending).ConfigureAwait(false);
-                    shortInARow = time.GetElapsedTime(connected) < Pause ? shortInARow + 1 : 0;
+                    shortInARow = tasks.Time.GetElapsedTime(connected) < Pause ? shortInARow + 1 : 0;
                 }
 
                 if (shortInARow <= MostShortConnections)
@@ -139,12 +112,9 @@ internal sealed partial class DeadBrokerWatch(
                 return;
             }
 
-            await threads.Delay(pause, time, ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await tasks.Threads.Delay(pause, tasks.Time, ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {Broker} cannot be watched for now. If it dies, it is fenced only at the end of its session")]
-    private partial void LogFailed(Exception failure, int broker);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {Broker} has ended: {Host}:{Port} refuses connections. It is fenced, and others lead its partitions")]
     private partial void LogFenced(int broker, string host, int port);

@@ -9,14 +9,16 @@ namespace Barnabas.Broker.Membership;
 /// Loads the metadata and follows it. The controller listeners come before it in the list: the voters have to reach each other to elect a leader, and they need this node
 /// until it has resigned.
 /// </summary>
-internal sealed class FollowingPart(NodeContext node, INodeMetadata metadata) : NodePart
+internal sealed class FollowingPart(NodeContext node, MetadataPart metadata) : NodePart
 {
     private bool _hasLeft;
 
     public override async Task StartAsync(CancellationToken cancellation)
     {
-        await metadata.StartAsync().WaitAsync(cancellation).ConfigureAwait(false);
-        _ = PassOnFailureAsync();
+        await metadata.Source.StartAsync().WaitAsync(cancellation).ConfigureAwait(false);
+
+        // The source ends only with its own part.
+        metadata.Tasks.Start("watching the metadata loop", PassOnFailureAsync);
     }
 
     /// <summary>Performs the controlled shutdown, unless that has been done or is turned off.</summary>
@@ -24,7 +26,7 @@ internal sealed class FollowingPart(NodeContext node, INodeMetadata metadata) : 
     {
         try
         {
-            await (_hasLeft || !node.Configuration.ControlledShutdownEnable ? Task.CompletedTask : metadata.LeaveAsync()).ConfigureAwait(false);
+            await (_hasLeft || !node.Configuration.ControlledShutdownEnable ? Task.CompletedTask : metadata.Source.LeaveAsync()).ConfigureAwait(false);
         }
         catch (ControllerUnavailableException failure)
         {
@@ -37,14 +39,14 @@ internal sealed class FollowingPart(NodeContext node, INodeMetadata metadata) : 
     public override async Task StopAsync()
     {
         await LeaveAsync().ConfigureAwait(false);
-        await metadata.ResignAsync().ConfigureAwait(false);
+        await metadata.Source.ResignAsync().ConfigureAwait(false);
     }
 
     private async Task PassOnFailureAsync()
     {
         try
         {
-            await metadata.Completion.ConfigureAwait(false);
+            await metadata.Source.Completion.ConfigureAwait(false);
         }
         catch (Exception failure)
         {

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Membership;
 
@@ -129,6 +130,6 @@ internal sealed class MembershipMachine(MembershipOptions options)
     private TimeSpan Pause()
     {
         _attempts++;
-        return _attempts == 1 ? TimeSpan.Zero : TimeSpan.FromTicks(Math.Min(FirstPause.Ticks << Math.Min(_attempts - 2, 10), LongestPause.Ticks));
+        return _attempts == 1 ? TimeSpan.Zero : ExponentialBackoff.After(_attempts - 1, FirstPause, LongestPause);
     }
 }

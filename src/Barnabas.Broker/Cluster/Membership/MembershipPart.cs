@@ -11,10 +11,9 @@ namespace Barnabas.Broker.Membership;
 
 /// <summary>Joins the cluster, and hands this broker's partitions over before it stops. Parts after it in the list can rely on each log having its topic's settings.</summary>
 internal sealed class MembershipPart(
-    NodeContext node, MetadataPart metadata, FollowingPart following, StoragePart storage, ReplicationPart replication, ListenersPart clients) : NodePart
+    NodeContext node, MetadataPart metadata, FollowingPart following, StoragePart storage, ReplicationPart replication, ListenersPart clients)
+    : BackgroundPart(node.NewTasks(node.Logging.CreateLogger<IsolationWatch>()))
 {
-    private IsolationWatch? _isolation;
-
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController
         ? [new BrokerRegistrationHandler(node.Identity, site.Controller), new BrokerHeartbeatHandler(site.Controller), new ControllerRegistrationHandler(site.Controller)]
         : [];
@@ -35,13 +34,13 @@ internal sealed class MembershipPart(
         node.Current.RequireProtection();
         if (server is not null && metadata.Source.Heartbeats is not null)
         {
-            _isolation = new(
+            var isolation = new IsolationWatch(
                 () => metadata.Source.Heartbeats.GetValueOrDefault() + replication.Followers.Fetches,
                 () => metadata.Image().Topics.ById.Values.Any(topic => topic.Partitions.Any(partition => partition.Leader == node.Id && partition.Isr.Length > 1)),
                 () => server.Disconnect(static _ => true, CloseCause.SentAway, "this broker is cut off from its cluster"),
                 node.Configuration.BrokerSessionTimeoutMs,
-                node.Time,
                 node.Logging.CreateLogger<IsolationWatch>());
+            isolation.Start(Tasks);
         }
     }
 
@@ -51,6 +50,4 @@ internal sealed class MembershipPart(
     /// </summary>
     public override Task StopAsync() =>
         metadata.Image().Cluster.Brokers.Values.Any(broker => broker.Id != node.Id && !broker.Fenced) ? following.LeaveAsync() : Task.CompletedTask;
-
-    public override ValueTask DisposeAsync() => _isolation?.DisposeAsync() ?? ValueTask.CompletedTask;
 }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Metrics;
@@ -10,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>The node's metadata, from a KRaft quorum or from ZooKeeper, and the subscriptions of all other parts to it.</summary>
-internal sealed class MetadataPart : NodePart
+internal sealed class MetadataPart : BackgroundPart
 {
     private readonly NodeContext _node;
     private readonly StoragePart _storage;
@@ -18,7 +19,8 @@ internal sealed class MetadataPart : NodePart
     private readonly ILogger _logger;
     private readonly List<GuardedPublisher> _guards = [];
 
-    public MetadataPart(NodeContext node, StoragePart storage, INodeMetadata source, Guid incarnation)
+    public MetadataPart(NodeContext node, StoragePart storage, INodeMetadata source, Guid incarnation, NodeTasks tasks)
+        : base(tasks)
     {
         (_node, _storage, Source) = (node, storage, source);
         _logger = node.Logging.CreateLogger(BrokerLog.Name);

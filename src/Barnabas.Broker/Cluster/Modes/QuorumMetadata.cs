@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Controllers;
@@ -29,7 +30,7 @@ namespace Barnabas.Broker.Modes;
 internal sealed class QuorumMetadata : INodeMetadata
 {
     private readonly QuorumMember _member;
-    private readonly DeadBrokerWatch? _watch;
+    private readonly NodeTasks _tasks;
     private readonly ControllerRegistrationRequest? _registration;
     private readonly BrokerOptions _options;
     private readonly LogManager _logs;
@@ -38,11 +39,20 @@ internal sealed class QuorumMetadata : INodeMetadata
     private volatile bool _isLoaded;
 
     /// <summary><paramref name="incarnation"/> is that of the node's broker, if the node may also be a controller.</summary>
-    public QuorumMetadata(BrokerOptions options, NodeLinks links, PreparedNode node, LogManager logs, StorageContext storage, Random random, Guid? incarnation = null)
+    public QuorumMetadata(
+        BrokerOptions options,
+        NodeLinks links,
+        PreparedNode node,
+        LogManager logs,
+        StorageContext storage,
+        NodeTasks tasks,
+        Random random,
+        Guid? incarnation = null)
     {
         var configuration = options.Configuration;
         var (identity, _, bootstrap, voters) = node;
         (_options, _logs, _logger) = (options, logs, options.Logging.CreateLogger(BrokerLog.Name));
+        _tasks = tasks;
         var log = new MetadataLogOptions
         {
             LogDirectory = LogDirectory.FullPath(configuration.MetadataLogDir),
@@ -74,20 +84,19 @@ internal sealed class QuorumMetadata : INodeMetadata
             options.Logging.CreateLogger<ControllerLoop>());
         if (configuration.IsController)
         {
-            _watch = new DeadBrokerWatch(
+            var watch = new DeadBrokerWatch(
                 identity.NodeId,
                 configuration.InterBrokerListenerName,
                 links.Dialer,
                 TryFenceAsync,
-                options.Threads,
-                options.Time,
+                tasks,
                 options.Logging.CreateLogger<DeadBrokerWatch>());
-            Loop.Subscribe(new GuardedPublisher(_watch, _logger));
+            Loop.Subscribe(new GuardedPublisher(watch, _logger));
         }
 
         if (configuration.IsController && configuration.ZooKeeper.IsMigrating)
         {
-            Migration = new(options, links, identity, Loop);
+            Migration = new(options, links, identity, Loop, tasks);
             Loop.Subscribe(Migration);
         }
 
@@ -105,7 +114,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             LocalController, new RemoteController(_member.Controllers, Applied, options.Time), () => _member.Quorum.Leader.IsLeader(identity.NodeId));
         if (_registration is not null)
         {
-            Loop.Subscribe(new ControllerRegistrationWatch(_registration, ActiveController, _logger));
+            Loop.Subscribe(new ControllerRegistrationWatch(_registration, ActiveController, tasks, _logger));
         }
 
         BrokerHandlers =
@@ -190,7 +199,7 @@ internal sealed class QuorumMetadata : INodeMetadata
         {
             RequireMigration();
             var limits = MembershipOptions.Of(_options.Configuration);
-            _membership = new(ActiveController, broker, () => Applied.Image.Provenance.LastOffset, limits, _options.Threads, _options.Time, _logger)
+            _membership = new(ActiveController, broker, () => Applied.Image.Provenance.LastOffset, limits, _tasks, _logger)
             {
                 IsIdRegistered = () => Applied.Image.Cluster.Broker(broker.BrokerId) is not null,
                 LacksDirectories = () => Applied.Image is { Features.MetadataVersion.SupportsDirectoryAssignment: true } image
@@ -235,7 +244,6 @@ internal sealed class QuorumMetadata : INodeMetadata
         _membership?.Dispose();
         await Loop.DisposeAsync().ConfigureAwait(false);
         await (Migration?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
-        _watch?.Dispose();
         await _member.DisposeAsync().ConfigureAwait(false);
     }
 

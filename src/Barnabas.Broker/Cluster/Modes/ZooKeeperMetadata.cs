@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Hosting;
@@ -43,7 +44,15 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
     private readonly ControlledShutdownHandler _shutdown;
     private bool _isAbandoned;
 
-    public ZooKeeperMetadata(BrokerOptions options, NodeLinks links, PreparedNode node, LogManager logs, WithdrawnReplicas withdrawn, StorageContext storage, Random random)
+    public ZooKeeperMetadata(
+        BrokerOptions options,
+        NodeLinks links,
+        PreparedNode node,
+        LogManager logs,
+        WithdrawnReplicas withdrawn,
+        StorageContext storage,
+        NodeTasks tasks,
+        Random random)
     {
         var configuration = options.Configuration;
         var logger = options.Logging.CreateLogger<ZooKeeperMetadata>();
@@ -52,8 +61,8 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
         RetainedLogs = new(_brokerId, logs, logger);
         ControlReceiver? receiver = null;
         _loop = new(
-            options, node.Identity, logs, () => new(options, links, _loop!.Wake) { Local = receiver },
-            configuration.ZooKeeper.IsMigrating ? () => _quorum!.Image : null, random);
+            options, node.Identity, logs, () => new(options, links, _loop!.Wake, tasks) { Local = receiver },
+            configuration.ZooKeeper.IsMigrating ? () => _quorum!.Image : null, tasks, random);
         receiver = new(_brokerId, _loop, logs, RetainedLogs, withdrawn);
         _shutdown = new(_loop);
         _links = links.ToBrokers($"broker-{_brokerId}", logger);
@@ -68,7 +77,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
         };
         if (configuration.ZooKeeper.IsMigrating)
         {
-            _quorum = FollowQuorum(links, node, logs, storage, new Random(random.Next()));
+            _quorum = FollowQuorum(links, node, logs, storage, tasks, new Random(random.Next()));
             var remote = new RemoteController(_quorum.Controllers, Applied, options.Time);
             IsrController = new NearestController(IsrController, remote, () => !ObeysQuorum);
             ActiveController = new NearestController(ActiveController, remote, () => !ObeysQuorum);
@@ -171,7 +180,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 
     void IMetadataPublisher.OnMetadataChange(MetadataChange change) => _loop.Wake();
 
-    private QuorumMetadata FollowQuorum(NodeLinks links, PreparedNode node, LogManager logs, StorageContext storage, Random random)
+    private QuorumMetadata FollowQuorum(NodeLinks links, PreparedNode node, LogManager logs, StorageContext storage, NodeTasks tasks, Random random)
     {
         // The copy may come from an earlier quorum, whose migration was rolled back.
         string copy = MetadataLog.PathIn(LogDirectory.FullPath(_options.Configuration.MetadataLogDir));
@@ -180,7 +189,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
             storage.Disk.DeleteDirectory(copy);
         }
 
-        var quorum = new QuorumMetadata(_options, links, node, logs, storage, random);
+        var quorum = new QuorumMetadata(_options, links, node, logs, storage, tasks, random);
         quorum.Subscribe(this);
         quorum.Subscribe(quorum.Applied);
         return quorum;

@@ -17,7 +17,7 @@ internal static class Durability
         return end - flushed < log.Config.FlushMessages ? end : Math.Min(end, Math.Max(flushed, partition.HighWatermark));
     }
 
-    /// <summary>Flushes a log in the background, and calls <paramref name="then"/> if that succeeds. Nobody awaits this, so it logs its exceptions.</summary>
+    /// <summary>Flushes a log in the background, and calls <paramref name="then"/> if that succeeds. Reports its exceptions as failures of the log.</summary>
     public static async Task FlushAsync(PartitionLog log, Action then)
     {
         try

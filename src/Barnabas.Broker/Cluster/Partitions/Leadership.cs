@@ -327,7 +327,8 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
         if (owing is not null)
         {
-            _ = Durability.FlushAsync(partition.Log, () => Change(_ => owing.OnAppended(end)));
+            var log = partition.Log;
+            context.Tasks.Start("flushing the records of an earlier leader", () => Durability.FlushAsync(log, () => Change(_ => owing.OnAppended(end))));
         }
     }
 

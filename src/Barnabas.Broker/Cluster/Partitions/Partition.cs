@@ -170,7 +170,7 @@ public sealed partial class Partition
 
         if (result.IsFlushDue)
         {
-            _ = ConcludeFlushedAsync(result);
+            StartFlush(result);
             return result;
         }
 
@@ -386,6 +386,10 @@ public sealed partial class Partition
 
     /// <summary>Whether an append came too late, because the log was replaced in the meantime.</summary>
     private bool IsReplaced(PartitionLog log, in AppendResult result) => result.ErrorCode == ErrorCode.NotLeaderOrFollower && log != Log;
+
+    /// <summary>A method of its own, so that appends without a flush allocate no closure.</summary>
+    private void StartFlush(AppendResult appended) =>
+        _context.Tasks.Start("flushing a coordinator's records", () => ConcludeFlushedAsync(appended));
 
     private async Task<AppendResult> ConcludeFlushedAsync(AppendResult appended) =>
         await Log.FlushAsync().ConfigureAwait(false) == ErrorCode.None

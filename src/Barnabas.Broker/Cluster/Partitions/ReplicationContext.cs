@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.History;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
@@ -11,6 +12,9 @@ internal sealed record ReplicationContext
 
     /// <summary>For timeouts, and to measure follower lag.</summary>
     public required TimeProvider Time { get; init; }
+
+    /// <summary>Owns the flushes that no request waits for.</summary>
+    public required NodeTasks Tasks { get; init; }
 
     /// <summary><c>replica.lag.time.max.ms</c></summary>
     public long MaxLagMs { get; init; } = 30_000;

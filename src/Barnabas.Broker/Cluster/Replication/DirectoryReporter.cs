@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
@@ -18,7 +19,14 @@ namespace Barnabas.Broker.Replication;
 /// reports on any thread.
 /// </summary>
 internal sealed partial class DirectoryReporter(
-    int brokerId, Func<long> brokerEpoch, PartitionTable table, WithdrawnReplicas withdrawn, LogManager logs, IClusterController controller, ILogger logger) : IMetadataPublisher
+    int brokerId,
+    Func<long> brokerEpoch,
+    PartitionTable table,
+    WithdrawnReplicas withdrawn,
+    LogManager logs,
+    IClusterController controller,
+    NodeTasks tasks,
+    ILogger logger) : IMetadataPublisher
 {
     private readonly ConcurrentQueue<(Guid TopicId, TopicPartition Id)> _unreported = new();
     private volatile bool _hasDirectories;
@@ -84,7 +92,7 @@ internal sealed partial class DirectoryReporter(
             replicas.Add(replica);
         }
 
-        _ = ReportAsync(epoch, replicas);
+        tasks.Start("reporting the directories of replicas", () => ReportAsync(epoch, replicas));
     }
 
     /// <summary>Only the table still knows the logs of a failed directory, and the controller needs to know about those most of all.</summary>
@@ -126,7 +134,7 @@ internal sealed partial class DirectoryReporter(
 
         try
         {
-            var response = await controller.AssignReplicasToDirsAsync(request).ConfigureAwait(false);
+            var response = await tasks.UntilStopping(controller.AssignReplicasToDirsAsync(request)).ConfigureAwait(false);
             if (response.ErrorCode == ErrorCode.None)
             {
                 _hasWarned = false;
@@ -135,7 +143,7 @@ internal sealed partial class DirectoryReporter(
 
             LogRefused(NextLevel(), response.ErrorCode);
         }
-        catch (Exception failure)
+        catch (Exception failure) when (!tasks.IsStop(failure))
         {
             LogFailed(NextLevel(), failure);
         }

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Replication;
 
@@ -9,6 +10,9 @@ namespace Barnabas.Broker.Replication;
 /// </summary>
 internal sealed class FetchPlan(FetchPlanOptions options)
 {
+    /// <summary>The backoff grows no further, however large <c>replica.fetch.backoff.ms</c> is.</summary>
+    private const int MaxCountedFailures = 11;
+
     private const int NoSession = 0;
     private const int FirstEpoch = 0;
 
@@ -70,7 +74,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     public void Pause(FollowedPartition partition, long nowMs)
     {
         LeaveSession(partition);
-        long pause = Math.Min(options.BackoffMs, (long)options.FirstBackoffMs << Math.Min(partition.Failures++, 10));
+        long pause = ExponentialBackoff.After(Math.Min(++partition.Failures, MaxCountedFailures), options.FirstBackoffMs, options.BackoffMs);
         _paused.Enqueue(partition, nowMs + pause);
     }
 

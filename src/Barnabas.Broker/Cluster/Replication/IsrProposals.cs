@@ -1,10 +1,10 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;
@@ -13,16 +13,11 @@ namespace Barnabas.Broker.Replication;
 /// Sends the ISR changes that this broker's leaders propose to the active controller. One request is in flight at a time, and carries all proposals that have
 /// accumulated. Thread-safe.
 /// </summary>
-internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch, IClusterController controller, Threads threads, TimeProvider time, ILogger logger)
-    : IDisposable
+internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch, IClusterController controller, NodeTasks tasks, ILogger logger)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Keeps a repeated failure from flooding the log.</summary>
-    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
-
     private readonly Lock _gate = new();
-    private readonly CancellationTokenSource _stopping = new();
     private Dictionary<Partition, IsrChange> _waiting = [];
     private bool _isSending;
 
@@ -42,14 +37,12 @@ internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch,
             _isSending = true;
         }
 
-        _ = SendAllAsync();
+        tasks.StartLoop("proposing changes of the ISR", SendAllAsync);
     }
-
-    public void Dispose() => _stopping.Cancel();
 
     private async Task SendAllAsync()
     {
-        while (!_stopping.IsCancellationRequested)
+        while (!tasks.IsStopping)
         {
             Dictionary<Partition, IsrChange> sent;
             lock (_gate)
@@ -65,7 +58,7 @@ internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch,
 
             if (!await TrySendAsync(sent).ConfigureAwait(false))
             {
-                await threads.Delay(RetryPause, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await tasks.DelayAsync(RetryPause).ConfigureAwait(false);
             }
         }
     }
@@ -79,17 +72,14 @@ internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch,
             var response = await AskAsync(proposals).ConfigureAwait(false);
             again = IsrRequests.Take(proposals, response, (partition, accepted) => LogChanged(partition.Id, string.Join(',', accepted.Isr), accepted.PartitionEpoch));
         }
-        catch (Exception failure)
+        finally
         {
-            LogFailed(failure);
-            await threads.Delay(FailurePause, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        lock (_gate)
-        {
-            foreach (var (partition, change) in again)
+            lock (_gate)
             {
-                _waiting.TryAdd(partition, change);
+                foreach (var (partition, change) in again)
+                {
+                    _waiting.TryAdd(partition, change);
+                }
             }
         }
 
@@ -100,7 +90,8 @@ internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch,
     {
         try
         {
-            return await controller.AlterPartitionAsync(IsrRequests.Create(brokerId, brokerEpoch(), proposals)).ConfigureAwait(false);
+            var request = IsrRequests.Create(brokerId, brokerEpoch(), proposals);
+            return await tasks.UntilStopping(controller.AlterPartitionAsync(request)).ConfigureAwait(false);
         }
         catch (ControllerUnavailableException failure)
         {
@@ -108,9 +99,6 @@ internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch,
             return new() { ErrorCode = ErrorCode.NetworkException };
         }
     }
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "Proposing changes of the ISR failed unexpectedly; retrying. If this repeats, please report it")]
-    private partial void LogFailed(Exception failure);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} is in sync on brokers {Isr} (partition epoch {PartitionEpoch})")]
     private partial void LogChanged(TopicPartition partition, string isr, int partitionEpoch);

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Partitions;
 using Barnabas.Client.Clusters;
 using Barnabas.Network.Brokers;
@@ -59,21 +60,20 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     /// <param name="options">The settings of its requests.</param>
     /// <param name="throttle">The replication throttle; null for none.</param>
     /// <param name="predecessors">Completes when the fetchers that had its partitions before no longer write to them.</param>
-    /// <param name="threads">Resume it when there is work again.</param>
-    /// <param name="time">For pauses.</param>
+    /// <param name="tasks">Owns its loop.</param>
     /// <param name="logger">For truncations and errors.</param>
-    public ReplicaFetcher(BrokerLink link, FetchPlanOptions options, ReplicationThrottle? throttle, Task predecessors, Threads threads, TimeProvider time, ILogger logger)
+    public ReplicaFetcher(BrokerLink link, FetchPlanOptions options, ReplicationThrottle? throttle, Task predecessors, NodeTasks tasks, ILogger logger)
     {
         _link = link;
         _plan = new(options);
         _throttle = throttle;
         _isWithdrawn = options.IsWithdrawn;
         _brokerId = options.BrokerId;
-        _threads = threads;
-        _time = time;
-        _work = new(threads);
+        _threads = tasks.Threads;
+        _time = tasks.Time;
+        _work = new(_threads);
         _logger = logger;
-        _running = RunAsync(predecessors);
+        _running = tasks.RunAsync($"fetching from broker {link.Node.Id}", () => RunAsync(predecessors));
     }
 
     /// <summary>The leader that it fetches from.</summary>

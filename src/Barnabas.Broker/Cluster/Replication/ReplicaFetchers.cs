@@ -1,8 +1,8 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Partitions;
 using Barnabas.Client.Clusters;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;
@@ -11,7 +11,7 @@ namespace Barnabas.Broker.Replication;
 /// The fetchers of this broker, <c>num.replica.fetchers</c> for each leader that it follows and each log directory, because a fetcher waits for the disk.
 /// They come and go with the partitions that have to be replicated. Used by the metadata loop only, until disposed.
 /// </summary>
-internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads threads, TimeProvider time, Random random, ILogger logger) : IAsyncDisposable
+internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, NodeTasks tasks, Random random, ILogger logger) : IAsyncDisposable
 {
     private readonly Dictionary<Place, ReplicaFetcher> _fetchers = [];
     private readonly Dictionary<Partition, Place> _places = [];
@@ -118,7 +118,8 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
 
     private void Replace(Place place, ReplicaFetcher old, BrokerNode leader)
     {
-        var fetcher = Create(leader, End(old));
+        End(old);
+        var fetcher = Create(leader, tasks.Threads.Share(_ending[^1]));
         _fetchers[place] = fetcher;
         foreach (var (partition, _) in _places.Where(entry => entry.Value == place))
         {
@@ -127,14 +128,9 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, Threads th
     }
 
     private ReplicaFetcher Create(BrokerNode leader, Task predecessors) =>
-        new(new BrokerLink(leader, options.Link, new Random(random.Next())), options.Plan, options.Throttle, predecessors, threads, time, logger);
+        new(new BrokerLink(leader, options.Link, new Random(random.Next())), options.Plan, options.Throttle, predecessors, tasks, logger);
 
-    private Task End(ReplicaFetcher fetcher)
-    {
-        var ending = fetcher.DisposeAsync().AsTask();
-        _ending.Add(ending);
-        return threads.Share(ending);
-    }
+    private void End(ReplicaFetcher fetcher) => _ending.Add(fetcher.DisposeAsync().AsTask());
 
     private readonly record struct Place(int Leader, string Directory, int Number);
 }

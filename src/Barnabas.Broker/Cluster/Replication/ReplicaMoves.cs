@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Metadata;
@@ -9,7 +10,6 @@ using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Management.Moving;
-using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;
@@ -24,10 +24,9 @@ internal sealed partial class ReplicaMoves(
     CurrentConfiguration configuration,
     ReplicationThrottle throttle,
     Action<Partition> onMoved,
-    Threads threads,
-    TimeProvider time,
+    NodeTasks tasks,
     Action<PartitionEvent> report,
-    ILogger logger) : IMetadataPublisher, IAsyncDisposable
+    ILogger logger) : IMetadataPublisher
 {
     private const int ChunkBytes = 1 << 20;
 
@@ -36,10 +35,9 @@ internal sealed partial class ReplicaMoves(
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    private readonly DiskThreads _copying = new(threads, "replica alter log dirs", () => configuration.Value.NumReplicaAlterLogDirsThreads);
-    private readonly CancellationTokenSource _stopping = new();
+    private readonly DiskThreads _copying = new(tasks.Threads, "replica alter log dirs", () => configuration.Value.NumReplicaAlterLogDirsThreads);
     private readonly Lock _gate = new();
-    private readonly Dictionary<PartitionLog, Task> _running = [];
+    private readonly HashSet<PartitionLog> _running = [];
 
     /// <summary>
     /// Starts to move a replica to the log directory with this path. This cancels any move to another directory, so passing the current directory just cancels.
@@ -99,19 +97,6 @@ internal sealed partial class ReplicaMoves(
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await threads.CancelAsync(_stopping).ConfigureAwait(false);
-        Task[] running;
-        lock (_gate)
-        {
-            running = [.. _running.Values];
-        }
-
-        await Task.WhenAll(running).ConfigureAwait(false);
-        _stopping.Dispose();
-    }
-
     private void ResumeOrCancel(PartitionLog copy)
     {
         var id = copy.TopicPartition;
@@ -163,11 +148,11 @@ internal sealed partial class ReplicaMoves(
     {
         lock (_gate)
         {
-            if (!_stopping.IsCancellationRequested && !_running.ContainsKey(copy))
+            if (!tasks.IsStopping && !_running.Contains(copy))
             {
                 report(new ReplicationEvent.MoveStarted(partition.Id, partition.Log.DirectoryPath, copy.DirectoryPath));
-                _running[copy] = Task.CompletedTask;
-                _running[copy] = threads.Run(() => MoveAsync(partition, copy));
+                _running.Add(copy);
+                tasks.Start("moving a replica to another directory", () => tasks.Threads.Run(() => MoveAsync(partition, copy)));
             }
         }
     }
@@ -177,7 +162,7 @@ internal sealed partial class ReplicaMoves(
         try
         {
             var lastError = ErrorCode.None;
-            while (!_stopping.IsCancellationRequested && logs.Moving.Find(partition.Id) == copy && !partition.Log.IsFailed)
+            while (!tasks.IsStopping && logs.Moving.Find(partition.Id) == copy && !partition.Log.IsFailed)
             {
                 var (error, failure) = await TryCopyAsync(partition, copy).ConfigureAwait(false);
                 if (error != ErrorCode.None && error != lastError && logs.Moving.Find(partition.Id) == copy)
@@ -193,7 +178,7 @@ internal sealed partial class ReplicaMoves(
                 if (error != ErrorCode.None || throttle.RestMs() > 0)
                 {
                     // Do not wait for the whole delay, because the limit may change.
-                    await threads.Delay(Pause, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    await tasks.DelayAsync(Pause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
             }
         }
@@ -232,7 +217,7 @@ internal sealed partial class ReplicaMoves(
     {
         var original = partition.Log;
         original.Relocation.PauseCompaction();
-        for (int chunks = 0; chunks < ChunksInARow && !_stopping.IsCancellationRequested && throttle.RestMs() == 0; chunks++)
+        for (int chunks = 0; chunks < ChunksInARow && !tasks.IsStopping && throttle.RestMs() == 0; chunks++)
         {
             var (error, bytes) = LogCopy.Next(original, copy, ChunkBytes);
             if (error != ErrorCode.None)

@@ -17,7 +17,7 @@ namespace Barnabas.Broker.Replication;
 /// The replicas of this broker and their replication: fetchers for those that it follows, ISR checks for those that it leads, and moves between its log
 /// directories.
 /// </summary>
-internal sealed partial class ReplicationPart : NodePart
+internal sealed partial class ReplicationPart : BackgroundPart
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -30,9 +30,9 @@ internal sealed partial class ReplicationPart : NodePart
     private readonly StoragePart _storage;
     private readonly ReplicaMetrics _metrics;
     private readonly ILogger _logger;
-    private readonly ITimer _check;
 
     public ReplicationPart(NodeContext node, NodeLinks links, StoragePart storage, MetadataPart metadata)
+        : base(node.NewTasks(node.Logging.CreateLogger<ReplicationPart>()))
     {
         (_node, _metadata, _storage) = (node, metadata, storage);
         _logger = node.Logging.CreateLogger<ReplicationPart>();
@@ -46,11 +46,11 @@ internal sealed partial class ReplicationPart : NodePart
         Traffic = new(node.Instruments, Partitions);
         _metrics = new(node.Id, Partitions, metadata.Image);
         Throttles = new(node.Current, node.Time);
-        _proposals = new(node.Id, Epoch, source.IsrController, node.Threads, node.Time, _logger);
-        _fetchers = new(FetcherOptions(links), node.Threads, node.Time, node.NewRandom(), _logger);
+        _proposals = new(node.Id, Epoch, source.IsrController, Tasks, _logger);
+        _fetchers = new(FetcherOptions(links), Tasks, node.NewRandom(), _logger);
         Followers = new(ActiveEpochOf);
         _reminders = new(Followers.Hurry, node.Time);
-        Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, source.ActiveController, _logger);
+        Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, source.ActiveController, Tasks, _logger);
         var disks = new FullDisks(logs, node.Options.Disk);
         Handover = new(
             node.Id,
@@ -65,8 +65,8 @@ internal sealed partial class ReplicationPart : NodePart
             _logger);
         var stalled = new StalledReplicas(logs, storage.Context.Watch);
         Publisher = new(ContextOfReplicas(disks), Partitions, withdrawn, logs, stalled, storage.Context.Disk, _fetchers, node.Current, source.RetainedLogs, _logger);
-        Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, node.Threads, node.Time, Report, _logger);
-        _check = node.Time.CreateTimer(_ => CheckFollowers(), null, CheckInterval, CheckInterval);
+        Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
+        Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
     }
 
     public PartitionTable Partitions { get; } = new();
@@ -109,10 +109,7 @@ internal sealed partial class ReplicationPart : NodePart
     {
         // A new role would start another fetcher.
         _metadata.Hosting.Close();
-        await _check.DisposeAsync().ConfigureAwait(false);
-        _proposals.Dispose();
         _reminders.Dispose();
-        await Moves.DisposeAsync().ConfigureAwait(false);
         await _fetchers.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -162,6 +159,7 @@ internal sealed partial class ReplicationPart : NodePart
     {
         BrokerId = _node.Id,
         Time = _node.Time,
+        Tasks = Tasks,
         MaxLagMs = _node.Configuration.ReplicaLagTimeMaxMs,
         ActiveEpochOf = ActiveEpochOf,
         BrokerEpochsMayFall = _node.Configuration.ZooKeeper.IsMigrating,

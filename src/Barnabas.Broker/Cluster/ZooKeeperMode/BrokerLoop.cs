@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.ZooKeeperMode.Controlling;
@@ -23,6 +24,7 @@ internal sealed class BrokerLoop
 
     private readonly BrokerOptions _options;
     private readonly BrokerIdentity _identity;
+    private readonly NodeTasks _tasks;
     private readonly StepLoop _steps;
     private readonly Func<MetadataImage>? _quorumImage;
     private readonly Completion _loaded;
@@ -36,11 +38,18 @@ internal sealed class BrokerLoop
     private bool _isKnownToQuorum;
 
     public BrokerLoop(
-        BrokerOptions options, BrokerIdentity identity, LogManager logs, Func<BrokerUpdaters> updaters, Func<MetadataImage>? quorumImage, Random random)
+        BrokerOptions options,
+        BrokerIdentity identity,
+        LogManager logs,
+        Func<BrokerUpdaters> updaters,
+        Func<MetadataImage>? quorumImage,
+        NodeTasks tasks,
+        Random random)
     {
         var logger = options.Logging.CreateLogger<BrokerLoop>();
         (_options, _identity, _quorumImage) = (options, identity, quorumImage);
         (_loaded, _completion) = (new(options.Threads), new(options.Threads));
+        _tasks = tasks;
         _steps = new(options.Threads, options.Time, logger);
         Store = new(options, _steps.Wake);
         Feed = new(options.Threads, options.Time);
@@ -70,7 +79,7 @@ internal sealed class BrokerLoop
     /// <summary>Completes when the first image is published.</summary>
     public Task StartAsync()
     {
-        _running = _options.Threads.Run(LoopAsync);
+        _running = _tasks.RunAsync("following ZooKeeper", () => _options.Threads.Run(LoopAsync));
         return _loaded.Task;
     }
 

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
@@ -29,6 +30,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
     private readonly BrokerIdentity _identity;
     private readonly NodeLinks _links;
     private readonly ControllerLoop _loop;
+    private readonly NodeTasks _tasks;
     private readonly StepLoop _steps;
     private readonly ZnodeStore _store;
     private readonly NotificationPurge _purge;
@@ -43,11 +45,12 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
     /// <summary>The metadata that ZooKeeper has; null if it takes a full comparison to find out.</summary>
     private MetadataImage? _written;
 
-    public MigrationDriver(BrokerOptions options, NodeLinks links, BrokerIdentity identity, ControllerLoop loop)
+    public MigrationDriver(BrokerOptions options, NodeLinks links, BrokerIdentity identity, ControllerLoop loop, NodeTasks tasks)
     {
         (_options, _links, _identity, _loop) = (options, links, identity, loop);
         _logger = options.Logging.CreateLogger<MigrationDriver>();
         _completion = new(options.Threads);
+        _tasks = tasks;
         _steps = new(options.Threads, options.Time, _logger);
         _store = new(options, _steps.Wake);
         _purge = new(_store.Session);
@@ -63,7 +66,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
 
     private long NowMs => _options.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public void Start() => _running = _options.Threads.Run(RunAsync);
+    public void Start() => _running = _tasks.RunAsync("migrating from ZooKeeper", () => _options.Threads.Run(RunAsync));
 
     public void OnMetadataChange(MetadataChange change) => _steps.Wake();
 
@@ -129,7 +132,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
         {
             // Once a decision completes, the image has everything that earlier controllers committed.
             await _loop.SubmitAsync(static (_, _) => ControllerResults.Reply(true)).ConfigureAwait(false);
-            (_updaters, _claim) = (new(_options, _links, static () => { }), claim);
+            (_updaters, _claim) = (new(_options, _links, static () => { }, _tasks), claim);
         }
     }
 
@@ -187,7 +190,7 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
     private async Task ClaimAsync()
     {
         await _updaters!.DisposeAsync().ConfigureAwait(false);
-        (_updaters, _written) = (new(_options, _links, static () => { }), null);
+        (_updaters, _written) = (new(_options, _links, static () => { }, _tasks), null);
         Operation mark = _store.Znodes[KafkaPaths.Migration] is { } marked
             ? Operation.SetData(KafkaPaths.Migration, marked.Data, marked.Version)
             : _store.Session.Create(KafkaPaths.Migration, ClusterZnodes.WriteMigration(_claim, MetadataProvenance.Empty));

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
@@ -10,22 +11,21 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Authentication;
 
 /// <summary>A node's SASL listeners. Dynamic changes of their settings apply from the next login. Thread-safe.</summary>
-internal sealed class BrokerSasl : IAsyncDisposable
+internal sealed class BrokerSasl : IDisposable
 {
     private readonly BrokerOptions _options;
     private readonly ILogger _logger;
     private readonly MechanismCatalog _catalog;
     private readonly ConcurrentDictionary<string, SaslListener> _listeners = new(StringComparer.Ordinal);
-    private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
     private Meter? _meter;
 
     /// <exception cref="ConfigurationException">The SASL settings of a listener cannot be used.</exception>
-    public BrokerSasl(BrokerOptions options, CurrentConfiguration current)
+    public BrokerSasl(BrokerOptions options, CurrentConfiguration current, NodeTasks tasks)
     {
         _options = options;
         _logger = options.Logging.CreateLogger<BrokerSasl>();
-        _catalog = new(options, () => Image(), _logger, _stopping.Token);
+        _catalog = new(options, () => Image(), _logger, tasks);
         foreach (string key in NonAsciiSettings.KeysOf(options.Configuration))
         {
             AuthenticationLog.NotAscii(_logger, key);
@@ -33,7 +33,7 @@ internal sealed class BrokerSasl : IAsyncDisposable
 
         if (Read(options.Configuration, isTrial: false) is { } fault)
         {
-            Stop();
+            Dispose();
             throw new ConfigurationException(fault);
         }
 
@@ -57,17 +57,7 @@ internal sealed class BrokerSasl : IAsyncDisposable
     /// <summary>Says why the SASL settings in a configuration cannot be used; null if they can.</summary>
     public string? FaultOf(BrokerConfiguration changed) => Read(changed, isTrial: true);
 
-    public ValueTask DisposeAsync()
-    {
-        Stop();
-        return ValueTask.CompletedTask;
-    }
-
-    private void Stop()
-    {
-        _stopping.Cancel();
-        _meter?.Dispose();
-    }
+    public void Dispose() => _meter?.Dispose();
 
     private void Follow(BrokerConfiguration changed)
     {

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Authentication.Kerberos;
 using Barnabas.Broker.Authentication.OAuth;
 using Barnabas.Broker.Authentication.Scram;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
@@ -14,7 +15,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Authentication;
 
 /// <summary>Sets up the broker's side of each mechanism from a listener's settings. Owned by <see cref="BrokerSasl"/>, which calls it under a lock.</summary>
-internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage> image, ILogger logger, CancellationToken stopping)
+internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage> image, ILogger logger, NodeTasks tasks)
 {
     private const string HandlerKey = "sasl.server.callback.handler.class";
     private const string SignedHandler = "OAuthBearerValidatorCallbackHandler";
@@ -65,7 +66,7 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
     private Func<ILoginExchange> OfferSigned(ListenerSasl listener, SaslSettings settings)
     {
         settings.BuiltInClass("sasl.oauthbearer.jwt.validator.class", "DefaultJwtValidator", "BrokerJwtValidator");
-        SignedTokenValidator validator = new(settings, new(settings, logger, stopping));
+        SignedTokenValidator validator = new(settings, new(settings, logger, tasks));
         foreach (string key in validator.MissingKeys)
         {
             AuthenticationLog.UncheckedClaim(logger, listener.Name, key);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Barnabas.Broker.Background;
 using Barnabas.Client.Clusters;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
@@ -8,7 +9,7 @@ namespace Barnabas.Broker.Peers;
 /// <summary>
 /// The connections on which the coordinators of this broker talk to other brokers, one per broker. They are opened on first use. Thread-safe.
 /// </summary>
-internal sealed class PeerLinks(string listenerName, BrokerLinkOptions options, Random random) : IAsyncDisposable
+internal sealed class PeerLinks(string listenerName, BrokerLinkOptions options, NodeTasks tasks, Random random) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<int, BrokerLink> _links = new();
     private readonly Lock _gate = new();
@@ -40,8 +41,11 @@ internal sealed class PeerLinks(string listenerName, BrokerLinkOptions options, 
                 return known;
             }
 
-            // Callers still waiting on the old address see their connection close, and retry.
-            _ = known?.DisposeAsync().AsTask();
+            if (known is not null)
+            {
+                Close(known);
+            }
+
             return _links[brokerId] = new(node, options, new Random(random.Next()));
         }
     }
@@ -58,4 +62,7 @@ internal sealed class PeerLinks(string listenerName, BrokerLinkOptions options, 
             await link.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    /// <summary>Callers still waiting on the old address see their connection close, and retry.</summary>
+    private void Close(BrokerLink outdated) => tasks.Start("closing the connection to an old address", () => outdated.DisposeAsync().AsTask());
 }

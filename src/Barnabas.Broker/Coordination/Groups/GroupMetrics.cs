@@ -1,17 +1,17 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Peers;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Groups;
 
 /// <summary>The groups that this broker coordinates. Coordinators that are still loading are left out. Thread-safe.</summary>
-internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, TimeProvider time, ILogger logger)
+internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, NodeTasks tasks)
 {
     public void Declare(Instruments instruments)
     {
-        SampleCache<Figures> cache = new(new([], [], [], 0), TakeAsync, time, logger);
+        SampleCache<Figures> cache = new(new([], [], [], 0), TakeAsync, tasks);
         instruments.BeforeCollecting(cache.RefreshAsync);
         instruments.Gauges(
             "barnabas.groups",
@@ -43,7 +43,7 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, TimePr
         await groups.SampleAsync(
             (shard, decision) => shards.Enqueue(([.. shard.Groups.All.Select(GroupSample.Of)], [.. GroupLag.PositionsOf(shard, decision.Topics)])),
             PeerQuestions.RequestTimeout,
-            time).ConfigureAwait(false);
+            tasks.Time).ConfigureAwait(false);
         GroupLag.Position[] positions = [.. shards.SelectMany(static shard => shard.Positions)];
         var lags = await lag.MeasureAsync(positions).ConfigureAwait(false);
         var topics = lags.ToLookup(static one => (one.Group, one.Partition.Topic), static one => one.Offsets);

@@ -14,13 +14,14 @@ namespace Barnabas.Broker.Groups;
 /// Consumer groups and their offsets. It comes after the listeners in the list, so that members waiting for a rebalance get their responses before the
 /// listeners wait for them.
 /// </summary>
-internal sealed class GroupsPart : NodePart
+internal sealed class GroupsPart : BackgroundPart
 {
     private readonly NodeContext _node;
     private readonly MetadataPart _metadata;
     private readonly GroupLag _lag;
 
     public GroupsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, PeerQuestions peers, IShareStateStore shareState)
+        : base(node.NewTasks(node.Logging.CreateLogger<GroupMetrics>()))
     {
         (_node, _metadata) = (node, metadata);
         BrokerShareGroupHost shareHost = new(node.Current, metadata.Image, shareState);
@@ -56,7 +57,7 @@ internal sealed class GroupsPart : NodePart
     {
         if (_node.Configuration.IsBroker)
         {
-            new GroupMetrics(Coordinator, _lag, _node.Time, _node.Logging.CreateLogger<GroupMetrics>()).Declare(instruments);
+            new GroupMetrics(Coordinator, _lag, Tasks).Declare(instruments);
         }
     }
 

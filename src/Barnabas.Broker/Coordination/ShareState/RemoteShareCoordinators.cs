@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.ShareState.Apis;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Protocol.Errors;
@@ -10,9 +11,9 @@ namespace Barnabas.Broker.ShareState;
 /// flight per broker, and the operations that arrive meanwhile share the next one. Thread-safe.
 /// </summary>
 /// <param name="send">Sends one request to a broker. It throws if there is no response.</param>
-/// <param name="threads">The threads on which callers continue.</param>
+/// <param name="tasks">Owns the loop of each pair.</param>
 internal sealed class RemoteShareCoordinators(
-    Func<int, IShareStateApi, IReadOnlyList<ShareStateOperation>, Task<List<PartitionResult>>> send, Threads threads)
+    Func<int, IShareStateApi, IReadOnlyList<ShareStateOperation>, Task<List<PartitionResult>>> send, NodeTasks tasks)
 {
     /// <summary>The limit of partitions plus state batches in a request, which keeps it below about 1 MB.</summary>
     internal const int MaxEntries = 20_000;
@@ -24,7 +25,7 @@ internal sealed class RemoteShareCoordinators(
     public Task<ShareStateResult> RunAsync(int brokerId, IShareStateApi api, ShareStateOperation operation)
     {
         Lane lane = new(brokerId, api, operation.Key.GroupId);
-        Call call = new(operation, new(threads));
+        Call call = new(operation, new(tasks.Threads));
         lock (_gate)
         {
             if (_lanes.TryGetValue(lane, out var waiting))
@@ -36,7 +37,7 @@ internal sealed class RemoteShareCoordinators(
             _lanes.Add(lane, []);
         }
 
-        _ = DrainAsync(lane, [call]);
+        tasks.Start("calling other share coordinators", () => DrainAsync(lane, [call]));
         return call.Done.Task;
     }
 

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Coordinators;
 using Barnabas.Broker.Partitions;
@@ -17,7 +18,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
     private readonly PartitionTable _partitions;
     private readonly ShareStateMetrics _metrics;
     private readonly Action<Action> _elsewhere;
-    private readonly TimeProvider _time;
+    private readonly NodeTasks _tasks;
     private readonly ILogger _logger;
 
     public ShareCoordinator(
@@ -26,11 +27,14 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         BrokerConfiguration configuration,
         ShareStateMetrics metrics,
         Threads threads,
-        TimeProvider time,
+        NodeTasks tasks,
         ILogger logger)
         : base(brokerId, TopicName.ShareGroupState, partitions, () => Setting(configuration, "state.topic.num.partitions"))
     {
-        (_partitions, _metrics, _time, _logger) = (partitions, metrics, time, logger);
+        _partitions = partitions;
+        _metrics = metrics;
+        _tasks = tasks;
+        _logger = logger;
         int threadCount = Setting(configuration, "threads");
         _elsewhere = threads.Pool("share coordinator", () => threadCount);
         WriteTimeout = TimeSpan.FromMilliseconds(Setting(configuration, "write.timeout.ms"));
@@ -41,7 +45,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
             PruneIntervalMs = Setting(configuration, "state.topic.prune.interval.ms"),
         };
         Runtime = new(
-            index => new(settings, (shard, offset) => _ = PruneAsync(index, shard, offset)),
+            index => new(settings, (shard, offset) => tasks.Start("pruning the share state", () => PruneAsync(index, shard, offset))),
             ShareStateRecords.Codec,
             new()
             {
@@ -52,7 +56,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
                 Loaded = metrics.OnLoaded,
                 Answers = threads,
             },
-            time,
+            tasks.Time,
             logger);
     }
 
@@ -66,12 +70,12 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
     /// <summary>Runs an operation once, on the coordinator of a partition of <c>__share_group_state</c>.</summary>
     public async Task<ShareStateResult> RunAsync(int partition, ShareStateOperation operation)
     {
-        long started = _time.GetTimestamp();
+        long started = _tasks.Time.GetTimestamp();
         var answer = await Runtime.AskLoadedAsync<ShareStateResult>(partition, (shard, decision, reply) => shard.Run(decision, operation, reply))
             .ConfigureAwait(false);
         if (operation is ShareStateOperation.Write)
         {
-            _metrics.OnWritten(_time.GetElapsedTime(started));
+            _metrics.OnWritten(_tasks.Time.GetElapsedTime(started));
         }
 
         return answer.Response ?? ShareStateResult.Of(answer.Error);
@@ -111,6 +115,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
 
         // Otherwise a power failure could keep the deletion, and lose the snapshots that replace the deleted records.
         var flushed = await partition.Log.FlushAsync().ConfigureAwait(false);
+        var pruned = new Completion(_tasks.Threads);
         _elsewhere(() =>
         {
             try
@@ -126,7 +131,10 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
             {
                 LogNotPruned(_logger, failure, index, offset, ErrorCode.UnknownServerError);
             }
+
+            pruned.Complete();
         });
+        await pruned.Task.ConfigureAwait(false);
     }
 
     [LoggerMessage(

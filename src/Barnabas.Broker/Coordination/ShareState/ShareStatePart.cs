@@ -19,7 +19,7 @@ namespace Barnabas.Broker.ShareState;
 /// The share coordinator, and the route from this broker to the coordinator of any share partition. It is idle until <c>__share_group_state</c> exists, and
 /// switched off in ZooKeeper mode.
 /// </summary>
-internal sealed class ShareStatePart : NodePart
+internal sealed class ShareStatePart : BackgroundPart
 {
     /// <summary>The time that a coordinator has for its response, in addition to its write timeout.</summary>
     private static readonly TimeSpan ResponseMargin = TimeSpan.FromSeconds(3);
@@ -32,20 +32,21 @@ internal sealed class ShareStatePart : NodePart
     private readonly ShareStateStore _store;
 
     public ShareStatePart(NodeContext node, NodeLinks links, MetadataPart metadata, PartitionTable partitions, AutoTopicCreation creation)
+        : base(node.NewTasks(node.Logging.CreateLogger<ShareCoordinator>()))
     {
         (_node, _metadata) = (node, metadata);
         var logger = node.Logging.CreateLogger<ShareCoordinator>();
         ShareStateMetrics metrics = new(node.Instruments);
-        Coordinator = node.Configuration.ZooKeeper.IsMode ? null : new(node.Id, partitions, node.Configuration, metrics, node.DiskThreads, node.Time, logger);
+        Coordinator = node.Configuration.ZooKeeper.IsMode ? null : new(node.Id, partitions, node.Configuration, metrics, node.DiskThreads, Tasks, logger);
         string listener = node.Configuration.InterBrokerListenerName;
         var link = links.To(listener, $"broker-{node.Id}-share-state", logger) with
         {
             Connection = links.Connection with { RequestTimeout = (Coordinator?.WriteTimeout ?? default) + ResponseMargin },
         };
-        _peers = new(listener, link, new Random(node.Options.Seed));
+        _peers = new(listener, link, Tasks, new Random(node.Options.Seed));
         _topic = new(creation, node.Threads, node.Time);
-        _remote = new(SendAsync, node.Threads);
-        _store = new(AttemptAsync, metadata.Image, metrics, node.Threads, node.Time, logger);
+        _remote = new(SendAsync, Tasks);
+        _store = new(AttemptAsync, metadata.Image, metrics, Tasks, logger);
     }
 
     /// <summary>Null in ZooKeeper mode.</summary>
@@ -66,7 +67,6 @@ internal sealed class ShareStatePart : NodePart
 
     public override async ValueTask DisposeAsync()
     {
-        _store.Dispose();
         await (Coordinator?.StopAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         await _peers.DisposeAsync().ConfigureAwait(false);
     }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.ShareState.Apis;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata.Images;
@@ -11,16 +12,14 @@ namespace Barnabas.Broker.ShareState;
 /// <param name="attempt">Runs an operation once, on its current coordinator.</param>
 /// <param name="image">The current metadata.</param>
 /// <param name="metrics">Counts abandoned operations.</param>
-/// <param name="threads">The threads on which callers continue.</param>
-/// <param name="time">The clock.</param>
+/// <param name="tasks">Ends the retries when the broker stops. Later operations fail at once.</param>
 /// <param name="logger">Receives the causes of abandoned operations.</param>
 internal sealed partial class ShareStateStore(
     Func<IShareStateApi, ShareStateOperation, Task<ShareStateResult>> attempt,
     Func<MetadataImage> image,
     ShareStateMetrics metrics,
-    Threads threads,
-    TimeProvider time,
-    ILogger logger) : IShareStateStore, IDisposable
+    NodeTasks tasks,
+    ILogger logger) : IShareStateStore
 {
     /// <summary>Outlasts the failover from a dead coordinator, and ends before a client's request times out.</summary>
     internal static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(20);
@@ -31,11 +30,10 @@ internal sealed partial class ShareStateStore(
     /// <summary>Any client that may describe a group can start summaries, so they are refused earlier and leave room for acknowledgements.</summary>
     internal const int MaxPendingForSummaries = MaxPending / 2;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
-    private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
     private long? _warned;
     private int _pending;
@@ -54,9 +52,6 @@ internal sealed partial class ShareStateStore(
     public Task<ShareStateResult> DeleteAsync(SharePartitionKey key, Func<bool> isWanted) =>
         RunAsync(DeleteStateApi.Instance, new ShareStateOperation.Delete(key), isWanted);
 
-    /// <summary>Ends the retries. Later operations fail at once.</summary>
-    public void Dispose() => _stopping.Cancel();
-
     private async Task<ShareStateResult> RunAsync(IShareStateApi api, ShareStateOperation operation, Func<bool>? isWanted = null)
     {
         try
@@ -67,30 +62,31 @@ internal sealed partial class ShareStateStore(
                 return Abandon(operation, $"More than {limit} operations are waiting for share coordinators.");
             }
 
-            long started = time.GetTimestamp();
-            for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+            long started = tasks.Time.GetTimestamp();
+            for (int attempts = 1; ; attempts++)
             {
-                _stopping.Token.ThrowIfCancellationRequested();
+                tasks.Stopping.ThrowIfCancellationRequested();
                 if (isWanted?.Invoke() == false)
                 {
                     return ShareStateResult.Of(ErrorCode.NotCoordinator);
                 }
 
-                var result = await attempt(api, operation).ConfigureAwait(false);
+                var result = await tasks.UntilStopping(attempt(api, operation)).ConfigureAwait(false);
                 if (!IsTransient(result.Error, operation.Key))
                 {
                     return Conclude(operation, result);
                 }
 
-                if (time.GetElapsedTime(started) + pause > RetryTimeout)
+                var backoff = ExponentialBackoff.After(attempts, FirstBackoff, MaxBackoff);
+                if (tasks.Time.GetElapsedTime(started) + backoff > RetryTimeout)
                 {
                     return Abandon(operation, result.Message ?? result.Error.Facts.Message);
                 }
 
-                await threads.Delay(pause, time, _stopping.Token).ConfigureAwait(false);
+                await tasks.DelayAsync(backoff).ConfigureAwait(false);
             }
         }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        catch (OperationCanceledException) when (tasks.IsStopping)
         {
             return new(ErrorCode.CoordinatorNotAvailable, "The broker is stopping.");
         }
@@ -132,12 +128,12 @@ internal sealed partial class ShareStateStore(
     {
         lock (_gate)
         {
-            if (_warned is { } warned && time.GetElapsedTime(warned) < WarningInterval)
+            if (_warned is { } warned && tasks.Time.GetElapsedTime(warned) < WarningInterval)
             {
                 return;
             }
 
-            _warned = time.GetTimestamp();
+            _warned = tasks.Time.GetTimestamp();
         }
 
         LogFailed(logger, failure, operation.Key, cause);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Peers;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.Transactions;
@@ -17,26 +18,21 @@ namespace Barnabas.Broker.Transactions;
 /// another broker coordinates the transaction. Thread-safe.
 /// </summary>
 internal sealed partial class TransactionMarkers(
-    int brokerId, MarkerWriter writer, PeerLinks peers, Func<MetadataImage> image, TransactionMetrics metrics, Threads threads, TimeProvider time, ILogger logger)
-    : IDisposable
+    int brokerId, MarkerWriter writer, PeerLinks peers, Func<MetadataImage> image, TransactionMetrics metrics, NodeTasks tasks, ILogger logger)
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource _stopping = new();
-
-    /// <summary>Starts to write the markers and returns at once.</summary>
-    public void Send(PendingMarkers pending) => _ = DeliverAsync(pending);
-
-    public void Dispose() => _stopping.Cancel();
+    /// <summary>Starts to write the markers and returns at once. If this broker stops first, the next coordinator writes them.</summary>
+    public void Send(PendingMarkers pending) => tasks.Start("writing transaction markers", () => DeliverAsync(pending));
 
     private async Task DeliverAsync(PendingMarkers pending)
     {
         // The caller is whichever thread has seen the decision committed, perhaps one that serves connections.
-        await threads.Yield().ConfigureAwait(false);
+        await tasks.Threads.Yield().ConfigureAwait(false);
         try
         {
-            var pause = FirstPause;
+            int failures = 0;
             var left = pending.Transaction.Partitions;
             while (pending.Marker is { } marker)
             {
@@ -48,20 +44,15 @@ internal sealed partial class TransactionMarkers(
                         return;
                     }
                 }
-                catch (Exception failure) when (failure is not OperationCanceledException || !_stopping.IsCancellationRequested)
+                catch (Exception failure) when (!tasks.IsStop(failure))
                 {
                     // Consumers wait for the markers, so no failure stops the retries.
                     LogFailure(logger, failure, pending.Transaction.Id);
                 }
 
                 metrics.OnRetry(pending, left.Count(to => image().Topics.Partition(to.Topic, to.Index)?.Leader < 0), isWritten: left.IsEmpty);
-                await threads.Delay(pause, time, _stopping.Token).ConfigureAwait(false);
-                pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+                await tasks.DelayAsync(ExponentialBackoff.After(++failures, FirstBackoff, MaxBackoff)).ConfigureAwait(false);
             }
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The next coordinator of the partition sends them.
         }
         finally
         {
@@ -105,7 +96,7 @@ internal sealed partial class TransactionMarkers(
     }
 
     private async Task<IEnumerable<TransactionPartition>> WriteHereAsync(TransactionPartition to, TransactionOutcome outcome) =>
-        IsSettled(await writer.WriteAsync(to, outcome).ConfigureAwait(false), to, outcome) ? [] : [to];
+        IsSettled(await tasks.UntilStopping(writer.WriteAsync(to, outcome)).ConfigureAwait(false), to, outcome) ? [] : [to];
 
     private async Task<IEnumerable<TransactionPartition>> WriteThereAsync(BrokerLink leader, TransactionPartition[] partitions, TransactionOutcome outcome, short version)
     {
@@ -130,7 +121,7 @@ internal sealed partial class TransactionMarkers(
         };
         try
         {
-            using var answer = await leader.AskAsync(ApiKey.WriteTxnMarkers, _ => request, _stopping.Token).ConfigureAwait(false);
+            using var answer = await leader.AskAsync(ApiKey.WriteTxnMarkers, _ => request, tasks.Stopping).ConfigureAwait(false);
             var errors = (from marker in answer.Response.Markers
                           from topic in marker.Topics
                           from partition in topic.Partitions

@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Transactions;
 
 /// <summary>Transactions: their coordinators, the markers that end them, and the check of the records that belong to them.</summary>
-internal sealed class TransactionsPart : NodePart
+internal sealed class TransactionsPart : BackgroundPart
 {
     private readonly NodeContext _node;
     private readonly MetadataPart _metadata;
@@ -30,6 +30,7 @@ internal sealed class TransactionsPart : NodePart
     private readonly TransactionMarkers _markers;
 
     public TransactionsPart(NodeContext node, NodeLinks links, MetadataPart metadata, PartitionTable partitions, GroupCoordinator groups)
+        : base(node.NewTasks(node.Logging.CreateLogger<TransactionsPart>()))
     {
         (_node, _metadata, _partitions, _groups) = (node, metadata, partitions, groups);
         var (configuration, image) = (node.Configuration, metadata.Image);
@@ -41,12 +42,12 @@ internal sealed class TransactionsPart : NodePart
         };
 
         // Responses on a connection come in order. On a shared one, a marker that waits for a slow replica would hold up the start of every transaction.
-        _toLeaders = new(configuration.InterBrokerListenerName, link, node.NewRandom());
-        _toCoordinators = new(configuration.InterBrokerListenerName, link, node.NewRandom());
+        _toLeaders = new(configuration.InterBrokerListenerName, link, Tasks, node.NewRandom());
+        _toCoordinators = new(configuration.InterBrokerListenerName, link, Tasks, node.NewRandom());
         _metrics = new(node.Identity.ClusterId, node.Id, partitions, configuration.TransactionMaxTimeoutMs, node.Time);
         _ended = node.Instruments.Counter("barnabas.transactions.ended", "Transactions completed, by commit or abort.");
         _writer = new(partitions, groups, node.DiskThreads, node.Time);
-        _markers = new(node.Id, _writer, _toLeaders, image, _metrics, node.Threads, node.Time, logger);
+        _markers = new(node.Id, _writer, _toLeaders, image, _metrics, Tasks, logger);
         Coordinator = new(node.Id, partitions, node.Current, ProducerIds, _markers.Send, OnRecorded, image, _metrics, node.DiskThreads, node.Time, node.Logging);
         Gate = new(node.Id, Coordinator, _toCoordinators, image, () => TransactionGateSettings.Of(node.Current.Value), _metrics, node.Threads, node.Time);
     }
@@ -75,7 +76,7 @@ internal sealed class TransactionsPart : NodePart
     {
         if (_node.Configuration.IsBroker)
         {
-            SampleCache<long[]> openForMs = new([], SampleOpenAsync, _node.Time, _node.Logging.CreateLogger<TransactionMetrics>());
+            SampleCache<long[]> openForMs = new([], SampleOpenAsync, Tasks);
             instruments.BeforeCollecting(openForMs.RefreshAsync);
             instruments.Gauge("barnabas.transactions.open", "Transactions that have begun and are not complete.", () => openForMs.Latest.Length);
             instruments.Gauge("barnabas.transactions.oldest.seconds", "Age of the oldest open transaction.", () => openForMs.Latest.DefaultIfEmpty().Max() / 1000);
@@ -84,7 +85,6 @@ internal sealed class TransactionsPart : NodePart
 
     public override async ValueTask DisposeAsync()
     {
-        _markers.Dispose();
         await Coordinator.StopAsync().ConfigureAwait(false);
         await _toLeaders.DisposeAsync().ConfigureAwait(false);
         await _toCoordinators.DisposeAsync().ConfigureAwait(false);

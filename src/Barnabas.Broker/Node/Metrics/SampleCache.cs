@@ -1,4 +1,4 @@
-using Microsoft.Extensions.Logging;
+using Barnabas.Broker.Background;
 
 namespace Barnabas.Broker.Metrics;
 
@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Metrics;
 /// Metric values that are owned by a coordinator's shards. Instruments cannot wait for a shard, so they report the last sample. Our exporters take a new sample
 /// before they collect; other listeners see the one that their previous collection started. Thread-safe.
 /// </summary>
-internal sealed partial class SampleCache<T>(T empty, Func<Task<T>> take, TimeProvider time, ILogger logger)
+internal sealed class SampleCache<T>(T empty, Func<Task<T>> take, NodeTasks tasks)
 {
     private static readonly TimeSpan ShelfLife = TimeSpan.FromSeconds(5);
 
@@ -17,43 +17,30 @@ internal sealed partial class SampleCache<T>(T empty, Func<Task<T>> take, TimePr
     {
         get
         {
-            if (Volatile.Read(ref _running) == 0 && (_last.At is not { } at || time.GetElapsedTime(at) > ShelfLife))
+            if (Volatile.Read(ref _running) == 0 && (_last.At is not { } at || tasks.Time.GetElapsedTime(at) > ShelfLife))
             {
-                _ = RefreshInBackgroundAsync();
+                tasks.Start("sampling the coordinators for metrics", () => SampleAsync(() => tasks.UntilStopping(take())));
             }
 
             return _last.Value;
         }
     }
 
-    public async Task RefreshAsync()
+    public Task RefreshAsync() => SampleAsync(take);
+
+    private async Task SampleAsync(Func<Task<T>> sample)
     {
         Interlocked.Increment(ref _running);
         try
         {
-            T value = await take().ConfigureAwait(false);
-            _last = new(time.GetTimestamp(), value);
+            T value = await sample().ConfigureAwait(false);
+            _last = new(tasks.Time.GetTimestamp(), value);
         }
         finally
         {
             Interlocked.Decrement(ref _running);
         }
     }
-
-    private async Task RefreshInBackgroundAsync()
-    {
-        try
-        {
-            await RefreshAsync().ConfigureAwait(false);
-        }
-        catch (Exception failure)
-        {
-            LogFailed(logger, failure);
-        }
-    }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The metrics of groups and transactions could not be updated; the next collection tries again")]
-    private static partial void LogFailed(ILogger logger, Exception failure);
 
     private sealed record Taken(long? At, T Value);
 }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.History;
@@ -11,10 +12,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Parts;
 
-/// <summary>What all parts of a node share. Thread-safe, except for <see cref="NewRandom"/>, which is only for startup.</summary>
+/// <summary>What all parts of a node share. Thread-safe, except for <see cref="NewRandom"/> and <see cref="NewTasks"/>, which are only for startup.</summary>
 internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration current, BrokerIdentity identity, NodeHistory history, Random random)
 {
     private readonly Completion _failed = new(options.Threads);
+    private readonly List<NodeTasks> _tasks = [];
     private volatile bool _isRunning;
 
     public BrokerOptions Options => options;
@@ -50,10 +52,21 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
         set => _isRunning = value;
     }
 
+    /// <summary>The owners of the background work of all parts, also of one whose constructor has failed.</summary>
+    public IReadOnlyList<NodeTasks> AllTasks => _tasks;
+
     public Task Failed => _failed.Task;
 
     /// <summary>Reports that the node cannot continue. Its owner stops it.</summary>
     public void Fail(Exception reason) => _failed.Fail(reason);
+
+    /// <summary>Creates the owner of a part's background work.</summary>
+    public NodeTasks NewTasks(ILogger logger)
+    {
+        var tasks = new NodeTasks(Threads, Time, logger);
+        _tasks.Add(tasks);
+        return tasks;
+    }
 
     public Random NewRandom() => new(random.Next());
 

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Monitoring;
 
 /// <summary>Samples the calls to the disks once a second, and names a disk that does not answer: in the log, a metric, health and the history. Thread-safe.</summary>
-internal sealed partial class StalledDisks : NodePart
+internal sealed partial class StalledDisks : BackgroundPart
 {
     /// <summary>A busy disk may take a second or two for a flush.</summary>
     private const int ReportedAfterSeconds = 3;
@@ -22,20 +22,20 @@ internal sealed partial class StalledDisks : NodePart
     private readonly DiskWatch _watch;
     private readonly LogManager _logs;
     private readonly ILogger _logger;
-    private readonly ITimer _timer;
     private readonly Lock _sampling = new();
 
     /// <summary>The current or last stall of each directory that has had one.</summary>
     private readonly ConcurrentDictionary<DiskActivity, Episode> _episodes = [];
 
     public StalledDisks(NodeContext node, DiskWatch watch, LogManager logs)
+        : base(node.NewTasks(node.Logging.CreateLogger<StalledDisks>()))
     {
         _node = node;
         _watch = watch;
         _logs = logs;
         _logger = node.Logging.CreateLogger<StalledDisks>();
         node.History.DiskStatus = EventsOf;
-        _timer = node.Time.CreateTimer(static disks => ((StalledDisks)disks!).Sample(), this, SampleInterval, SampleInterval);
+        Tasks.Every("checking the disks for stalls", SampleInterval, Sample);
     }
 
     /// <summary>Names the disks that do not answer, or null if all do.</summary>
@@ -60,8 +60,6 @@ internal sealed partial class StalledDisks : NodePart
         "barnabas.log.directory.stalled.seconds",
         "How long a call to the disk of a directory has not returned; 0 below 3 seconds.",
         () => _watch.Directories.Select(static activity => Instruments.Series(StallOf(activity)?.Seconds ?? 0, "directory", activity.Directory)));
-
-    public override ValueTask DisposeAsync() => _timer.DisposeAsync();
 
     private static DiskStall? StallOf(DiskActivity activity) => activity.Stall is { Seconds: >= ReportedAfterSeconds } stall ? stall : null;
 
@@ -91,10 +89,6 @@ internal sealed partial class StalledDisks : NodePart
             {
                 _node.DiskThreads.StartSpares();
             }
-        }
-        catch (Exception failure)
-        {
-            LogFailed(failure);
         }
         finally
         {
@@ -147,9 +141,6 @@ internal sealed partial class StalledDisks : NodePart
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The disk of {Directory} answers again after about {Seconds} s")]
     private partial void LogRecovered(string directory, int seconds);
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "The disks could not be checked for stalls; retrying in a second")]
-    private partial void LogFailed(Exception failure);
 
     private sealed record Episode(DiskStall Stall, int Samples, long? EndedMs)
     {

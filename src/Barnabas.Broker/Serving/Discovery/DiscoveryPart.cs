@@ -13,18 +13,19 @@ namespace Barnabas.Broker.Discovery;
 /// <summary>
 /// Serves a client's first requests: the APIs, the nodes and the recent history of the cluster. On a controller, also the requests that brokers forward.
 /// </summary>
-internal sealed class DiscoveryPart : NodePart
+internal sealed class DiscoveryPart : BackgroundPart
 {
     private readonly NodeContext _node;
     private readonly MetadataPart _metadata;
     private readonly PeerLinks _links;
 
     public DiscoveryPart(NodeContext node, NodeLinks links, MetadataPart metadata)
+        : base(node.NewTasks(node.Logging.CreateLogger<PeerQuestions>()))
     {
         (_node, _metadata) = (node, metadata);
         string listener = node.Configuration.InterBrokerListenerName;
         var link = links.To(listener, $"broker-{node.Id}-monitor", node.Logging.CreateLogger<PeerQuestions>());
-        _links = new(listener, link, new Random(node.Options.Seed));
+        _links = new(listener, link, Tasks, new Random(node.Options.Seed));
         Peers = new(node.Id, _links, metadata.Image, node.Time);
     }
 

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Protocol.Errors;
 using Barnabas.Threading;
 
@@ -7,7 +8,7 @@ namespace Barnabas.Broker.Schemas;
 /// Finds out whether the leader of <c>_schemas</c> has a successor that it has not heard of. Any successor comes from the in-sync replicas, and knows a newer
 /// leader epoch before it takes a write. So if none of them knows one, the leader has every write that was acknowledged before they were asked. Thread-safe.
 /// </summary>
-internal sealed class LeadershipProof(RegistryPeers peers, ApacheBrokers apache, Threads threads)
+internal sealed class LeadershipProof(RegistryPeers peers, ApacheBrokers apache, NodeTasks tasks)
 {
     /// <summary>Returns null once <paramref name="needed"/> of the followers know no newer epoch, and otherwise the reason for doubt.</summary>
     public Task<string?> DoubtAsync(Guid topicId, int leaderEpoch, IReadOnlyList<int> followers, int needed)
@@ -17,11 +18,11 @@ internal sealed class LeadershipProof(RegistryPeers peers, ApacheBrokers apache,
             return Task.FromResult<string?>(null);
         }
 
-        Completion<string?> outcome = new(threads);
+        Completion<string?> outcome = new(tasks.Threads);
         int spare = followers.Count - needed;
         foreach (int follower in followers)
         {
-            _ = CountAsync(follower);
+            tasks.Start("probing the followers of the schema registry", () => CountAsync(follower));
         }
 
         return outcome.Task;

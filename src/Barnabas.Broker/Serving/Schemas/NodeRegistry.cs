@@ -22,7 +22,6 @@ internal sealed class NodeRegistry
     private readonly RegistryDecider _decider;
     private readonly RegistryWriter _writer;
     private readonly SharedRounds<string?> _creation;
-    private readonly Task _refreshing;
     private readonly Lock _gate = new();
     private (int Calls, long Bytes) _waiting;
     private long _warnedAtMs = long.MinValue;
@@ -33,8 +32,8 @@ internal sealed class NodeRegistry
         Follower = new(context);
         _decider = new(context);
         _writer = new(context, Follower, _decider);
-        _creation = new(context.Node.Threads, () => context.Topic.Current is null ? context.Topic.CreateAsync() : Task.FromResult<string?>(null));
-        _refreshing = Follower.RefreshAsync();
+        _creation = new("creating the topic of the schema registry", context.Tasks, CreateTopicAsync);
+        context.Tasks.StartLoop("refreshing the schema registry", Follower.RefreshAsync);
     }
 
     public RegistryFollower Follower { get; }
@@ -74,11 +73,25 @@ internal sealed class NodeRegistry
         }
     }
 
-    /// <summary>Waits until nothing touches the log any more. Call it after the stop has begun.</summary>
-    public async Task DrainAsync()
+    /// <summary>Waits until no write touches the log any more. Call it after the stop has begun.</summary>
+    public Task DrainAsync() => _writer.DrainAsync();
+
+    /// <summary>Returns why the topic could not be created, or null.</summary>
+    private async Task<string?> CreateTopicAsync()
     {
-        await _writer.DrainAsync().ConfigureAwait(false);
-        await _refreshing.ConfigureAwait(false);
+        if (_context.Topic.Current is not null)
+        {
+            return null;
+        }
+
+        try
+        {
+            return await _context.Tasks.UntilStopping(_context.Topic.CreateAsync()).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (_context.Tasks.IsStopping)
+        {
+            return "the broker is stopping";
+        }
     }
 
     private async Task<RegistryResponse> WaitAsync(Call call, CancellationToken cancellation)

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
 using Barnabas.Storage.Disk;
@@ -34,7 +35,9 @@ internal sealed class RegistryContext
 
     public required ILogger Logger { get; init; }
 
-    public required CancellationToken Stopping { get; init; }
+    public required NodeTasks Tasks { get; init; }
+
+    public CancellationToken Stopping => Tasks.Stopping;
 
     public Task PauseAsync(int attempt, CancellationToken cancellation) => Node.Threads.Delay(RegistryTimeouts.Backoff(attempt), Node.Time, cancellation);
 }

@@ -22,7 +22,7 @@ internal sealed class RegistryFollower
     public RegistryFollower(RegistryContext context)
     {
         _context = context;
-        _rounds = new(context.Node.Threads, GuardedRoundAsync);
+        _rounds = new("reading the schema registry", context.Tasks, GuardedRoundAsync);
     }
 
     /// <summary>What this broker knows without asking. It may be behind, but is never that of a deleted topic.</summary>
@@ -39,10 +39,8 @@ internal sealed class RegistryFollower
     {
         while (!_context.Stopping.IsCancellationRequested)
         {
-            await _context.Node.Threads.Delay(RegistryTimeouts.Refresh, _context.Node.Time, _context.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-            // After a stop this waits for the round in progress, and does nothing more.
-            if (_context.Stopping.IsCancellationRequested || _context.Topic.Current is not null)
+            await _context.Tasks.DelayAsync(RegistryTimeouts.Refresh).ConfigureAwait(false);
+            if (_context.Topic.Current is not null)
             {
                 await _rounds.NextAsync().ConfigureAwait(false);
             }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
 using Barnabas.Metadata.Images;
@@ -20,14 +21,14 @@ internal sealed class RegistryPeers : IAsyncDisposable
     private readonly CancellationToken _stopping;
     private readonly PeerLinks[] _links;
 
-    public RegistryPeers(NodeContext node, NodeLinks links, Func<MetadataImage> image, Func<RegistryQuery, Task<RegistryReply>> local, CancellationToken stopping)
+    public RegistryPeers(NodeContext node, NodeLinks links, Func<MetadataImage> image, Func<RegistryQuery, Task<RegistryReply>> local, NodeTasks tasks)
     {
-        (_node, _image, _local, _stopping) = (node, image, local, stopping);
+        (_node, _image, _local, _stopping) = (node, image, local, tasks.Stopping);
         string listener = node.Configuration.InterBrokerListenerName;
         var options = links.To(listener, $"broker-{node.Id}-schemas", node.Logging.CreateLogger(RegistryLog.Name)) with { FailureLevel = LogLevel.Debug };
         _links = [Links(), Links(), Links(), Links()];
 
-        PeerLinks Links() => new(listener, options, new Random(node.Options.Seed));
+        PeerLinks Links() => new(listener, options, tasks, new Random(node.Options.Seed));
     }
 
     /// <summary>Never throws: a query without a response has the error NETWORK_EXCEPTION, and may still take effect.</summary>

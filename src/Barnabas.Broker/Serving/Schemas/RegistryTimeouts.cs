@@ -1,3 +1,5 @@
+using Barnabas.Threading;
+
 namespace Barnabas.Broker.Schemas;
 
 /// <summary>The registry's time limits. Each is longer than those of the steps that it waits for.</summary>
@@ -26,5 +28,5 @@ internal static class RegistryTimeouts
     });
 
     /// <summary>The pause after a failed attempt, the first of which has the number 0.</summary>
-    public static TimeSpan Backoff(int attempt) => TimeSpan.FromMilliseconds(10 << Math.Min(attempt, 5));
+    public static TimeSpan Backoff(int attempt) => TimeSpan.FromMilliseconds(ExponentialBackoff.After(attempt + 1, first: 10, max: 320));
 }

@@ -20,10 +20,9 @@ namespace Barnabas.Broker.Schemas;
 /// </summary>
 internal sealed class SchemasPart(
     NodeContext node, NodeLinks links, MetadataPart metadata, StorageContext storage, PartitionTable partitions, GroupCoordinator groups, IAuthorizer? authorizer)
-    : NodePart
+    : BackgroundPart(node.NewTasks(node.Logging.CreateLogger(RegistryLog.Name)))
 {
     private readonly Lock _gate = new();
-    private readonly CancellationTokenSource _stopping = new();
     private volatile RegistryContext? _context;
     private volatile NodeRegistry? _registry;
 
@@ -60,7 +59,6 @@ internal sealed class SchemasPart(
 
     public override async ValueTask DisposeAsync()
     {
-        await node.Threads.CancelAsync(_stopping).ConfigureAwait(false);
         if (_registry is { } registry)
         {
             await registry.DrainAsync().ConfigureAwait(false);
@@ -99,9 +97,9 @@ internal sealed class SchemasPart(
                 return created;
             }
 
-            RegistryPeers peers = new(node, links, metadata.Image, AnswerAsync, _stopping.Token);
+            RegistryPeers peers = new(node, links, metadata.Image, AnswerAsync, Tasks);
             ApacheBrokers apache = new(peers);
-            LeadershipProof proof = new(peers, apache, node.Threads);
+            LeadershipProof proof = new(peers, apache, Tasks);
             return _context = new()
             {
                 Node = node,
@@ -116,7 +114,7 @@ internal sealed class SchemasPart(
                 Disk = storage.Threads,
                 Batches = storage.Batches,
                 Logger = node.Logging.CreateLogger(RegistryLog.Name),
-                Stopping = _stopping.Token,
+                Tasks = Tasks,
             };
         }
     }

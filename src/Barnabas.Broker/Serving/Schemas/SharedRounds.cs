@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Threading;
 
 namespace Barnabas.Broker.Schemas;
@@ -6,7 +7,7 @@ namespace Barnabas.Broker.Schemas;
 /// Runs one round of some work at a time. A caller gets the result of a round that began after its call, so the result is never older than the call, and all
 /// callers that arrive during one round share the next. Thread-safe.
 /// </summary>
-internal sealed class SharedRounds<T>(Threads threads, Func<Task<T>> round)
+internal sealed class SharedRounds<T>(string name, NodeTasks tasks, Func<Task<T>> round)
 {
     private readonly Lock _gate = new();
     private Completion<T>? _next;
@@ -18,13 +19,13 @@ internal sealed class SharedRounds<T>(Threads threads, Func<Task<T>> round)
         bool starts;
         lock (_gate)
         {
-            result = (_next ??= new Completion<T>(threads)).Task;
+            result = (_next ??= new Completion<T>(tasks.Threads)).Task;
             (starts, _isRunning) = (!_isRunning, true);
         }
 
         if (starts)
         {
-            _ = RunAsync();
+            tasks.Start(name, RunAsync);
         }
 
         return result;

@@ -13,14 +13,15 @@ namespace Barnabas.Broker.Sharing;
 /// </summary>
 internal sealed class SharePartitionCalls(SharePartitionLeader leader, SharingContext context)
 {
-    public void Load(int leaderEpoch) => _ = WatchAsync(LoadAsync(leaderEpoch));
+    public void Load(int leaderEpoch) => Start("loading share state", () => LoadAsync(leaderEpoch));
 
     /// <summary>Finds out whether the stored state is still the one that was loaded.</summary>
-    public void Verify(int stateEpoch, int leaderEpoch) => _ = WatchAsync(VerifyAsync(stateEpoch, leaderEpoch));
+    public void Verify(int stateEpoch, int leaderEpoch) => Start("verifying share state", () => VerifyAsync(stateEpoch, leaderEpoch));
 
-    public void Write(ShareStateWrite write, List<TaskCompletionSource<ApiError>>? waiting) => _ = WatchAsync(WriteAsync(write, waiting));
+    public void Write(ShareStateWrite write, List<TaskCompletionSource<ApiError>>? waiting) =>
+        Start("writing share state", () => WriteAsync(write, waiting));
 
-    public void WriteDeadLetters(RecordRange range) => _ = WatchAsync(WriteDeadLettersAsync(range));
+    public void WriteDeadLetters(RecordRange range) => Start("writing dead letters", () => WriteDeadLettersAsync(range));
 
     private async Task LoadAsync(int leaderEpoch)
     {
@@ -95,10 +96,13 @@ internal sealed class SharePartitionCalls(SharePartitionLeader leader, SharingCo
         }
 
         var reason = range.IsRejected ? DeadLetterReason.Rejected : DeadLetterReason.DeliveryLimitReached;
-        var outcome = await context.DeadLetters.WriteAsync(new(leader.Key, range.First, range.Last, range.DeliveryCount, reason)).ConfigureAwait(false);
+        var writing = context.DeadLetters.WriteAsync(new(leader.Key, range.First, range.Last, range.DeliveryCount, reason));
+        var outcome = await context.Calls.UntilStopping(writing).ConfigureAwait(false);
         long next = Math.Clamp(outcome.NextOffset, range.First, range.Last + 1);
         leader.OnDeadLettersEnded(range.First, next - 1, hasTopic ? next - range.First : 0, outcome.Failure);
     }
+
+    private void Start(string name, Func<Task> call) => context.Calls.Start(name, () => WatchAsync(call()));
 
     private async Task WatchAsync(Task work)
     {
@@ -106,7 +110,7 @@ internal sealed class SharePartitionCalls(SharePartitionLeader leader, SharingCo
         {
             await work.ConfigureAwait(false);
         }
-        catch (Exception failure)
+        catch (Exception failure) when (!context.Calls.IsStop(failure))
         {
             leader.Fail(failure);
         }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.ShareState;
@@ -10,17 +11,21 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Sharing;
 
 /// <summary>What all share sessions and share partitions of a broker have in common. Thread-safe.</summary>
+/// <remarks><c>Calls</c> owns the calls to the store. They end with the store, so that acknowledgements in flight are still answered.</remarks>
 internal sealed record SharingContext(
     PartitionTable Partitions,
     IShareStateStore Store,
     IDeadLetterWriter DeadLetters,
     Func<MetadataImage> Image,
     BrokerConfiguration Configuration,
-    Threads Threads,
+    NodeTasks Calls,
     DiskThreads Disk,
-    TimeProvider Time,
     ILogger Logger)
 {
+    public Threads Threads => Calls.Threads;
+
+    public TimeProvider Time => Calls.Time;
+
     public ShareMetrics Metrics { get; } = new();
 
     public DroppedRecords Dropped { get; } = new(Image, Logger);

@@ -15,18 +15,18 @@ namespace Barnabas.Broker.Sharing;
 /// Serves share consumers from the partitions that this broker leads. It does nothing until one fetches. It comes after the listeners in the list, so that
 /// long polls end before the listeners wait for them.
 /// </summary>
-internal sealed class SharingPart : NodePart
+internal sealed class SharingPart : BackgroundPart
 {
     private readonly SharingContext _context;
     private readonly SharePartitions _partitions;
     private readonly ShareSessions _sessions;
-    private readonly CancellationTokenSource _stopping = new();
 
     public SharingPart(
-        NodeContext node, MetadataPart metadata, PartitionTable partitions, DiskThreads disk, IShareStateStore store, IDeadLetterWriter deadLetters)
+        NodeContext node, MetadataPart metadata, PartitionTable partitions, DiskThreads disk, ShareStatePart state, IDeadLetterWriter deadLetters)
+        : base(node.NewTasks(node.Logging.CreateLogger<SharingPart>()))
     {
         var logger = node.Logging.CreateLogger<SharingPart>();
-        _context = new(partitions, store, deadLetters, metadata.Image, node.Configuration, node.Threads, disk, node.Time, logger);
+        _context = new(partitions, state.Store, deadLetters, metadata.Image, node.Configuration, state.Tasks, disk, logger);
         _partitions = new(_context);
         _sessions = new(_partitions, _context);
         node.History.Queues = _partitions.Describe;
@@ -39,7 +39,7 @@ internal sealed class SharingPart : NodePart
         var hints = new LeaderHints(_context.Image);
         return site.IsOfController || !IsOn
             ? []
-            : [new ShareFetchHandler(_sessions, _context, hints, _stopping.Token), new ShareAcknowledgeHandler(_sessions, _context, hints)];
+            : [new ShareFetchHandler(_sessions, _context, hints, Tasks.Stopping), new ShareAcknowledgeHandler(_sessions, _context, hints)];
     }
 
     public override void DeclareMetrics(Instruments instruments)
@@ -53,7 +53,6 @@ internal sealed class SharingPart : NodePart
     public override ValueTask DisposeAsync()
     {
         _partitions.Stop();
-        _stopping.Cancel();
         return ValueTask.CompletedTask;
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;
@@ -14,13 +15,17 @@ namespace Barnabas.Broker.ZooKeeperMode.Controlling;
 /// use up memory. Thread-safe.
 /// </summary>
 internal sealed class BrokerUpdater(
-    BrokerRegistration broker, Func<BrokerRegistration, IRequest, CancellationToken, Task<IResponse>> send, Action delivered, BrokerOptions options, ILogger logger) : IDisposable
+    BrokerRegistration broker,
+    Func<BrokerRegistration, IRequest, CancellationToken, Task<IResponse>> send,
+    Action delivered,
+    BrokerOptions options,
+    NodeTasks tasks,
+    ILogger logger) : IDisposable
 {
     /// <summary>Failed attempts that are not logged, because the broker may just be starting or stopping.</summary>
     private const int SilentAttempts = 20;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _ended = new();
     private readonly Lock _gate = new();
@@ -46,7 +51,7 @@ internal sealed class BrokerUpdater(
             if (!_isSending && (_mustRepeat || update != _told))
             {
                 _isSending = true;
-                _ = options.Threads.Run(SendAllAsync);
+                tasks.StartLoop($"sending the metadata to broker {broker.Id}", () => options.Threads.Run(SendAllAsync));
             }
         }
     }
@@ -69,11 +74,11 @@ internal sealed class BrokerUpdater(
             {
                 await SendAsync(next, repeats).ConfigureAwait(false);
             }
-            catch (Exception failure)
+            catch
             {
-                logger.Failed(failure, $"Sending the metadata to broker {broker.Id}");
+                // The broker may have received only some of the requests.
                 Repeat();
-                await options.Threads.Delay(FailurePause, options.Time, _ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw;
             }
         }
     }

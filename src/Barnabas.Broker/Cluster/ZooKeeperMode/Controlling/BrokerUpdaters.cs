@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.ZooKeeperMode.Membership;
@@ -19,12 +20,14 @@ internal sealed class BrokerUpdaters : IAsyncDisposable
     private readonly BrokerOptions _options;
     private readonly QuorumLinks _links;
     private readonly Action _delivered;
+    private readonly NodeTasks _tasks;
     private readonly ILogger _logger;
     private readonly SortedDictionary<int, BrokerUpdater> _updaters = [];
 
-    public BrokerUpdaters(BrokerOptions options, NodeLinks nodes, Action delivered)
+    public BrokerUpdaters(BrokerOptions options, NodeLinks nodes, Action delivered, NodeTasks tasks)
     {
         (_options, _delivered, _logger) = (options, delivered, options.Logging.CreateLogger<BrokerUpdaters>());
+        _tasks = tasks;
         _links = nodes.ToBrokers($"controller-{options.Configuration.NodeId}", _logger);
     }
 
@@ -45,7 +48,7 @@ internal sealed class BrokerUpdaters : IAsyncDisposable
         {
             if (!_updaters.TryGetValue(broker.Id, out BrokerUpdater? updater))
             {
-                _updaters[broker.Id] = updater = new(broker, SendAsync, _delivered, _options, _logger);
+                _updaters[broker.Id] = updater = new(broker, SendAsync, _delivered, _options, _tasks, _logger);
             }
 
             updater.Send(update);

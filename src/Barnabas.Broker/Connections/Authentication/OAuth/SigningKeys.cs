@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Barnabas.Broker.Background;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.OAuth;
@@ -19,7 +20,7 @@ internal sealed class SigningKeys
     private readonly SaslSettings _settings;
     private readonly ProviderEndpoint _endpoint;
     private readonly ILogger _logger;
-    private readonly CancellationToken _stopping;
+    private readonly NodeTasks _tasks;
     private readonly double _refreshMs;
 
     /// <summary>The shortest time between two fetches, so that tokens with made-up key ids cannot flood the provider.</summary>
@@ -33,13 +34,15 @@ internal sealed class SigningKeys
     private long _fetchedMs;
     private bool _isFailing;
 
-    public SigningKeys(SaslSettings settings, ILogger logger, CancellationToken stopping)
+    public SigningKeys(SaslSettings settings, ILogger logger, NodeTasks tasks)
     {
-        (_settings, _logger, _stopping) = (settings, logger, stopping);
+        _settings = settings;
+        _logger = logger;
+        _tasks = tasks;
         _endpoint = new(settings, UrlKey);
         _refreshMs = settings.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms") ?? 0;
         _pauseMs = settings.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms") ?? 0;
-        _fetching = settings.Threads.Run(FetchAsync);
+        _fetching = StartFetch();
     }
 
     /// <summary>Returns all keys, after an attempt to fetch the one that a token names.</summary>
@@ -55,7 +58,7 @@ internal sealed class SigningKeys
             bool isFresh = now - _fetchedMs < _refreshMs;
             if (!(isKnown && isFresh) && _fetching.IsCompleted && now - _attemptedMs >= _pauseMs)
             {
-                _fetching = _settings.Threads.Run(FetchAsync);
+                _fetching = StartFetch();
             }
 
             if (isKnown && (isFresh || _isFailing))
@@ -73,14 +76,16 @@ internal sealed class SigningKeys
         }
     }
 
+    private Task StartFetch() => _tasks.RunAsync("fetching the keys of the identity provider", () => _tasks.Threads.Run(FetchAsync));
+
     private async Task FetchAsync()
     {
         SigningKey[]? keys = null;
         try
         {
-            keys = Parse(await _endpoint.GetAsync(_stopping).ConfigureAwait(false));
+            keys = Parse(await _endpoint.GetAsync(_tasks.Stopping).ConfigureAwait(false));
         }
-        catch (Exception e) when (!_stopping.IsCancellationRequested)
+        catch (Exception e) when (!_tasks.IsStop(e))
         {
             AuthenticationLog.NoSigningKeys(_logger, e.Message);
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Peers;
 using Barnabas.Coordination.Catalog;
@@ -8,16 +9,15 @@ using Barnabas.Coordination.Groups.Shares;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Groups.Shares;
 
 /// <summary>The progress of the share groups that this broker coordinates, also of those without members. Thread-safe.</summary>
-internal sealed class ShareGroupMetrics(GroupCoordinator groups, ShareLag lag, Func<MetadataImage> image, TimeProvider time, ILogger logger)
+internal sealed class ShareGroupMetrics(GroupCoordinator groups, ShareLag lag, Func<MetadataImage> image, NodeTasks tasks)
 {
     public void Declare(Instruments instruments)
     {
-        SampleCache<ShareLag.Progress[]> cache = new([], TakeAsync, time, logger);
+        SampleCache<ShareLag.Progress[]> cache = new([], TakeAsync, tasks);
         instruments.BeforeCollecting(cache.RefreshAsync);
         instruments.Gauges(
             "kafka.sharegroup.lag", "Offsets of a partition that a share group has not settled; absent if unknown.", () => Each(static one => one.Lag));
@@ -53,7 +53,7 @@ internal sealed class ShareGroupMetrics(GroupCoordinator groups, ShareLag lag, F
 
         ConcurrentQueue<ShareLag.Queue[]> shards = [];
         await groups.SampleAsync(
-            (shard, decision) => shards.Enqueue([.. QueuesOf(shard, decision.Topics)]), PeerQuestions.RequestTimeout, time).ConfigureAwait(false);
+            (shard, decision) => shards.Enqueue([.. QueuesOf(shard, decision.Topics)]), PeerQuestions.RequestTimeout, tasks.Time).ConfigureAwait(false);
         var measured = await lag.MeasureAsync([.. shards.SelectMany(static shard => shard)], PeerQuestions.RequestTimeout).ConfigureAwait(false);
         return [.. measured.OrderByDescending(static one => one.Lag)];
     }

@@ -3,7 +3,6 @@ using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.ShareState;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Groups.Shares;
 
@@ -27,7 +26,7 @@ internal sealed class ShareGroupsPart(NodeContext node, MetadataPart metadata, G
     {
         if (node.Configuration.IsBroker)
         {
-            new ShareGroupMetrics(groups.Coordinator, _lag, metadata.Image, node.Time, node.Logging.CreateLogger<ShareGroupMetrics>()).Declare(instruments);
+            new ShareGroupMetrics(groups.Coordinator, _lag, metadata.Image, groups.Tasks).Declare(instruments);
         }
     }
 }

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Sharing.DeadLetters;
 
 /// <summary>The writer of share groups' dead letters (KIP-1191). It has no thread or connection until it is used.</summary>
-internal sealed class DeadLettersPart : NodePart
+internal sealed class DeadLettersPart : BackgroundPart
 {
     private readonly NodeContext _node;
     private readonly PeerLinks _peers;
@@ -19,6 +19,7 @@ internal sealed class DeadLettersPart : NodePart
     private readonly DeadLetterWriter _writer;
 
     public DeadLettersPart(NodeContext node, NodeLinks links, MetadataPart metadata, PartitionTable partitions, ProducingPart producing, DiskThreads disk)
+        : base(node.NewTasks(node.Logging.CreateLogger<DeadLetterWriter>()))
     {
         _node = node;
         var logger = node.Logging.CreateLogger<DeadLetterWriter>();
@@ -27,7 +28,7 @@ internal sealed class DeadLettersPart : NodePart
         {
             Connection = links.Connection with { RequestTimeout = TimeSpan.FromMilliseconds(2 * DeadLetterTopics.TimeoutMs) },
         };
-        _peers = new(listener, link, new Random(node.Options.Seed));
+        _peers = new(listener, link, Tasks, new Random(node.Options.Seed));
         _metrics = new(metadata.Image, node.Time, logger);
 
         // The Produce handler applies the topic's rules, such as its schemas, as a remote leader would. The broker itself needs no ACLs.
