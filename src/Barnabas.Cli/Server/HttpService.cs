@@ -2,6 +2,7 @@ using System.Net.NetworkInformation;
 using System.Runtime.CompilerServices;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.WebConsole;
 using Barnabas.WebConsole.Serving;
@@ -56,7 +57,9 @@ internal sealed class HttpService : IAsyncDisposable
 
     /// <summary>Begins to open the port on another thread, while the broker starts. Returns null if no port is configured.</summary>
     public static HttpService? Begin(BrokerConfiguration configuration, ILoggerFactory logging) =>
-        configuration.Value(HttpAddress.Key) is string { Length: > 0 } setting ? new(setting.Trim(), configuration, logging) : null;
+        configuration.Get(ListenersConfigs.HttpListener) is { Length: > 0 } setting
+            ? new(setting.Trim(), configuration, logging)
+            : null;
 
     /// <summary>Waits until the port is open, and returns the lines with its URL, or the reason why an optional console is off.</summary>
     /// <exception cref="BrokerStartException">A port that the operator chose cannot be opened.</exception>

@@ -1,5 +1,6 @@
 using System.Net;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Security;
 using Barnabas.Metadata.Images;
@@ -9,6 +10,7 @@ using Barnabas.Network.Serving;
 using Barnabas.Network.Tls;
 using Barnabas.WebConsole.Serving;
 using Microsoft.Extensions.Logging.Abstractions;
+using static Barnabas.Broker.Configuration.Definitions.TlsConfigs;
 
 namespace Barnabas.WebConsole.Sessions;
 
@@ -16,7 +18,6 @@ namespace Barnabas.WebConsole.Sessions;
 internal sealed class ConsoleListener(BrokerConfiguration configuration, ClusterImage cluster, Endpoint listener)
 {
     private const int CallTimeoutMs = 15_000;
-    private const string ClientAuthKey = "ssl.client.auth";
 
     private static readonly string[] PasswordMechanisms = [SaslMechanisms.ScramSha512, SaslMechanisms.ScramSha256, SaslMechanisms.Plain];
 
@@ -43,14 +44,18 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
 
     /// <summary>With SASL, only the key with the listener's prefix counts (KIP-684).</summary>
     private bool NeedsCertificate =>
-        Protocol.HasTls && (!HasLogin || Settings.NameOf(ClientAuthKey) != ClientAuthKey) && "required".Equals(Settings.Text(ClientAuthKey), StringComparison.OrdinalIgnoreCase);
+        Protocol.HasTls
+        && (!HasLogin || Settings.NameOf(SslClientAuth.Name) != SslClientAuth.Name)
+        && "required".Equals(Settings.Text(SslClientAuth.Name), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Lowest first. The console has no certificate to present.</summary>
     private (bool NeedsCertificate, bool IsBetweenBrokers, bool LacksTls) Rank => (NeedsCertificate, IsBetweenBrokers, !Protocol.HasTls);
 
     /// <summary>A node that is only a controller does not know which mechanisms the brokers offer.</summary>
     private IEnumerable<string> Mechanisms =>
-        configuration.IsBroker ? PasswordMechanisms.Intersect((IReadOnlyList<string>?)Settings.Value("sasl.enabled.mechanisms") ?? []) : PasswordMechanisms;
+        configuration.IsBroker
+            ? PasswordMechanisms.Intersect(Settings.Get(SaslConfigs.SaslEnabledMechanisms) ?? [])
+            : PasswordMechanisms;
 
     /// <summary>
     /// Prefers a listener with passwords: one for clients, and then one with TLS. If clients authenticate in other ways only, an open listener is not used

@@ -1,6 +1,7 @@
 using System.Net;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Http;
 using Barnabas.Metadata.Images;
 using Barnabas.WebConsole.Serving;
@@ -12,8 +13,8 @@ namespace Barnabas.WebConsole.Sessions;
 internal sealed class NodeSessions(
     SessionTable table, Func<KafkaBroker?> broker, BrokerConfiguration configuration, bool hasTls, Predicate<string> isNameOfServer) : SessionSource
 {
-    private const string OtherNames =
-        $"Use its IP address, the name in {HttpAddress.Key} or a name in its certificate, or add the name to {BrowserRules.HostNamesKey}.";
+    private static readonly string OtherNames =
+        $"Use its IP address, the name in {HttpAddress.Key} or a name in its certificate, or add the name to {ListenersConfigs.HttpHostNames}.";
 
     public override bool HasSignIn => true;
 

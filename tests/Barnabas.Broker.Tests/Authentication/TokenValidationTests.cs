@@ -100,7 +100,8 @@ public sealed class TokenValidationTests : IDisposable
         RSAParameters numbers = key.ExportParameters(false);
         string modulus = Base64Url.EncodeToString(numbers.Modulus);
         File.WriteAllText(_keyFile, Json($"'keys':[{{'kty':'RSA','kid':'k','n':'{modulus}','e':'{Base64Url.EncodeToString(numbers.Exponent)}'{purpose}}}]"));
-        Dictionary<string, string> values = new() { [SigningKeys.UrlKey] = $"file:{_keyFile}", ["sasl.oauthbearer.sub.claim.name"] = "name" };
+        Dictionary<string, string> values =
+            new() { ["sasl.oauthbearer.jwks.endpoint.url"] = $"file:{_keyFile}", ["sasl.oauthbearer.sub.claim.name"] = "name" };
         SaslSettings settings = new()
         {
             Mechanism = SaslMechanisms.OAuthBearer,

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Java;
@@ -30,13 +31,13 @@ internal sealed record AuthorizerSettings(HashSet<string> SuperUsers, bool Allow
             throw new BrokerStartException($"authorizer.class.name is {authorizer}, but Barnabas cannot load Java classes. For ACLs, set it to {StandardAuthorizer}.");
         }
 
-        string[] superUsers = JavaText.Items(configuration.TextOf("super.users"), ';');
+        string[] superUsers = JavaText.Items(configuration.TextOf(SecurityConfigs.SuperUsers.Name), ';');
         if (Array.Find(superUsers, static user => !user.Contains(':') || user.Replace(" ", "").Contains(",User:", StringComparison.Ordinal)) is { } malformed)
         {
             throw new BrokerStartException($"super.users has '{malformed}'. Give each principal its type, and separate them by semicolons: User:admin;User:broker.");
         }
 
-        var early = (IReadOnlyList<string>?)configuration.Value("early.start.listeners");
+        var early = configuration.Get(ListenersConfigs.EarlyStartListeners);
         if (early?.Except(configuration.Listeners.Select(static listener => listener.Name), StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
         {
             throw new BrokerStartException($"early.start.listeners has {unknown}, which is not in listeners. Remove it, or correct its name.");
@@ -44,7 +45,9 @@ internal sealed record AuthorizerSettings(HashSet<string> SuperUsers, bool Allow
 
         return new(
             [.. superUsers],
-            "true".Equals(JavaText.Trim(configuration.TextOf("allow.everyone.if.no.acl.found") ?? ""), StringComparison.OrdinalIgnoreCase),
+            "true".Equals(
+                JavaText.Trim(configuration.TextOf(SecurityConfigs.AllowEveryoneIfNoAclFound.Name) ?? ""),
+                StringComparison.OrdinalIgnoreCase),
             new(early ?? configuration.ControllerListenerNames, StringComparer.OrdinalIgnoreCase));
     }
 }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
@@ -47,8 +48,12 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
                 request.Topics.Add(InternalTopicSettings.Find(name, current) ?? new()
                 {
                     Name = name,
-                    NumPartitions = Decides(current, "num.partitions") ? current.NumPartitions : ControllersDefault,
-                    ReplicationFactor = Decides(current, "default.replication.factor") ? (short)current.DefaultReplicationFactor : ControllersDefault,
+                    NumPartitions = Decides(current, ServerConfigs.NumPartitions.Name)
+                        ? current.NumPartitions
+                        : ControllersDefault,
+                    ReplicationFactor = Decides(current, ServerConfigs.DefaultReplicationFactor.Name)
+                        ? (short)current.DefaultReplicationFactor
+                        : ControllersDefault,
                 });
             }
         }

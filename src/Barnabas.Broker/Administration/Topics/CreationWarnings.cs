@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
@@ -43,11 +44,12 @@ internal sealed partial class CreationWarnings(ILogger logger)
 
     private static (string? Clients, string FactorKey) UseOf(string topic) => topic switch
     {
-        TopicName.ConsumerOffsets => ("Groups", "offsets.topic.replication.factor"),
-        TopicName.TransactionState => ("Transactional producers", "transaction.state.log.replication.factor"),
-        TopicName.ShareGroupState => ("Share groups", "share.coordinator.state.topic.replication.factor"),
-        InternalTopicSettings.Schemas => (null, "offsets.topic.replication.factor"),
-        _ => (null, "default.replication.factor"),
+        TopicName.ConsumerOffsets => ("Groups", GroupCoordinatorConfigs.OffsetsTopicReplicationFactor.Name),
+        TopicName.TransactionState =>
+            ("Transactional producers", TransactionsConfigs.TransactionStateLogReplicationFactor.Name),
+        TopicName.ShareGroupState => ("Share groups", SharingConfigs.ShareCoordinatorStateTopicReplicationFactor.Name),
+        InternalTopicSettings.Schemas => (null, GroupCoordinatorConfigs.OffsetsTopicReplicationFactor.Name),
+        _ => (null, ServerConfigs.DefaultReplicationFactor.Name),
     };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Clients} have no coordinator, because {Topic} cannot be created: {Reason}")]

@@ -1,6 +1,8 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Messages;
+using static Barnabas.Broker.Configuration.Definitions.SharingConfigs;
 
 namespace Barnabas.Broker.Topics;
 
@@ -20,9 +22,9 @@ internal static class InternalTopicSettings
             ReplicationFactor = configuration.OffsetsTopicReplicationFactor,
             Configs =
             [
-                Config("cleanup.policy", "compact"),
-                Config("compression.type", "producer"),
-                Copied("segment.bytes", "offsets.topic.segment.bytes", configuration),
+                Config(TopicConfigs.CleanupPolicy, "compact"),
+                Config(TopicConfigs.CompressionType, "producer"),
+                Copied(TopicConfigs.SegmentBytes, configuration.Get(GroupCoordinatorConfigs.OffsetsTopicSegmentBytes)),
             ],
         },
         TopicName.TransactionState => new()
@@ -32,25 +34,25 @@ internal static class InternalTopicSettings
             ReplicationFactor = configuration.TransactionStateLogReplicationFactor,
             Configs =
             [
-                Config("cleanup.policy", "compact"),
-                Config("compression.type", "uncompressed"),
-                Config("unclean.leader.election.enable", "false"),
-                Config("min.insync.replicas", ConfigValue.Format(configuration.TransactionStateLogMinInSync)),
-                Copied("segment.bytes", "transaction.state.log.segment.bytes", configuration),
+                Config(TopicConfigs.CleanupPolicy, "compact"),
+                Config(TopicConfigs.CompressionType, "uncompressed"),
+                Config(TopicConfigs.UncleanLeaderElectionEnable, "false"),
+                Config(TopicConfigs.MinInSyncReplicas, ConfigValue.Format(configuration.TransactionStateLogMinInSync)),
+                Copied(TopicConfigs.SegmentBytes, configuration.Get(TransactionsConfigs.TransactionStateLogSegmentBytes)),
             ],
         },
         TopicName.ShareGroupState => new()
         {
             Name = name,
-            NumPartitions = (int)configuration.Value("share.coordinator.state.topic.num.partitions")!,
-            ReplicationFactor = (short)configuration.Value("share.coordinator.state.topic.replication.factor")!,
+            NumPartitions = configuration.Get(ShareCoordinatorStateTopicNumPartitions),
+            ReplicationFactor = configuration.Get(ShareCoordinatorStateTopicReplicationFactor),
             Configs =
             [
-                Config("cleanup.policy", "delete"),
-                Config("compression.type", "producer"),
-                Config("retention.ms", "-1"),
-                Copied("min.insync.replicas", "share.coordinator.state.topic.min.isr", configuration),
-                Copied("segment.bytes", "share.coordinator.state.topic.segment.bytes", configuration),
+                Config(TopicConfigs.CleanupPolicy, "delete"),
+                Config(TopicConfigs.CompressionType, "producer"),
+                Config(TopicConfigs.RetentionMs, "-1"),
+                Copied(TopicConfigs.MinInSyncReplicas, configuration.Get(ShareCoordinatorStateTopicMinIsr)),
+                Copied(TopicConfigs.SegmentBytes, configuration.Get(ShareCoordinatorStateTopicSegmentBytes)),
             ],
         },
         Schemas when configuration.SchemaRegistryEnable => OfSchemas(configuration),
@@ -65,18 +67,19 @@ internal static class InternalTopicSettings
         ReplicationFactor = configuration.OffsetsTopicReplicationFactor,
         Configs =
         [
-            Config("cleanup.policy", "compact"),
-            Config("compression.type", "producer"),
-            Config("unclean.leader.election.enable", "false"),
-            Config("min.insync.replicas", configuration.OffsetsTopicReplicationFactor >= 3 ? "2" : "1"),
-            Config("flush.messages", "1"),
-            Config("max.message.bytes", "10485760"),
-            Config("segment.bytes", "104857600"),
+            Config(TopicConfigs.CleanupPolicy, "compact"),
+            Config(TopicConfigs.CompressionType, "producer"),
+            Config(TopicConfigs.UncleanLeaderElectionEnable, "false"),
+            Config(TopicConfigs.MinInSyncReplicas, configuration.OffsetsTopicReplicationFactor >= 3 ? "2" : "1"),
+            Config(TopicConfigs.FlushMessages, "1"),
+            Config(TopicConfigs.MaxMessageBytes, "10485760"),
+            Config(TopicConfigs.SegmentBytes, "104857600"),
         ],
     };
 
-    private static CreateTopicsRequest.CreatableTopicConfig Copied(string name, string brokerKey, BrokerConfiguration configuration) =>
-        Config(name, ConfigValue.Format(configuration.Value(brokerKey)!));
+    private static CreateTopicsRequest.CreatableTopicConfig Copied(ConfigKey<int> key, int value) =>
+        Config(key, ConfigValue.Format(value));
 
-    private static CreateTopicsRequest.CreatableTopicConfig Config(string name, string value) => new() { Name = name, Value = value };
+    private static CreateTopicsRequest.CreatableTopicConfig Config(ConfigKey key, string value) =>
+        new() { Name = key.Name, Value = value };
 }

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Storage.Directories;
 
 namespace Barnabas.Broker.LogDirs;
@@ -9,6 +10,6 @@ internal static class CordonedLogDirs
     private const string All = "*";
 
     public static bool Contain(BrokerConfiguration configuration, LogDirectory directory) =>
-        configuration.Value("cordoned.log.dirs") is IReadOnlyList<string> cordoned
+        configuration.Get(LogsConfigs.CordonedLogDirs) is IReadOnlyList<string> cordoned
         && cordoned.Any(path => path == All || LogDirectory.FullPath(path) == directory.DirectoryPath);
 }

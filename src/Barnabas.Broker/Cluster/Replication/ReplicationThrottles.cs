@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Globalization;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Quotas;
@@ -15,8 +16,6 @@ namespace Barnabas.Broker.Replication;
 /// </summary>
 internal sealed class ReplicationThrottles(CurrentConfiguration configuration, TimeProvider time) : IMetadataPublisher
 {
-    private const string LeaderReplicas = "leader.replication.throttled.replicas";
-    private const string FollowerReplicas = "follower.replication.throttled.replicas";
     private const string AllReplicas = "*";
 
     /// <summary>Throttles what this broker sends to followers.</summary>
@@ -41,8 +40,8 @@ internal sealed class ReplicationThrottles(CurrentConfiguration configuration, T
         string[] topics = [.. configurations.ChangedResources.Where(static resource => resource.Type == ConfigResourceType.Topic).Select(static resource => resource.Name)];
         if (topics.Length > 0)
         {
-            Update(Leader, LeaderReplicas, topics, change.Image.Configurations);
-            Update(Follower, FollowerReplicas, topics, change.Image.Configurations);
+            Update(Leader, TopicConfigs.LeaderReplicationThrottledReplicas.Name, topics, change.Image.Configurations);
+            Update(Follower, TopicConfigs.FollowerReplicationThrottledReplicas.Name, topics, change.Image.Configurations);
         }
     }
 

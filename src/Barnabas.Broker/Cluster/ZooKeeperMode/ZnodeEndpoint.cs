@@ -1,4 +1,5 @@
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
@@ -21,7 +22,7 @@ internal sealed class ZnodeEndpoint(BrokerOptions options, ListenerEndpoint addr
         new() { Host = address.Host, Port = address.Port, Sockets = new() { Bind = options.Bind, Threads = options.Threads } },
         options.Time,
         options.Logging.CreateLogger<ZnodeEndpoint>(),
-        "barnabas.zookeeper.listener");
+        ZooKeeperConfigs.ZooKeeperListener.Name);
 
     private MetadataImage _shown = MetadataImage.Empty;
 

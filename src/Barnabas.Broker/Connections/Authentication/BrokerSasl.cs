@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Security;
@@ -115,7 +116,8 @@ internal sealed class BrokerSasl : IDisposable
 
     private SaslListener NewListener(string name)
     {
-        var delay = TimeSpan.FromMilliseconds((int)_options.Configuration.Value("connection.failed.authentication.delay.ms")!);
+        var delay =
+            TimeSpan.FromMilliseconds(_options.Configuration.Get(ListenersConfigs.ConnectionFailedAuthenticationDelayMs));
         _meter ??= new(AuthenticationMetrics.MeterName);
         return new(delay, _options.Configuration.SaslServerMaxReceiveSize, new(_meter, name), _options.Time, _options.Threads, _logger);
     }

@@ -1,10 +1,10 @@
-using Barnabas.Broker.Authentication.Kerberos;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.Jaas;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
+using static Barnabas.Broker.Configuration.Definitions.SaslConfigs;
 
 namespace Barnabas.Broker.Authentication;
 
@@ -13,9 +13,6 @@ namespace Barnabas.Broker.Authentication;
 /// </summary>
 internal sealed class ListenerSasl(BrokerOptions options, string name)
 {
-    private const string EnabledKey = "sasl.enabled.mechanisms";
-    private const string PlainJaasKey = "sasl.jaas.config";
-
     private readonly BrokerConfiguration _configuration = options.Configuration;
     private readonly ListenerSettings _settings = options.Configuration.OfListener(name);
     private readonly SystemProperties _properties = new(options.SystemProperties);
@@ -24,18 +21,29 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
 
     public bool IsOfControllers => _configuration.ControllerListenerNames.Contains(name);
 
-    public string[] Enabled => [.. ConfigValue.ParseList(_settings.Text(EnabledKey)!).Select(mechanism => SaslMechanisms.Require(_settings.NameOf(EnabledKey), mechanism)).Distinct()];
+    public string[] Enabled =>
+        [.. ConfigValue.ParseList(_settings.Text(SaslEnabledMechanisms.Name)!)
+            .Select(mechanism => SaslMechanisms.Require(_settings.NameOf(SaslEnabledMechanisms.Name), mechanism))
+            .Distinct()];
 
     /// <summary>A JAAS key that is set without the prefix of a mechanism, and so has no effect; null if there is none.</summary>
-    public string? IgnoredJaasKey => _settings.Text(PlainJaasKey) is null ? null : _settings.NameOf(PlainJaasKey);
+    public string? IgnoredJaasKey =>
+        _settings.Text(SaslJaasConfig.Name) is null ? null : _settings.NameOf(SaslJaasConfig.Name);
 
     /// <summary>The values that may change while the node runs. They include passwords.</summary>
     public IEnumerable<string?> DynamicValues => Enabled.SelectMany(mechanism =>
-        new[] { mechanism, _settings.NameOf(PlainJaasKey, mechanism), _settings.Text(PlainJaasKey, mechanism), _settings.Text(KerberosNames.RulesKey, mechanism) });
+        new[]
+        {
+            mechanism,
+            _settings.NameOf(SaslJaasConfig.Name, mechanism),
+            _settings.Text(SaslJaasConfig.Name, mechanism),
+            _settings.Text(SaslKerberosPrincipalToLocalRules.Name, mechanism),
+        });
 
     private string[] Sections => [$"{name.ToLowerInvariant()}.KafkaServer", "KafkaServer"];
 
-    public string JaasKey(string mechanism) => ConfigTable.OfListener(name, $"{mechanism.ToLowerInvariant()}.{PlainJaasKey}");
+    public string JaasKey(string mechanism) =>
+        ConfigTable.OfListener(name, $"{mechanism.ToLowerInvariant()}.{SaslJaasConfig}");
 
     public JaasEntry? FindJaas(string mechanism) =>
         JaasLookup.Find(mechanism, JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, Sections);
@@ -44,10 +52,10 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
     public List<JaasEntry> AllJaas(string mechanism) =>
         JaasLookup.FindAll(JaasKey(mechanism), _configuration.TextOf(JaasKey(mechanism)), _properties, Sections);
 
-    public SaslSettings SettingsOf(string mechanism, string mechanismKey = EnabledKey) => new()
+    public SaslSettings SettingsOf(string mechanism, string? mechanismKey = null) => new()
     {
         Mechanism = mechanism,
-        MechanismKey = _settings.NameOf(mechanismKey),
+        MechanismKey = _settings.NameOf(mechanismKey ?? SaslEnabledMechanisms.Name),
         Jaas = FindJaas(mechanism) ?? JaasEntry.Empty(mechanism, JaasKey(mechanism)),
         Values = key => ConfigTable.Broker.TryFind(key, out _) ? _settings.Text(key, mechanism) : null,
         Properties = _properties,
@@ -64,13 +72,13 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
             return null;
         }
 
-        string key = IsOfControllers ? "sasl.mechanism.controller.protocol" : "sasl.mechanism.inter.broker.protocol";
+        string key = IsOfControllers ? SaslMechanismControllerProtocol.Name : SaslMechanismInterBrokerProtocol.Name;
         try
         {
             string mechanism = SaslMechanisms.Require(key, _settings.Text(key)!);
             return Enabled.Contains(mechanism) || !_configuration.Listeners.Any(listener => listener.Name == name)
                 ? SaslLogin.Of(SettingsOf(mechanism, key))
-                : throw new SettingException($"{key} is {mechanism}, which is not in {_settings.NameOf(EnabledKey)}: "
+                : throw new SettingException($"{key} is {mechanism}, which is not in {_settings.NameOf(SaslEnabledMechanisms.Name)}: "
                     + (Enabled.Length == 0 ? "add it there." : $"set it to {string.Join(" or ", Enabled)}."));
         }
         catch (SettingException e)

@@ -3,6 +3,7 @@ using Barnabas.Broker.Authentication.OAuth;
 using Barnabas.Broker.Authentication.Scram;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Sasl;
@@ -11,13 +12,13 @@ using Barnabas.Network.Sasl.Scram;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Java;
 using Microsoft.Extensions.Logging;
+using static Barnabas.Broker.Configuration.Definitions.SaslConfigs;
 
 namespace Barnabas.Broker.Authentication;
 
 /// <summary>Sets up the broker's side of each mechanism from a listener's settings. Owned by <see cref="BrokerSasl"/>, which calls it under a lock.</summary>
 internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage> image, ILogger logger, NodeTasks tasks)
 {
-    private const string HandlerKey = "sasl.server.callback.handler.class";
     private const string SignedHandler = "OAuthBearerValidatorCallbackHandler";
     private const string UnsignedHandler = "OAuthBearerUnsecuredValidatorCallbackHandler";
 
@@ -31,17 +32,26 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
     {
         SaslSettings settings = listener.SettingsOf(mechanism);
         // Ignoring a handler or a principal builder could let in clients that it would refuse.
-        settings.BuiltInClass("principal.builder.class", "DefaultKafkaPrincipalBuilder");
-        string? handler = settings.BuiltInClass(HandlerKey, "PlainServerCallbackHandler", "ScramServerCallbackHandler", "SaslServerCallbackHandler", SignedHandler, UnsignedHandler);
+        settings.BuiltInClass(SecurityConfigs.PrincipalBuilderClass.Name, "DefaultKafkaPrincipalBuilder");
+        string? handler =
+            settings.BuiltInClass(
+                SaslServerCallbackHandlerClass.Name,
+                "PlainServerCallbackHandler",
+                "ScramServerCallbackHandler",
+                "SaslServerCallbackHandler",
+                SignedHandler,
+                UnsignedHandler);
         Func<ILoginExchange> begin = settings.Mechanism switch
         {
             SaslMechanisms.Plain => OfferPlain(listener, settings),
             SaslMechanisms.Gssapi => OfferKerberos(settings),
-            SaslMechanisms.OAuthBearer when handler == SignedHandler || (handler != UnsignedHandler && settings[SigningKeys.UrlKey] is not null) => Once(OfferSigned),
+            SaslMechanisms.OAuthBearer when handler == SignedHandler
+                || (handler != UnsignedHandler && settings[SaslOAuthBearerJwksEndpointUrl.Name] is not null) =>
+                Once(OfferSigned),
             SaslMechanisms.OAuthBearer => OfferUnsigned(listener, settings),
             _ => Once(OfferScram),
         };
-        return new(settings.Mechanism, begin, (long)(settings.Number("connections.max.reauth.ms") ?? 0));
+        return new(settings.Mechanism, begin, (long)(settings.Number(ListenersConfigs.ConnectionsMaxReauthMs.Name) ?? 0));
 
         Func<ILoginExchange> Once(Func<ListenerSasl, SaslSettings, Func<ILoginExchange>> offer) =>
             _lasting.GetValueOrDefault((listener.Name, mechanism)) ?? (_lasting[(listener.Name, mechanism)] = offer(listener, settings));
@@ -65,8 +75,8 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
 
     private Func<ILoginExchange> OfferSigned(ListenerSasl listener, SaslSettings settings)
     {
-        settings.BuiltInClass("sasl.oauthbearer.jwt.validator.class", "DefaultJwtValidator", "BrokerJwtValidator");
-        SignedTokenValidator validator = new(settings, new(settings, logger, tasks));
+        settings.BuiltInClass(SaslOAuthBearerJwtValidatorClass.Name, "DefaultJwtValidator", "BrokerJwtValidator");
+        SignedTokenValidator validator = new(settings, new SigningKeys(settings, logger, tasks));
         foreach (string key in validator.MissingKeys)
         {
             AuthenticationLog.UncheckedClaim(logger, listener.Name, key);
@@ -80,7 +90,9 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
         // Kafka does not start without an entry either. Enabling the mechanism alone must not open the listener to everybody.
         if (listener.FindJaas(settings.Mechanism) is null)
         {
-            throw new SettingException($"{settings.MechanismKey} has OAUTHBEARER, but nothing checks tokens: set {SigningKeys.UrlKey} or, for unsigned tokens in development, {settings.Jaas.Source}.");
+            throw new SettingException(
+                $"{settings.MechanismKey} has OAUTHBEARER, but nothing checks tokens: set "
+                    + $"{SaslOAuthBearerJwksEndpointUrl} or, for unsigned tokens in development, {settings.Jaas.Source}.");
         }
 
         AuthenticationLog.UnsignedTokens(logger, listener.Name);
@@ -108,7 +120,7 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
             $"principal in {settings.Jaas.Source} has no realm, and krb5.conf has no default_realm: write it as {principal}@REALM.");
         string qualified = principal.Contains('@') ? principal : $"{principal}@{realm}";
         // The key has a default, so it is blank only if it was set so. Such a list maps no name.
-        string[] rules = JavaText.Items(settings[KerberosNames.RulesKey], ',');
+        string[] rules = JavaText.Items(settings[SaslKerberosPrincipalToLocalRules.Name], ',');
         if (rules.Contains("DEFAULT") && !qualified.EndsWith($"@{realm}", StringComparison.Ordinal))
         {
             AuthenticationLog.OtherDefaultRealm(logger, realm, qualified);

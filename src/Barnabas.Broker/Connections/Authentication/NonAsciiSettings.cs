@@ -1,6 +1,6 @@
 using System.Text;
-using Barnabas.Broker.Authentication.Kerberos;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Sasl;
 
 namespace Barnabas.Broker.Authentication;
@@ -12,7 +12,13 @@ namespace Barnabas.Broker.Authentication;
 /// </summary>
 internal static class NonAsciiSettings
 {
-    private static readonly string[] Keys = ["super.users", "delegation.token.secret.key", "ssl.principal.mapping.rules", KerberosNames.RulesKey];
+    private static readonly string[] Keys =
+    [
+        SecurityConfigs.SuperUsers.Name,
+        SecurityConfigs.DelegationTokenSecretKey.Name,
+        TlsConfigs.SslPrincipalMappingRules.Name,
+        SaslConfigs.SaslKerberosPrincipalToLocalRules.Name,
+    ];
 
     public static IEnumerable<string> KeysOf(BrokerConfiguration configuration)
     {

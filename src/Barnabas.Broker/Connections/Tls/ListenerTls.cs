@@ -4,6 +4,7 @@ using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tls;
+using static Barnabas.Broker.Configuration.Definitions.TlsConfigs;
 
 namespace Barnabas.Broker.Tls;
 
@@ -12,9 +13,6 @@ namespace Barnabas.Broker.Tls;
 /// </summary>
 internal sealed class ListenerTls
 {
-    private const string ClientAuthKey = "ssl.client.auth", RulesKey = "ssl.principal.mapping.rules", EngineKey = "ssl.engine.factory.class";
-    private const string ProvidersKey = "security.providers";
-
     private readonly BrokerConfiguration _configuration;
     private readonly ListenerSettings _listener;
     private readonly TlsSettings _settings;
@@ -28,20 +26,25 @@ internal sealed class ListenerTls
         _configuration = configuration;
         _listener = configuration.OfListener(name);
         _settings = new(key => ConfigTable.Broker.TryFind(key, out _) ? _listener.Text(key) : null, key => _listener.NameOf(key), properties);
-        if (_settings[EngineKey] is { } engine && !engine.EndsWith(".DefaultSslEngineFactory", StringComparison.Ordinal))
+        if (_settings[SslEngineFactoryClass.Name] is { } engine
+            && !engine.EndsWith(".DefaultSslEngineFactory", StringComparison.Ordinal))
         {
-            throw new SettingException($"{_listener.NameOf(EngineKey)} is {engine}, and Java classes cannot be loaded: remove the key, and name the stores instead.");
+            throw new SettingException(
+                $"{_listener.NameOf(SslEngineFactoryClass.Name)} is {engine}, and Java classes cannot be loaded: remove the key, and name the stores instead.");
         }
 
-        if (configuration.TextOf(ProvidersKey) is { Length: > 0 })
+        if (configuration.TextOf(SecurityConfigs.SecurityProviders.Name) is { Length: > 0 })
         {
-            throw new SettingException($"{ProvidersKey} is set, and Java classes cannot be loaded: remove the key, and name the stores instead.");
+            throw new SettingException(
+                $"{SecurityConfigs.SecurityProviders} is set, and Java classes cannot be loaded: remove the key, and name the stores instead.");
         }
 
         _fileVersions = _settings.FileVersions();
         Identity = TlsIdentity.Load(_settings);
         _trust = TlsTrust.Load(_settings);
-        ClientAuth = IgnoresClientAuth ? ClientAuth.None : Enum.Parse<ClientAuth>(_settings[ClientAuthKey]!, ignoreCase: true);
+        ClientAuth = IgnoresClientAuth
+            ? ClientAuth.None
+            : Enum.Parse<ClientAuth>(_settings[SslClientAuth.Name]!, ignoreCase: true);
         Client = new(_settings, Identity, _trust);
         if (configuration.Listeners.Any(listener => listener.Name == name))
         {
@@ -50,7 +53,9 @@ internal sealed class ListenerTls
                 Identity ?? throw new SettingException($"Listener {name} has TLS, but no certificate: set {TlsSettings.KeyStore}, or {TlsSettings.KeyPem} and {TlsSettings.ChainPem}."),
                 _trust,
                 ClientAuth,
-                _listener.Protocol.HasSasl ? null : new(_listener.NameOf(RulesKey), _settings[RulesKey] ?? "DEFAULT"));
+                _listener.Protocol.HasSasl
+                    ? null
+                    : new(_listener.NameOf(SslPrincipalMappingRules.Name), _settings[SslPrincipalMappingRules.Name] ?? "DEFAULT"));
         }
     }
 
@@ -71,7 +76,8 @@ internal sealed class ListenerTls
     private bool IsBetweenNodes => IsBetweenBrokers || (_configuration.ExpectsOtherNodes && _configuration.ControllerListenerNames.Contains(_listener.Name));
 
     /// <summary>With SASL only the listener's own key counts (KIP-684).</summary>
-    private bool IgnoresClientAuth => _listener.Protocol.HasSasl && _listener.NameOf(ClientAuthKey) == ClientAuthKey;
+    private bool IgnoresClientAuth =>
+        _listener.Protocol.HasSasl && _listener.NameOf(SslClientAuth.Name) == SslClientAuth.Name;
 
     /// <summary>
     /// Whether a dynamic change requires a reload: a value has changed, or the listener has dynamic TLS keys and one of its files has changed.
@@ -79,8 +85,9 @@ internal sealed class ListenerTls
     public bool IsOutdatedBy(BrokerConfiguration changed)
     {
         ListenerSettings next = changed.OfListener(_listener.Name);
-        return TlsConfigs.All.Any(key => next.Text(key.Name) != _listener.Text(key.Name))
-            || (TlsConfigs.All.Any(key => next.IsDynamic(key.Name)) && _settings.FileVersions() != _fileVersions);
+        return TlsConfigs.Theme.Definitions.Any(key => next.Text(key.Name) != _listener.Text(key.Name))
+            || (
+                TlsConfigs.Theme.Definitions.Any(key => next.IsDynamic(key.Name)) && _settings.FileVersions() != _fileVersions);
     }
 
     /// <summary>
@@ -103,12 +110,14 @@ internal sealed class ListenerTls
                 return $"The certificate {Identity} {fault}.";
             }
 
-            if (DistinguishedName.Format(before.SubjectName) != DistinguishedName.Format(after.SubjectName) && _listener.Value("ssl.allow.dn.changes") is false)
+            if (DistinguishedName.Format(before.SubjectName) != DistinguishedName.Format(after.SubjectName)
+                && _listener.Get(SslAllowDnChanges) is false)
             {
                 return $"The certificate {Identity} has a different subject from the one in use, {before.Label}: keep the subject, or restart with ssl.allow.dn.changes=true.";
             }
 
-            if (before.Hosts.Except(after.Hosts, StringComparer.OrdinalIgnoreCase).ToArray() is [_, ..] lost && _listener.Value("ssl.allow.san.changes") is false)
+            if (before.Hosts.Except(after.Hosts, StringComparer.OrdinalIgnoreCase).ToArray() is [_, ..] lost
+                && _listener.Get(SslAllowSanChanges) is false)
             {
                 return $"The certificate {Identity} lacks names of the one in use ({string.Join(", ", lost)}): keep them, or restart with ssl.allow.san.changes=true.";
             }
@@ -133,9 +142,10 @@ internal sealed class ListenerTls
             yield return $"The certificate {Identity} is not for {host}, so clients that check host names will refuse it: have it issued for {host}, or correct advertised.listeners.";
         }
 
-        if (IgnoresClientAuth && _settings[ClientAuthKey] != "none")
+        if (IgnoresClientAuth && _settings[SslClientAuth.Name] != "none")
         {
-            yield return $"{ClientAuthKey} does not apply to SASL_SSL: to ask for certificates here too, set {ConfigTable.OfListener(_listener.Name, ClientAuthKey)}.";
+            yield return $"{SslClientAuth} does not apply to SASL_SSL: to ask for certificates here too, "
+                + $"set {ConfigTable.OfListener(_listener.Name, SslClientAuth.Name)}.";
         }
 
         if (ClientAuth != ClientAuth.None && _trust.IsOfSystem)

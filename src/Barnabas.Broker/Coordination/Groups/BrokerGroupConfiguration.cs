@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
-using System.Globalization;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Groups.Streams;
 using Barnabas.Broker.Metadata;
 using Barnabas.Coordination.Groups;
@@ -48,7 +48,8 @@ internal sealed class BrokerGroupConfiguration : IGroupConfiguration, IMetadataP
             defaults,
             change.Image.Configurations.Resources
                 .Where(static resource => resource.Key.Type == ConfigResourceType.Group)
-                .ToFrozenDictionary(static resource => resource.Key.Name, resource => OfGroup(resource.Value, defaults), StringComparer.Ordinal));
+                .ToFrozenDictionary(static resource => resource.Key.Name, resource => OfGroup(
+                    resource.Value, broker), StringComparer.Ordinal));
     }
 
     private static GroupSettings Settings(BrokerConfiguration broker) => new()
@@ -75,16 +76,13 @@ internal sealed class BrokerGroupConfiguration : IGroupConfiguration, IMetadataP
         AssignmentIntervalMs = broker.GroupConsumerAssignmentIntervalMs,
     };
 
-    /// <summary>Values are checked before they enter the metadata, so one that does not parse simply counts as not set.</summary>
-    private static ConsumerGroupSettings OfGroup(IReadOnlyDictionary<string, string> own, ConsumerGroupSettings defaults) => new()
-    {
-        SessionTimeoutMs = Int(own, "consumer.session.timeout.ms", defaults.SessionTimeoutMs),
-        HeartbeatIntervalMs = Int(own, "consumer.heartbeat.interval.ms", defaults.HeartbeatIntervalMs),
-        AssignmentIntervalMs = Int(own, "consumer.assignment.interval.ms", defaults.AssignmentIntervalMs),
-    };
-
-    private static int Int(IReadOnlyDictionary<string, string> values, string name, int otherwise) =>
-        values.TryGetValue(name, out string? text) && int.TryParse(text, CultureInfo.InvariantCulture, out int value) ? value : otherwise;
+    private static ConsumerGroupSettings OfGroup(IReadOnlyDictionary<string, string> own, BrokerConfiguration broker) =>
+        new()
+        {
+            SessionTimeoutMs = GroupConfiguration.Get(GroupConfigs.ConsumerSessionTimeoutMs, own, broker),
+            HeartbeatIntervalMs = GroupConfiguration.Get(GroupConfigs.ConsumerHeartbeatIntervalMs, own, broker),
+            AssignmentIntervalMs = GroupConfiguration.Get(GroupConfigs.ConsumerAssignmentIntervalMs, own, broker),
+        };
 
     private sealed record Values(GroupSettings Broker, ConsumerGroupSettings Default, FrozenDictionary<string, ConsumerGroupSettings> ByGroup);
 }

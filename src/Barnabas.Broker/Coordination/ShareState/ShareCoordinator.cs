@@ -9,6 +9,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
+using static Barnabas.Broker.Configuration.Definitions.SharingConfigs;
 
 namespace Barnabas.Broker.ShareState;
 
@@ -29,27 +30,27 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         Threads threads,
         NodeTasks tasks,
         ILogger logger)
-        : base(brokerId, TopicName.ShareGroupState, partitions, () => Setting(configuration, "state.topic.num.partitions"))
+        : base(brokerId, TopicName.ShareGroupState, partitions, () => configuration.Get(ShareCoordinatorStateTopicNumPartitions))
     {
         _partitions = partitions;
         _metrics = metrics;
         _tasks = tasks;
         _logger = logger;
-        int threadCount = Setting(configuration, "threads");
+        int threadCount = configuration.Get(ShareCoordinatorThreads);
         _elsewhere = threads.Pool("share coordinator", () => threadCount);
-        WriteTimeout = TimeSpan.FromMilliseconds(Setting(configuration, "write.timeout.ms"));
+        WriteTimeout = TimeSpan.FromMilliseconds(configuration.Get(ShareCoordinatorWriteTimeoutMs));
         ShareStateSettings settings = new()
         {
-            UpdatesPerSnapshot = Setting(configuration, "snapshot.update.records.per.snapshot"),
-            ColdSnapshotIntervalMs = Setting(configuration, "cold.partition.snapshot.interval.ms"),
-            PruneIntervalMs = Setting(configuration, "state.topic.prune.interval.ms"),
+            UpdatesPerSnapshot = configuration.Get(ShareCoordinatorSnapshotUpdateRecordsPerSnapshot),
+            ColdSnapshotIntervalMs = configuration.Get(ShareCoordinatorColdPartitionSnapshotIntervalMs),
+            PruneIntervalMs = configuration.Get(ShareCoordinatorStateTopicPruneIntervalMs),
         };
         Runtime = new(
             index => new(settings, (shard, offset) => tasks.Start("pruning the share state", () => PruneAsync(index, shard, offset))),
             ShareStateRecords.Codec,
             new()
             {
-                LoadBufferSize = Setting(configuration, "load.buffer.size"),
+                LoadBufferSize = configuration.Get(ShareCoordinatorLoadBufferSize),
                 CommitTimeoutMs = (int)WriteTimeout.TotalMilliseconds,
                 Compression = GroupConfigurationRules.ShareStateCodec(configuration),
                 RunElsewhere = _elsewhere,
@@ -103,8 +104,6 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
             Runtime.ChangeTopics(new(catalog, grown, [.. delta.DeletedTopics.Values.Select(ImageTopicCatalog.Of)]));
         }
     }
-
-    private static int Setting(BrokerConfiguration configuration, string name) => (int)configuration.Value($"share.coordinator.{name}")!;
 
     private async Task PruneAsync(int index, ShareStateShard shard, long offset)
     {

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Raft.Consensus;
@@ -10,9 +11,6 @@ namespace Barnabas.Broker.Configuration;
 /// </summary>
 public sealed class BrokerConfiguration
 {
-    internal const string MaxConnectionsKey = "max.connections", ConnectionRateKey = "max.connection.creation.rate";
-
-    private const string TransactionCopiesKey = SingleNodeReplicas.TransactionKey;
     private static readonly Dictionary<string, string> Nothing = [];
     private readonly ConfigLayers _layers;
 
@@ -27,7 +25,7 @@ public sealed class BrokerConfiguration
         ListenerSecurityProtocolMap = listeners.SecurityProtocols;
         MaxConnectionsOfListeners = listeners.MaxConnections;
         ConnectionRatesOfListeners = listeners.ConnectionRates;
-        QuorumVoters = [.. List("controller.quorum.voters").Select(QuorumVoter.TryParse).OfType<QuorumVoter>()];
+        QuorumVoters = [.. Get(QuorumConfigs.ControllerQuorumVoters).Select(QuorumVoter.TryParse).OfType<QuorumVoter>()];
         TopicDefaults = new TopicConfiguration(this, layers, Nothing);
         var conflicts = BrokerConfigurationRules.WithoutFollowing(layers, listeners.Errors.Concat(BrokerConfigurationRules.Check(this, layers)));
         Errors = [.. layers.Errors, .. conflicts.Select(SecretText.Redact)];
@@ -59,26 +57,26 @@ public sealed class BrokerConfiguration
             .Select(pair => pair.Key).Distinct().Order(StringComparer.Ordinal)];
 
     // Server
-    public IReadOnlyList<string> ProcessRoles => List("process.roles");
+    public IReadOnlyList<string> ProcessRoles => Get(ServerConfigs.ProcessRoles) ?? [];
     public bool IsBroker => ProcessRoles.Count == 0 || ProcessRoles.Contains("broker");
     public bool IsController => (ProcessRoles.Count == 0 && !ZooKeeper.IsMode) || ProcessRoles.Contains("controller");
     internal ZooKeeperSettings ZooKeeper => new(_layers);
-    public int NodeId => NullableInt("node.id") ?? Int("broker.id");
-    public string? BrokerRack => Text("broker.rack");
-    public string? AuthorizerClassName => Text("authorizer.class.name");
-    public int BackgroundThreads => Int("background.threads");
-    public int NumIoThreads => Int("num.io.threads");
-    public bool DeleteTopicEnable => Flag("delete.topic.enable");
-    public bool AutoCreateTopicsEnable => Flag("auto.create.topics.enable");
-    public int NumPartitions => Int("num.partitions");
-    public int DefaultReplicationFactor => Int("default.replication.factor");
-    public int MaxRequestPartitionSizeLimit => Int("max.request.partition.size.limit");
-    public int RequestTimeoutMs => Int("request.timeout.ms");
-    public int BrokerSessionTimeoutMs => Int("broker.session.timeout.ms");
-    public int BrokerHeartbeatIntervalMs => Int("broker.heartbeat.interval.ms");
-    internal int InitialBrokerRegistrationTimeoutMs => Int("initial.broker.registration.timeout.ms");
-    internal bool ControlledShutdownEnable => Flag("controlled.shutdown.enable");
-    internal long ServerMaxStartupTimeMs => Long("server.max.startup.time.ms");
+    public int NodeId => Get(ServerConfigs.NodeId) ?? Get(ServerConfigs.BrokerId);
+    public string? BrokerRack => Get(ServerConfigs.BrokerRack);
+    public string? AuthorizerClassName => Get(SecurityConfigs.AuthorizerClassName);
+    public int BackgroundThreads => Get(ServerConfigs.BackgroundThreads);
+    public int NumIoThreads => Get(ServerConfigs.NumIoThreads);
+    public bool DeleteTopicEnable => Get(ServerConfigs.DeleteTopicEnable);
+    public bool AutoCreateTopicsEnable => Get(ServerConfigs.AutoCreateTopicsEnable);
+    public int NumPartitions => Get(ServerConfigs.NumPartitions);
+    public int DefaultReplicationFactor => Get(ServerConfigs.DefaultReplicationFactor);
+    public int MaxRequestPartitionSizeLimit => Get(ServerConfigs.MaxRequestPartitionSizeLimit);
+    public int RequestTimeoutMs => Get(ServerConfigs.RequestTimeoutMs);
+    public int BrokerSessionTimeoutMs => Get(ServerConfigs.BrokerSessionTimeoutMs);
+    public int BrokerHeartbeatIntervalMs => Get(ServerConfigs.BrokerHeartbeatIntervalMs);
+    internal int InitialBrokerRegistrationTimeoutMs => Get(ServerConfigs.InitialBrokerRegistrationTimeoutMs);
+    internal bool ControlledShutdownEnable => Get(ServerConfigs.ControlledShutdownEnable);
+    internal long ServerMaxStartupTimeMs => Get(ServerConfigs.ServerMaxStartupTimeMs);
 
     // Listeners
     public IReadOnlyList<ListenerEndpoint> Listeners { get; }
@@ -92,69 +90,71 @@ public sealed class BrokerConfiguration
     /// <summary>Security protocol by listener name.</summary>
     public IReadOnlyDictionary<string, SecurityProtocol> ListenerSecurityProtocolMap { get; }
 
-    public int SocketListenBacklogSize => Int("socket.listen.backlog.size");
-    public int SocketSendBufferBytes => BufferBytes("socket.send.buffer.bytes");
-    public int SocketReceiveBufferBytes => BufferBytes("socket.receive.buffer.bytes");
-    public int SocketRequestMaxBytes => Int("socket.request.max.bytes");
-    internal int SaslServerMaxReceiveSize => Int("sasl.server.max.receive.size");
-    public int QueuedMaxRequests => Int("queued.max.requests");
-    public long QueuedMaxRequestBytes => Long("queued.max.request.bytes");
-    public int MaxConnections => Int(MaxConnectionsKey);
+    public int SocketListenBacklogSize => Get(ListenersConfigs.SocketListenBacklogSize);
+    public int SocketSendBufferBytes => BufferBytes(ListenersConfigs.SocketSendBufferBytes);
+    public int SocketReceiveBufferBytes => BufferBytes(ListenersConfigs.SocketReceiveBufferBytes);
+    public int SocketRequestMaxBytes => Get(ListenersConfigs.SocketRequestMaxBytes);
+    internal int SaslServerMaxReceiveSize => Get(SaslConfigs.SaslServerMaxReceiveSize);
+    public int QueuedMaxRequests => Get(ListenersConfigs.QueuedMaxRequests);
+    public long QueuedMaxRequestBytes => Get(ListenersConfigs.QueuedMaxRequestBytes);
+    public int MaxConnections => Get(ListenersConfigs.MaxConnections);
 
     /// <summary>Limits of single listeners, by listener name: <c>listener.name.{listener}.max.connections</c>.</summary>
     public IReadOnlyDictionary<string, int> MaxConnectionsOfListeners { get; }
 
-    internal int MaxConnectionCreationRate => Int(ConnectionRateKey);
+    internal int MaxConnectionCreationRate => Get(ListenersConfigs.MaxConnectionCreationRate);
     internal IReadOnlyDictionary<string, int> ConnectionRatesOfListeners { get; }
-    public int MaxConnectionsPerIp => Int("max.connections.per.ip");
+    public int MaxConnectionsPerIp => Get(ListenersConfigs.MaxConnectionsPerIp);
 
     /// <summary>Limits for single host names or addresses, which replace <see cref="MaxConnectionsPerIp"/>.</summary>
-    public IReadOnlyDictionary<string, int> MaxConnectionsPerIpOverrides => BrokerConfigurationRules.ParseConnectionOverrides(Text("max.connections.per.ip.overrides")!, []);
+    public IReadOnlyDictionary<string, int> MaxConnectionsPerIpOverrides =>
+        BrokerConfigurationRules.ParseConnectionOverrides(Get(ListenersConfigs.MaxConnectionsPerIpOverrides), []);
 
-    public long ConnectionsMaxIdleMs => Long("connections.max.idle.ms");
-    internal long SocketConnectionSetupTimeoutMs => Long("socket.connection.setup.timeout.ms");
-    internal long SocketConnectionSetupTimeoutMaxMs => Long("socket.connection.setup.timeout.max.ms");
+    public long ConnectionsMaxIdleMs => Get(ListenersConfigs.ConnectionsMaxIdleMs);
+    internal long SocketConnectionSetupTimeoutMs => Get(ListenersConfigs.SocketConnectionSetupTimeoutMs);
+    internal long SocketConnectionSetupTimeoutMaxMs => Get(ListenersConfigs.SocketConnectionSetupTimeoutMaxMs);
 
     // Quotas
-    internal int QuotaWindowNum => Int("quota.window.num");
-    internal long QuotaWindowMs => 1000L * Int("quota.window.size.seconds");
-    internal long ControllerQuotaWindowsMs => 1000L * Int("controller.quota.window.num") * Int("controller.quota.window.size.seconds");
+    internal int QuotaWindowNum => Get(QuotasConfigs.QuotaWindowNum);
+    internal long QuotaWindowMs => 1000L * Get(QuotasConfigs.QuotaWindowSizeSeconds);
+    internal long ControllerQuotaWindowsMs =>
+        1000L * Get(QuotasConfigs.ControllerQuotaWindowNum) * Get(QuotasConfigs.ControllerQuotaWindowSizeSeconds);
 
     // Logs
-    public IReadOnlyList<string> LogDirs => NullableList("log.dirs") ?? List("log.dir");
-    public long LogCacheBytes => Long("barnabas.log.cache.bytes");
-    internal long LogFollowerCacheBytes => Long("barnabas.log.follower.cache.bytes");
+    public IReadOnlyList<string> LogDirs => Get(LogsConfigs.LogDirs) ?? Get(LogsConfigs.LogDir);
+    public long LogCacheBytes => Get(LogsConfigs.LogCacheBytes);
+    internal long LogFollowerCacheBytes => Get(LogsConfigs.LogFollowerCacheBytes);
 
-    internal string? ConsoleListenerName => Text("barnabas.console.listener.name");
-    internal bool SchemaRegistryEnable => Value("barnabas.schema.registry.enable") is true;
-    internal string SchemaRegistryGroupId => (string)Value("barnabas.schema.registry.group.id")!;
-    internal IReadOnlyList<string> HttpHostNames => List("barnabas.http.host.names");
-    internal string? SchemaRegistryListenerName => Text("barnabas.schema.registry.listener.name");
-    internal MonitoringSettings Monitoring => new(name => _layers[name]);
-    public long LogRetentionCheckIntervalMs => Long("log.retention.check.interval.ms");
-    public int LogFlushOffsetCheckpointIntervalMs => Int("log.flush.offset.checkpoint.interval.ms");
-    public int LogFlushStartOffsetCheckpointIntervalMs => Int("log.flush.start.offset.checkpoint.interval.ms");
-    public long LogFlushSchedulerIntervalMs => Long("log.flush.scheduler.interval.ms");
-    internal long LogDirFailureTimeoutMs => Long("log.dir.failure.timeout.ms");
-    public long LogInitialTaskDelayMs => Long("log.initial.task.delay.ms");
-    public int NumRecoveryThreadsPerDataDir => Int("num.recovery.threads.per.data.dir");
-    public bool LogCleanerEnable => Flag("log.cleaner.enable");
-    public int LogCleanerThreads => Int("log.cleaner.threads");
-    public long LogCleanerBackoffMs => Long("log.cleaner.backoff.ms");
-    public long LogCleanerDedupeBufferSize => Long("log.cleaner.dedupe.buffer.size");
-    public int LogCleanerIoBufferSize => Int("log.cleaner.io.buffer.size");
-    public double LogCleanerIoBufferLoadFactor => (double)_layers["log.cleaner.io.buffer.load.factor"]!;
-    public double LogCleanerIoMaxBytesPerSecond => (double)_layers["log.cleaner.io.max.bytes.per.second"]!;
-    public int MessageMaxBytes => Int("message.max.bytes");
+    internal string? ConsoleListenerName => Get(ListenersConfigs.ConsoleListenerName);
+    internal bool SchemaRegistryEnable => Get(SchemasConfigs.SchemaRegistryEnable);
+    internal string SchemaRegistryGroupId => Get(SchemasConfigs.SchemaRegistryGroupId);
+    internal IReadOnlyList<string> HttpHostNames => Get(ListenersConfigs.HttpHostNames);
+    internal string? SchemaRegistryListenerName => Get(ListenersConfigs.SchemaRegistryListenerName);
+    internal MonitoringSettings Monitoring => new(_layers);
+    public long LogRetentionCheckIntervalMs => Get(LogsConfigs.LogRetentionCheckIntervalMs);
+    public int LogFlushOffsetCheckpointIntervalMs => Get(LogsConfigs.LogFlushOffsetCheckpointIntervalMs);
+    public int LogFlushStartOffsetCheckpointIntervalMs => Get(LogsConfigs.LogFlushStartOffsetCheckpointIntervalMs);
+    public long LogFlushSchedulerIntervalMs => Get(LogsConfigs.LogFlushSchedulerIntervalMs);
+    internal long LogDirFailureTimeoutMs => Get(LogsConfigs.LogDirFailureTimeoutMs);
+    public long LogInitialTaskDelayMs => Get(LogsConfigs.LogInitialTaskDelayMs);
+    public int NumRecoveryThreadsPerDataDir => Get(LogsConfigs.NumRecoveryThreadsPerDataDir);
+    public bool LogCleanerEnable => Get(CleaningConfigs.LogCleanerEnable);
+    public int LogCleanerThreads => Get(CleaningConfigs.LogCleanerThreads);
+    public long LogCleanerBackoffMs => Get(CleaningConfigs.LogCleanerBackoffMs);
+    public long LogCleanerDedupeBufferSize => Get(CleaningConfigs.LogCleanerDedupeBufferSize);
+    public int LogCleanerIoBufferSize => Get(CleaningConfigs.LogCleanerIoBufferSize);
+    public double LogCleanerIoBufferLoadFactor => Get(CleaningConfigs.LogCleanerIoBufferLoadFactor);
+    public double LogCleanerIoMaxBytesPerSecond => Get(CleaningConfigs.LogCleanerIoMaxBytesPerSecond);
+    public int MessageMaxBytes => Get(LogsConfigs.MessageMaxBytes);
 
     /// <summary><c>log.flush.interval.ms</c>, or <c>log.flush.scheduler.interval.ms</c> if that is not set.</summary>
-    public long LogFlushIntervalMs => NullableLong("log.flush.interval.ms") ?? LogFlushSchedulerIntervalMs;
+    public long LogFlushIntervalMs => Get(LogsConfigs.LogFlushIntervalMs) ?? LogFlushSchedulerIntervalMs;
 
     /// <summary><c>log.roll.ms</c>, or <c>log.roll.hours</c> if that is not set; in milliseconds.</summary>
-    public long LogRollTimeMs => NullableLong("log.roll.ms") ?? Hours("log.roll.hours");
+    public long LogRollTimeMs => Get(LogsConfigs.LogRollMs) ?? Hours(LogsConfigs.LogRollHours);
 
     /// <summary><c>log.roll.jitter.ms</c>, or <c>log.roll.jitter.hours</c> if that is not set; in milliseconds.</summary>
-    public long LogRollJitterMs => NullableLong("log.roll.jitter.ms") ?? Hours("log.roll.jitter.hours");
+    public long LogRollJitterMs => Get(LogsConfigs.LogRollJitterMs) ?? Hours(LogsConfigs.LogRollJitterHours);
 
     /// <summary>
     /// The first of <c>log.retention.ms</c>, <c>log.retention.minutes</c> and <c>log.retention.hours</c> that is set, in milliseconds; -1 for unlimited
@@ -164,58 +164,60 @@ public sealed class BrokerConfiguration
     {
         get
         {
-            long milliseconds = NullableLong("log.retention.ms") ?? NullableInt("log.retention.minutes") * 60_000L ?? Hours("log.retention.hours");
+            long milliseconds = Get(LogsConfigs.LogRetentionMs)
+                ?? Get(LogsConfigs.LogRetentionMinutes) * 60_000L
+                ?? Hours(LogsConfigs.LogRetentionHours);
             return milliseconds < 0 ? -1 : milliseconds;
         }
     }
 
     // Replication
-    public int MinInSyncReplicas => Int("min.insync.replicas");
-    public bool UncleanLeaderElectionEnable => Flag("unclean.leader.election.enable");
-    public long UncleanLeaderElectionIntervalMs => Long("unclean.leader.election.interval.ms");
-    public bool AutoLeaderRebalanceEnable => Flag("auto.leader.rebalance.enable");
-    public long LeaderImbalanceCheckIntervalMs => 1000 * Long("leader.imbalance.check.interval.seconds");
-    public long ReplicaLagTimeMaxMs => Long("replica.lag.time.max.ms");
-    public int ReplicaFetchWaitMaxMs => Int("replica.fetch.wait.max.ms");
-    internal string? ReplicaSelectorClass => Text("replica.selector.class");
-    internal int NumReplicaFetchers => Int("num.replica.fetchers");
-    internal int NumReplicaAlterLogDirsThreads => NullableInt("num.replica.alter.log.dirs.threads") ?? LogDirs.Count;
-    internal int ReplicationQuotaWindowNum => Int("replication.quota.window.num");
-    internal long ReplicationQuotaWindowMs => 1000L * Int("replication.quota.window.size.seconds");
-    internal int AlterLogDirsQuotaWindowNum => Int("alter.log.dirs.replication.quota.window.num");
-    internal long AlterLogDirsQuotaWindowMs => 1000L * Int("alter.log.dirs.replication.quota.window.size.seconds");
-    internal long LeaderThrottledRate => Long("leader.replication.throttled.rate");
-    internal long FollowerThrottledRate => Long("follower.replication.throttled.rate");
-    internal long AlterLogDirsThrottledRate => Long("replica.alter.log.dirs.io.max.bytes.per.second");
-    internal int ReplicaFetchMinBytes => Int("replica.fetch.min.bytes");
-    internal int ReplicaFetchMaxBytes => Int("replica.fetch.max.bytes");
-    internal int ReplicaFetchResponseMaxBytes => Int("replica.fetch.response.max.bytes");
-    internal int ReplicaFetchBackoffMs => Int("replica.fetch.backoff.ms");
-    internal int ReplicaSocketTimeoutMs => Int("replica.socket.timeout.ms");
-    internal int ReplicaSocketReceiveBufferBytes => BufferBytes("replica.socket.receive.buffer.bytes");
-    public long ReplicaHighWatermarkCheckpointIntervalMs => Long("replica.high.watermark.checkpoint.interval.ms");
-    public int FetchMaxBytes => Int("fetch.max.bytes");
-    public int MaxIncrementalFetchSessionCacheSlots => Int("max.incremental.fetch.session.cache.slots");
-    public int FetchPurgatoryPurgeIntervalRequests => Int("fetch.purgatory.purge.interval.requests");
-    public int ProducerPurgatoryPurgeIntervalRequests => Int("producer.purgatory.purge.interval.requests");
+    public int MinInSyncReplicas => Get(ReplicationConfigs.MinInSyncReplicas);
+    public bool UncleanLeaderElectionEnable => Get(ReplicationConfigs.UncleanLeaderElectionEnable);
+    public long UncleanLeaderElectionIntervalMs => Get(ReplicationConfigs.UncleanLeaderElectionIntervalMs);
+    public bool AutoLeaderRebalanceEnable => Get(ReplicationConfigs.AutoLeaderRebalanceEnable);
+    public long LeaderImbalanceCheckIntervalMs => 1000 * Get(ReplicationConfigs.LeaderImbalanceCheckIntervalSeconds);
+    public long ReplicaLagTimeMaxMs => Get(ReplicationConfigs.ReplicaLagTimeMaxMs);
+    public int ReplicaFetchWaitMaxMs => Get(ReplicationConfigs.ReplicaFetchWaitMaxMs);
+    internal string? ReplicaSelectorClass => Get(ReplicationConfigs.ReplicaSelectorClass);
+    internal int NumReplicaFetchers => Get(ReplicationConfigs.NumReplicaFetchers);
+    internal int NumReplicaAlterLogDirsThreads => Get(ReplicationConfigs.NumReplicaAlterLogDirsThreads) ?? LogDirs.Count;
+    internal int ReplicationQuotaWindowNum => Get(QuotasConfigs.ReplicationQuotaWindowNum);
+    internal long ReplicationQuotaWindowMs => 1000L * Get(QuotasConfigs.ReplicationQuotaWindowSizeSeconds);
+    internal int AlterLogDirsQuotaWindowNum => Get(QuotasConfigs.AlterLogDirsReplicationQuotaWindowNum);
+    internal long AlterLogDirsQuotaWindowMs => 1000L * Get(QuotasConfigs.AlterLogDirsReplicationQuotaWindowSizeSeconds);
+    internal long LeaderThrottledRate => Get(QuotasConfigs.LeaderReplicationThrottledRate);
+    internal long FollowerThrottledRate => Get(QuotasConfigs.FollowerReplicationThrottledRate);
+    internal long AlterLogDirsThrottledRate => Get(QuotasConfigs.ReplicaAlterLogDirsIoMaxBytesPerSecond);
+    internal int ReplicaFetchMinBytes => Get(ReplicationConfigs.ReplicaFetchMinBytes);
+    internal int ReplicaFetchMaxBytes => Get(ReplicationConfigs.ReplicaFetchMaxBytes);
+    internal int ReplicaFetchResponseMaxBytes => Get(ReplicationConfigs.ReplicaFetchResponseMaxBytes);
+    internal int ReplicaFetchBackoffMs => Get(ReplicationConfigs.ReplicaFetchBackoffMs);
+    internal int ReplicaSocketTimeoutMs => Get(ReplicationConfigs.ReplicaSocketTimeoutMs);
+    internal int ReplicaSocketReceiveBufferBytes => BufferBytes(ReplicationConfigs.ReplicaSocketReceiveBufferBytes);
+    public long ReplicaHighWatermarkCheckpointIntervalMs => Get(ReplicationConfigs.ReplicaHighWatermarkCheckpointIntervalMs);
+    public int FetchMaxBytes => Get(ReplicationConfigs.FetchMaxBytes);
+    public int MaxIncrementalFetchSessionCacheSlots => Get(ReplicationConfigs.MaxIncrementalFetchSessionCacheSlots);
+    public int FetchPurgatoryPurgeIntervalRequests => Get(ReplicationConfigs.FetchPurgatoryPurgeIntervalRequests);
+    public int ProducerPurgatoryPurgeIntervalRequests => Get(ReplicationConfigs.ProducerPurgatoryPurgeIntervalRequests);
 
     // Quorum
     /// <summary>The static voters. Empty on a single node, which then forms the quorum alone.</summary>
     public IReadOnlyList<QuorumVoter> QuorumVoters { get; }
 
     /// <summary>The servers through which a node without a list of voters finds its quorum.</summary>
-    public IReadOnlyList<string> QuorumBootstrapServers => List("controller.quorum.bootstrap.servers");
+    public IReadOnlyList<string> QuorumBootstrapServers => Get(QuorumConfigs.ControllerQuorumBootstrapServers);
 
     /// <summary>Whether a controller makes itself a voter.</summary>
-    internal bool JoinsQuorum => Flag("controller.quorum.auto.join.enable");
+    internal bool JoinsQuorum => Get(QuorumConfigs.ControllerQuorumAutoJoinEnable);
 
     internal QuorumTimes QuorumTimes => new()
     {
-        ElectionTimeout = Int("controller.quorum.election.timeout.ms"),
-        ElectionBackoffMax = Int("controller.quorum.election.backoff.max.ms"),
-        FetchTimeout = Int("controller.quorum.fetch.timeout.ms"),
-        RequestTimeout = Int("controller.quorum.request.timeout.ms"),
-        RetryBackoff = Int("controller.quorum.retry.backoff.ms"),
+        ElectionTimeout = Get(QuorumConfigs.ControllerQuorumElectionTimeoutMs),
+        ElectionBackoffMax = Get(QuorumConfigs.ControllerQuorumElectionBackoffMaxMs),
+        FetchTimeout = Get(QuorumConfigs.ControllerQuorumFetchTimeoutMs),
+        RequestTimeout = Get(QuorumConfigs.ControllerQuorumRequestTimeoutMs),
+        RetryBackoff = Get(QuorumConfigs.ControllerQuorumRetryBackoffMs),
     };
 
     /// <summary>Whether this node is both a broker and a controller, and its configuration names no other node. Other nodes may still join it.</summary>
@@ -224,63 +226,73 @@ public sealed class BrokerConfiguration
     /// <summary>Whether the configuration says that there are other nodes. Convenient defaults apply only if it does not.</summary>
     internal bool ExpectsOtherNodes => !IsBroker || !IsController || QuorumVoters.Any(voter => voter.Id != NodeId) || BootstrapServers.NameAnotherNode(this);
 
-    public string MetadataLogDir => Text("metadata.log.dir") ?? LogDirs[0];
-    public int MetadataLogSegmentBytes => NullableInt("internal.metadata.log.segment.bytes") ?? Int("metadata.log.segment.bytes");
-    public long MetadataLogSegmentMs => Long("metadata.log.segment.ms");
-    public long MetadataLogMaxRecordBytesBetweenSnapshots => Long("metadata.log.max.record.bytes.between.snapshots");
-    public long MetadataLogMaxSnapshotIntervalMs => Long("metadata.log.max.snapshot.interval.ms");
-    public long MetadataMaxRetentionBytes => Long("metadata.max.retention.bytes");
-    public long MetadataMaxRetentionMs => Long("metadata.max.retention.ms");
+    public string MetadataLogDir => Get(QuorumConfigs.MetadataLogDir) ?? LogDirs[0];
+    public int MetadataLogSegmentBytes =>
+        Get(QuorumConfigs.InternalMetadataLogSegmentBytes) ?? Get(QuorumConfigs.MetadataLogSegmentBytes);
+    public long MetadataLogSegmentMs => Get(QuorumConfigs.MetadataLogSegmentMs);
+    public long MetadataLogMaxRecordBytesBetweenSnapshots => Get(QuorumConfigs.MetadataLogMaxRecordBytesBetweenSnapshots);
+    public long MetadataLogMaxSnapshotIntervalMs => Get(QuorumConfigs.MetadataLogMaxSnapshotIntervalMs);
+    public long MetadataMaxRetentionBytes => Get(QuorumConfigs.MetadataMaxRetentionBytes);
+    public long MetadataMaxRetentionMs => Get(QuorumConfigs.MetadataMaxRetentionMs);
 
     // Transactions
-    public int ProducerIdExpirationMs => Int("producer.id.expiration.ms");
-    public int ProducerIdExpirationCheckIntervalMs => Int("producer.id.expiration.check.interval.ms");
-    public int TransactionMaxTimeoutMs => Int("transaction.max.timeout.ms");
-    internal int TransactionTimeoutCheckIntervalMs => Int("transaction.abort.timed.out.transaction.cleanup.interval.ms");
-    internal int TransactionalIdExpirationMs => Int("transactional.id.expiration.ms");
-    internal int TransactionalIdExpirationCheckIntervalMs => Int("transaction.remove.expired.transaction.cleanup.interval.ms");
-    internal int TransactionStateLogLoadBufferSize => Int("transaction.state.log.load.buffer.size");
-    internal bool TransactionPartitionVerificationEnable => Flag("transaction.partition.verification.enable");
-    internal int AddPartitionsToTxnRetryBackoffMs => Int("add.partitions.to.txn.retry.backoff.ms");
-    internal int AddPartitionsToTxnRetryBackoffMaxMs => Int("add.partitions.to.txn.retry.backoff.max.ms");
+    public int ProducerIdExpirationMs => Get(TransactionsConfigs.ProducerIdExpirationMs);
+    public int ProducerIdExpirationCheckIntervalMs => Get(TransactionsConfigs.ProducerIdExpirationCheckIntervalMs);
+    public int TransactionMaxTimeoutMs => Get(TransactionsConfigs.TransactionMaxTimeoutMs);
+    internal int TransactionTimeoutCheckIntervalMs =>
+        Get(TransactionsConfigs.TransactionAbortTimedOutTransactionCleanupIntervalMs);
+    internal int TransactionalIdExpirationMs => Get(TransactionsConfigs.TransactionalIdExpirationMs);
+    internal int TransactionalIdExpirationCheckIntervalMs =>
+        Get(TransactionsConfigs.TransactionRemoveExpiredTransactionCleanupIntervalMs);
+    internal int TransactionStateLogLoadBufferSize => Get(TransactionsConfigs.TransactionStateLogLoadBufferSize);
+    internal bool TransactionPartitionVerificationEnable => Get(TransactionsConfigs.TransactionPartitionVerificationEnable);
+    internal int AddPartitionsToTxnRetryBackoffMs => Get(TransactionsConfigs.AddPartitionsToTxnRetryBackoffMs);
+    internal int AddPartitionsToTxnRetryBackoffMaxMs => Get(TransactionsConfigs.AddPartitionsToTxnRetryBackoffMaxMs);
 
     // Groups
-    public int GroupInitialRebalanceDelayMs => Int("group.initial.rebalance.delay.ms");
-    public int GroupMinSessionTimeoutMs => Int("group.min.session.timeout.ms");
-    public int GroupMaxSessionTimeoutMs => Int("group.max.session.timeout.ms");
-    public int GroupMaxSize => Int("group.max.size");
-    public IReadOnlyList<string> GroupCoordinatorRebalanceProtocols => List("group.coordinator.rebalance.protocols");
-    public int GroupConsumerMaxSize => Int("group.consumer.max.size");
+    public int GroupInitialRebalanceDelayMs => Get(GroupCoordinatorConfigs.GroupInitialRebalanceDelayMs);
+    public int GroupMinSessionTimeoutMs => Get(GroupCoordinatorConfigs.GroupMinSessionTimeoutMs);
+    public int GroupMaxSessionTimeoutMs => Get(GroupCoordinatorConfigs.GroupMaxSessionTimeoutMs);
+    public int GroupMaxSize => Get(GroupCoordinatorConfigs.GroupMaxSize);
+    public IReadOnlyList<string> GroupCoordinatorRebalanceProtocols =>
+        Get(GroupCoordinatorConfigs.GroupCoordinatorRebalanceProtocols);
+    public int GroupConsumerMaxSize => Get(GroupCoordinatorConfigs.GroupConsumerMaxSize);
 
     /// <summary>Names of the assignors. Assignors that are configured by a Kafka class name are translated to their short names.</summary>
-    public IReadOnlyList<string> GroupConsumerAssignors => [.. List("group.consumer.assignors").Select(GroupConfigurationRules.AssignorName)];
+    public IReadOnlyList<string> GroupConsumerAssignors =>
+        [.. Get(GroupCoordinatorConfigs.GroupConsumerAssignors).Select(GroupConfigurationRules.AssignorName)];
 
-    public string GroupConsumerMigrationPolicy => Text("group.consumer.migration.policy")!;
-    public int GroupConsumerRegexRefreshIntervalMs => Int("group.consumer.regex.refresh.interval.ms");
-    public int GroupConsumerSessionTimeoutMs => Int("group.consumer.session.timeout.ms");
-    public int GroupConsumerHeartbeatIntervalMs => Int("group.consumer.heartbeat.interval.ms");
-    public int GroupConsumerAssignmentIntervalMs => Int("group.consumer.assignment.interval.ms");
-    public int OffsetMetadataMaxBytes => Int("offset.metadata.max.bytes");
-    public int OffsetsCommitTimeoutMs => Int("offsets.commit.timeout.ms");
-    public int GroupCoordinatorThreads => Int("group.coordinator.threads");
+    public string GroupConsumerMigrationPolicy => Get(GroupCoordinatorConfigs.GroupConsumerMigrationPolicy);
+    public int GroupConsumerRegexRefreshIntervalMs => Get(GroupCoordinatorConfigs.GroupConsumerRegexRefreshIntervalMs);
+    public int GroupConsumerSessionTimeoutMs => Get(GroupCoordinatorConfigs.GroupConsumerSessionTimeoutMs);
+    public int GroupConsumerHeartbeatIntervalMs => Get(GroupCoordinatorConfigs.GroupConsumerHeartbeatIntervalMs);
+    public int GroupConsumerAssignmentIntervalMs => Get(GroupCoordinatorConfigs.GroupConsumerAssignmentIntervalMs);
+    public int OffsetMetadataMaxBytes => Get(GroupCoordinatorConfigs.OffsetMetadataMaxBytes);
+    public int OffsetsCommitTimeoutMs => Get(GroupCoordinatorConfigs.OffsetsCommitTimeoutMs);
+    public int GroupCoordinatorThreads => Get(GroupCoordinatorConfigs.GroupCoordinatorThreads);
 
-    public int OffsetsLoadBufferSize => Int("offsets.load.buffer.size");
-    public int OffsetsRetentionMinutes => Int("offsets.retention.minutes");
-    public long OffsetsRetentionCheckIntervalMs => Long("offsets.retention.check.interval.ms");
-    public int OffsetsTopicCompressionCodec => Int("offsets.topic.compression.codec");
+    public int OffsetsLoadBufferSize => Get(GroupCoordinatorConfigs.OffsetsLoadBufferSize);
+    public int OffsetsRetentionMinutes => Get(GroupCoordinatorConfigs.OffsetsRetentionMinutes);
+    public long OffsetsRetentionCheckIntervalMs => Get(GroupCoordinatorConfigs.OffsetsRetentionCheckIntervalMs);
+    public int OffsetsTopicCompressionCodec => Get(GroupCoordinatorConfigs.OffsetsTopicCompressionCodec);
 
     // Internal topics, which are created when clients first need them
-    public int OffsetsTopicNumPartitions => Int("offsets.topic.num.partitions");
-    public short OffsetsTopicReplicationFactor => Short("offsets.topic.replication.factor");
-    public int TransactionStateLogNumPartitions => Int("transaction.state.log.num.partitions");
+    public int OffsetsTopicNumPartitions => Get(GroupCoordinatorConfigs.OffsetsTopicNumPartitions);
+    public short OffsetsTopicReplicationFactor => Get(GroupCoordinatorConfigs.OffsetsTopicReplicationFactor);
+    public int TransactionStateLogNumPartitions => Get(TransactionsConfigs.TransactionStateLogNumPartitions);
 
     /// <summary>
     /// A single broker can keep only one replica. Its server.properties need not say so, because transactions would otherwise fail long after startup.
     /// </summary>
     public short TransactionStateLogReplicationFactor =>
-        !_layers.File.ContainsKey(TransactionCopiesKey) && !ExpectsOtherNodes && !BootstrapServers.AreInDoubt(this) ? (short)1 : Short(TransactionCopiesKey);
+        !_layers.File.ContainsKey(TransactionsConfigs.TransactionStateLogReplicationFactor.Name)
+        && !ExpectsOtherNodes
+        && !BootstrapServers.AreInDoubt(this)
+            ? (short)1
+            : Get(TransactionsConfigs.TransactionStateLogReplicationFactor);
 
-    internal int TransactionStateLogMinInSync => Math.Min(Int("transaction.state.log.min.isr"), TransactionStateLogReplicationFactor);
+    internal int TransactionStateLogMinInSync =>
+        Math.Min(Get(TransactionsConfigs.TransactionStateLogMinIsr), TransactionStateLogReplicationFactor);
 
     /// <summary>Reads a properties file, applies <c>key=value</c> overrides, and checks the result.</summary>
     /// <exception cref="ConfigurationException">The configuration is invalid; the message lists every error.</exception>
@@ -309,13 +321,15 @@ public sealed class BrokerConfiguration
     {
         Dictionary<string, string> file = ProvidedValues.OfFile(properties, out unresolved);
         // Each of the two keys stands in for the other, unless its value is invalid: that error is reported once, under the key that was set.
-        if (file.TryGetValue("broker.id", out string? brokerId) && IsReadable("node.id", brokerId))
+        if (file.TryGetValue(ServerConfigs.BrokerId.Name, out string? brokerId)
+            && IsReadable(ServerConfigs.NodeId.Name, brokerId))
         {
-            file.TryAdd("node.id", brokerId);
+            file.TryAdd(ServerConfigs.NodeId.Name, brokerId);
         }
-        else if (file.TryGetValue("node.id", out string? nodeId) && IsReadable("node.id", nodeId))
+        else if (file.TryGetValue(ServerConfigs.NodeId.Name, out string? nodeId) && IsReadable(
+            ServerConfigs.NodeId.Name, nodeId))
         {
-            file.TryAdd("broker.id", nodeId);
+            file.TryAdd(ServerConfigs.BrokerId.Name, nodeId);
         }
 
         return new(new(file, Nothing, Nothing));
@@ -354,8 +368,15 @@ public sealed class BrokerConfiguration
             : entry with { Value = SecretText.Redact(pair.Value) });
 
     /// <summary>Returns the configuration of a broker in ZooKeeper mode whose id was generated.</summary>
-    internal BrokerConfiguration WithNodeId(int id) =>
-        id == NodeId ? this : new(new(new Dictionary<string, string>(_layers.File) { ["broker.id"] = $"{id}", ["node.id"] = $"{id}" }, Nothing, Nothing));
+    internal BrokerConfiguration WithNodeId(int id)
+    {
+        var file = new Dictionary<string, string>(_layers.File)
+        {
+            [ServerConfigs.BrokerId.Name] = $"{id}",
+            [ServerConfigs.NodeId.Name] = $"{id}",
+        };
+        return id == NodeId ? this : new BrokerConfiguration(new ConfigLayers(file, Nothing, Nothing));
+    }
 
     /// <summary>Returns this configuration with a value for those of the keys that the file does not set.</summary>
     internal BrokerConfiguration WithDefault(IEnumerable<string> keys, string value)
@@ -364,6 +385,9 @@ public sealed class BrokerConfiguration
         return new BrokerConfiguration(new ConfigLayers(file, _layers.ClusterWide, _layers.PerBroker));
     }
 
+    internal T Get<T>(ConfigKey<T> key) => _layers.Get(key);
+
+    /// <summary>For code that goes through a table of keys. All other code uses <see cref="Get"/>.</summary>
     internal object? Value(string name) => _layers[name];
 
     /// <summary>The text that was set for a key, declared or not; null if none was.</summary>
@@ -379,7 +403,10 @@ public sealed class BrokerConfiguration
             ? this
             : WithDynamic(_layers.ClusterWide.Where(IsKept).ToDictionary(), _layers.PerBroker.Where(IsKept).ToDictionary());
 
-        static bool IsKept(KeyValuePair<string, string> pair) => pair.Key is not ("listeners" or "advertised.listeners" or "listener.security.protocol.map");
+        static bool IsKept(KeyValuePair<string, string> pair) =>
+            pair.Key != ListenersConfigs.Listeners.Name
+            && pair.Key != ListenersConfigs.AdvertisedListeners.Name
+            && pair.Key != ListenersConfigs.ListenerSecurityProtocolMap.Name;
     }
 
     internal IReadOnlyList<ConfigSynonym> Synonyms(string name) => _layers.Synonyms(name, ConfigTable.Broker[name].IsSensitive);
@@ -424,31 +451,14 @@ public sealed class BrokerConfiguration
     /// The size of a socket buffer if the file sets it, otherwise -1 to use the system's default. Kafka's own default of 100 KiB costs large requests and
     /// fetches up to twice the CPU time (docs/decisions/0010-connections-within-a-machine.md).
     /// </summary>
-    private int BufferBytes(string name) => _layers.File.ContainsKey(name) ? Int(name) : -1;
+    private int BufferBytes(ConfigKey<int> key) => _layers.File.ContainsKey(key.Name) ? Get(key) : -1;
 
     /// <summary>
     /// More often than Kafka's default, unless configured. A broker that can send but no longer receive gets one more heartbeat out, which delays its replacement
     /// by up to one interval.
     /// </summary>
-    internal int EffectiveHeartbeatIntervalMs => _layers.File.ContainsKey("broker.heartbeat.interval.ms") ? BrokerHeartbeatIntervalMs : 500;
+    internal int EffectiveHeartbeatIntervalMs =>
+        _layers.File.ContainsKey(ServerConfigs.BrokerHeartbeatIntervalMs.Name) ? BrokerHeartbeatIntervalMs : 500;
 
-    private bool Flag(string name) => (bool)_layers[name]!;
-
-    private int Int(string name) => (int)_layers[name]!;
-
-    private int? NullableInt(string name) => (int?)_layers[name];
-
-    private short Short(string name) => (short)_layers[name]!;
-
-    private long Long(string name) => (long)_layers[name]!;
-
-    private long? NullableLong(string name) => (long?)_layers[name];
-
-    private long Hours(string name) => Int(name) * 3_600_000L;
-
-    private string? Text(string name) => (string?)_layers[name];
-
-    private IReadOnlyList<string> List(string name) => NullableList(name) ?? [];
-
-    private IReadOnlyList<string>? NullableList(string name) => (IReadOnlyList<string>?)_layers[name];
+    private long Hours(ConfigKey<int> key) => Get(key) * 3_600_000L;
 }

@@ -1,6 +1,11 @@
 using System.Globalization;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Directories;
+using static Barnabas.Broker.Configuration.Definitions.CleaningConfigs;
+using static Barnabas.Broker.Configuration.Definitions.ListenersConfigs;
+using static Barnabas.Broker.Configuration.Definitions.QuorumConfigs;
+using static Barnabas.Broker.Configuration.Definitions.ServerConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -8,16 +13,17 @@ namespace Barnabas.Broker.Configuration;
 internal static class BrokerConfigurationRules
 {
     /// <summary>The keys whose text goes into the metadata with a node's registration.</summary>
-    private static readonly string[] Registered = ["broker.rack", "listeners", "advertised.listeners"];
+    private static readonly string[] Registered = [BrokerRack.Name, ListenersConfigs.Listeners.Name, AdvertisedListeners.Name];
 
     public static IEnumerable<string> Check(BrokerConfiguration configuration, ConfigLayers layers)
     {
-        if (layers.IsSet("node.id") && layers["node.id"] is int nodeId && layers["broker.id"] is int brokerId && nodeId != brokerId)
+        int brokerId = layers.Get(BrokerId);
+        if (layers.Get(NodeId) is int nodeId && nodeId != brokerId)
         {
             yield return $"node.id ({nodeId}) and broker.id ({brokerId}) must be equal when both are set.";
         }
 
-        if (!layers.IsSet("node.id") && !layers.Unreadable.Contains("broker.id") && !configuration.ZooKeeper.IsMode)
+        if (!layers.IsSet(NodeId.Name) && !layers.Unreadable.Contains(BrokerId.Name) && !configuration.ZooKeeper.IsMode)
         {
             yield return "Missing required configuration \"node.id\" which has no default value.";
         }
@@ -37,7 +43,8 @@ internal static class BrokerConfigurationRules
             yield return error;
         }
 
-        foreach (string error in GroupConfigurationRules.Check(configuration, layers).Concat(ProtectiveSettings.Check(configuration, layers)))
+        foreach (string error in GroupConfigurationRules.Check(configuration).Concat(ProtectiveSettings.Check(
+            configuration, layers)))
         {
             yield return error;
         }
@@ -79,7 +86,10 @@ internal static class BrokerConfigurationRules
             }
             else
             {
-                errors.Add(ConfigValue.InvalidMessage("max.connections.per.ip.overrides", text, $"'{pair}' must be a host, a colon, and a number of connections"));
+                errors.Add(ConfigValue.InvalidMessage(
+                    MaxConnectionsPerIpOverrides.Name,
+                    text,
+                    $"'{pair}' must be a host, a colon, and a number of connections"));
             }
         }
 
@@ -88,15 +98,19 @@ internal static class BrokerConfigurationRules
 
     private static IEnumerable<string> CheckQuorum(BrokerConfiguration configuration, ConfigLayers layers)
     {
-        IReadOnlyList<string> voters = (IReadOnlyList<string>?)layers["controller.quorum.voters"] ?? [];
+        IReadOnlyList<string> voters = layers.Get(ControllerQuorumVoters) ?? [];
         foreach (string voter in voters.Where(voter => QuorumVoter.TryParse(voter) is null))
         {
-            yield return ConfigValue.InvalidMessage("controller.quorum.voters", string.Join(',', voters), $"'{voter}' must be an id, an at sign, a host, a colon, and a port, as 1@localhost:9093");
+            yield return ConfigValue.InvalidMessage(
+                ControllerQuorumVoters.Name,
+                string.Join(',', voters),
+                $"'{voter}' must be an id, an at sign, a host, a colon, and a port, as 1@localhost:9093");
         }
 
         if (configuration.QuorumVoters.GroupBy(voter => voter.Id).Any(same => same.Count() > 1))
         {
-            yield return ConfigValue.InvalidMessage("controller.quorum.voters", string.Join(',', voters), "each voter must have a different id");
+            yield return ConfigValue.InvalidMessage(
+                ControllerQuorumVoters.Name, string.Join(',', voters), "each voter must have a different id");
         }
 
         if (configuration.NodeId < 0)
@@ -115,7 +129,9 @@ internal static class BrokerConfigurationRules
             yield return $"If process.roles contains just the 'broker' role, the node id {configuration.NodeId} must not be included in the set of voters controller.quorum.voters={string.Join(',', voters)}";
         }
 
-        if (!configuration.IsController && voters.Count == 0 && layers["controller.quorum.bootstrap.servers"] is not IReadOnlyList<string> { Count: > 0 })
+        if (!configuration.IsController
+            && voters.Count == 0
+            && layers.Get(ControllerQuorumBootstrapServers) is not IReadOnlyList<string> { Count: > 0 })
         {
             yield return "A broker without the 'controller' role needs controller.quorum.bootstrap.servers or controller.quorum.voters.";
         }
@@ -133,7 +149,8 @@ internal static class BrokerConfigurationRules
             yield return $"log.dirs names the directory {same.Key} twice: {string.Join(", ", same)}";
         }
 
-        string[] missing = [.. ((IReadOnlyList<string>?)layers["cordoned.log.dirs"] ?? []).Except(configuration.LogDirs).Where(static directory => directory != "*")];
+        string[] missing =
+            [.. (layers.Get(LogsConfigs.CordonedLogDirs) ?? []).Except(configuration.LogDirs).Where(static directory => directory != "*")];
         if (missing.Length > 0)
         {
             yield return $"All entries in cordoned.log.dirs must be present in log.dirs or log.dir. Missing entries : {string.Join(", ", missing)}";
@@ -154,7 +171,8 @@ internal static class BrokerConfigurationRules
             yield return "log.retention.ms must be unlimited (-1) or, greater than or equal to 1";
         }
 
-        if ((bool)layers["log.cleaner.enable"]! && (long)layers["log.cleaner.dedupe.buffer.size"]! / Math.Max(1, (int)layers["log.cleaner.threads"]!) <= 1024 * 1024)
+        if (layers.Get(LogCleanerEnable)
+            && layers.Get(LogCleanerDedupeBufferSize) / Math.Max(1, layers.Get(LogCleanerThreads)) <= 1024 * 1024)
         {
             yield return "log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.";
         }
@@ -163,7 +181,8 @@ internal static class BrokerConfigurationRules
     private static IEnumerable<string> CheckConnections(BrokerConfiguration configuration, ConfigLayers layers)
     {
         List<string> errors = [];
-        IReadOnlyDictionary<string, int> overrides = ParseConnectionOverrides((string)layers["max.connections.per.ip.overrides"]!, errors);
+        IReadOnlyDictionary<string, int> overrides =
+            ParseConnectionOverrides(layers.Get(MaxConnectionsPerIpOverrides), errors);
         if (configuration.MaxConnectionsPerIp == 0 && overrides.Count == 0)
         {
             errors.Add("max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property is set.");

@@ -16,13 +16,15 @@ internal static class ClientMetricsConfigs
     private const int LeastIntervalMs = 100;
     private const int MostIntervalMs = 3_600_000;
 
+    private static readonly ThemeBuilder Theme = new("Client metrics");
+
     private static readonly FrozenDictionary<string, ConfigDefinition> ByName = new[]
     {
-        Declare.Int(Interval, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default(DefaultIntervalMs)
+        Theme.Int(Interval, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default(DefaultIntervalMs)
             .Doc("Time between two pushes of a client, in milliseconds."),
-        Declare.List(Match, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default("").Distinct()
+        Theme.List(Match, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default("").Distinct()
             .Doc("Clients that push: property=pattern pairs which must all match; empty for all."),
-        Declare.List(Metrics, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default("").Distinct()
+        Theme.List(Metrics, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide).Default("").Distinct()
             .Doc("Prefixes of the names of the metrics to push; * for all."),
     }.ToFrozenDictionary(static definition => definition.Name, StringComparer.Ordinal);
 

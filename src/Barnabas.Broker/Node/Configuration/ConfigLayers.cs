@@ -1,4 +1,5 @@
 using Barnabas.Network.Security;
+using static Barnabas.Broker.Configuration.Definitions.LogsConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -11,10 +12,10 @@ internal sealed class ConfigLayers
     /// <summary>Groups of keys for the same setting, in different units or under an older name. The first one that is set wins.</summary>
     private static readonly string[][] SynonymGroups =
     [
-        ["log.roll.ms", "log.roll.hours"],
-        ["log.roll.jitter.ms", "log.roll.jitter.hours"],
-        ["log.flush.interval.ms", "log.flush.scheduler.interval.ms"],
-        ["log.retention.ms", "log.retention.minutes", "log.retention.hours"],
+        [LogRollMs.Name, LogRollHours.Name],
+        [LogRollJitterMs.Name, LogRollJitterHours.Name],
+        [LogFlushIntervalMs.Name, LogFlushSchedulerIntervalMs.Name],
+        [LogRetentionMs.Name, LogRetentionMinutes.Name, LogRetentionHours.Name],
     ];
 
     private readonly Dictionary<string, object?> _values = new(StringComparer.Ordinal);
@@ -48,6 +49,8 @@ internal sealed class ConfigLayers
 
     /// <summary>The parsed value of a declared key; null if neither a layer nor the default provides one.</summary>
     public object? this[string name] => _values[name];
+
+    public T Get<T>(ConfigKey<T> key) => (T)_values[key.Name]!;
 
     /// <summary>Returns the text that was set for a key, whether or not the key is declared.</summary>
     public string? TextOf(string name) => PerBroker.GetValueOrDefault(name) ?? ClusterWide.GetValueOrDefault(name) ?? File.GetValueOrDefault(name);

@@ -11,38 +11,38 @@ public sealed class ConfigTable
     private const string ListenerPrefix = "listener.name.";
     private readonly Dictionary<string, ConfigDefinition> _byName;
 
-    private ConfigTable(ConfigScope scope, params ConfigTheme[] themes)
+    private ConfigTable(ConfigScope scope, params ThemeBuilder[] themes)
     {
         Scope = scope;
-        Themes = themes;
+        Themes = Array.ConvertAll(themes, static theme => new ConfigTheme(theme.Title, theme.Definitions));
         Definitions = [.. themes.SelectMany(theme => theme.Definitions)];
         _byName = Definitions.ToDictionary(definition => definition.Name, StringComparer.Ordinal);
     }
 
     public static ConfigTable Broker { get; } = new(
         ConfigScope.Broker,
-        new("Server", ServerConfigs.All),
-        new("Listeners", ListenersConfigs.All),
-        new("Logs", LogsConfigs.All),
-        new("Cleaning", CleaningConfigs.All),
-        new("Replication", ReplicationConfigs.All),
-        new("Quorum", QuorumConfigs.All),
-        new("Groups", GroupsConfigs.All),
-        new("Streams groups", StreamsConfigs.All),
-        new("Share groups", SharingConfigs.All),
-        new("Transactions", TransactionsConfigs.All),
-        new("Quotas", QuotasConfigs.All),
-        new("Metrics", MetricsConfigs.All),
-        new("Schema registry", SchemasConfigs.All),
-        new("Security", SecurityConfigs.All),
-        new("TLS", TlsConfigs.All),
-        new("SASL", SaslConfigs.All),
-        new("Tiered storage", TieredStorageConfigs.All),
-        new("ZooKeeper", ZooKeeperConfigs.All));
+        ServerConfigs.Theme,
+        ListenersConfigs.Theme,
+        LogsConfigs.Theme,
+        CleaningConfigs.Theme,
+        ReplicationConfigs.Theme,
+        QuorumConfigs.Theme,
+        GroupCoordinatorConfigs.Theme,
+        StreamsConfigs.Theme,
+        SharingConfigs.Theme,
+        TransactionsConfigs.Theme,
+        QuotasConfigs.Theme,
+        MetricsConfigs.Theme,
+        SchemasConfigs.Theme,
+        SecurityConfigs.Theme,
+        TlsConfigs.Theme,
+        SaslConfigs.Theme,
+        TieredStorageConfigs.Theme,
+        ZooKeeperConfigs.Theme);
 
-    public static ConfigTable Topic { get; } = new(ConfigScope.Topic, new ConfigTheme("Topics", TopicConfigs.All));
+    public static ConfigTable Topic { get; } = new(ConfigScope.Topic, TopicConfigs.Theme);
 
-    public static ConfigTable Group { get; } = new(ConfigScope.Group, new ConfigTheme("Groups", GroupConfigs.All));
+    public static ConfigTable Group { get; } = new(ConfigScope.Group, GroupConfigs.Theme);
 
     public ConfigScope Scope { get; }
 

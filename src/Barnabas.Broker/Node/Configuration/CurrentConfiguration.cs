@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Metadata.Images;
@@ -32,7 +33,10 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
     }
 
     /// <summary>Applies the defaults of a single node, once the quorum has shown that this is one. Called on the metadata loop.</summary>
-    internal void UseOneReplica(bool hasFile) => _value = _value.WithDefault(hasFile ? [SingleNodeReplicas.TransactionKey] : SingleNodeReplicas.Keys, "1");
+    internal void UseOneReplica(bool hasFile) =>
+        _value =
+            _value.WithDefault(
+                hasFile ? [TransactionsConfigs.TransactionStateLogReplicationFactor.Name] : SingleNodeReplicas.Keys, "1");
 
     /// <exception cref="BrokerStartException">A dynamic value asks for protection that this node cannot give.</exception>
     internal void RequireProtection()

@@ -1,5 +1,8 @@
 using System.Collections.Frozen;
 using System.ComponentModel;
+using Barnabas.Broker.Configuration.Definitions;
+using static Barnabas.Broker.Configuration.Definitions.ListenersConfigs;
+using static Barnabas.Broker.Configuration.Definitions.TlsConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -9,21 +12,29 @@ public static class DynamicBrokerRules
 {
     private static readonly FrozenSet<string> OnlyOfListeners = FrozenSet.Create(
         StringComparer.Ordinal,
-        "ssl.keystore.type",
-        "ssl.keystore.location",
-        "ssl.keystore.password",
-        "ssl.keystore.key",
-        "ssl.keystore.certificate.chain",
-        "ssl.key.password",
-        "ssl.truststore.type",
-        "ssl.truststore.location",
-        "ssl.truststore.password",
-        "ssl.truststore.certificates");
+        SslKeystoreType.Name,
+        SslKeystoreLocation.Name,
+        SslKeystorePassword.Name,
+        SslKeystoreKey.Name,
+        SslKeystoreCertificateChain.Name,
+        SslKeyPassword.Name,
+        SslTruststoreType.Name,
+        SslTruststoreLocation.Name,
+        SslTruststorePassword.Name,
+        SslTruststoreCertificates.Name);
 
-    private static readonly FrozenSet<string> NeverZero = FrozenSet.Create(StringComparer.Ordinal, "max.connections", "max.connection.creation.rate");
+    private static readonly FrozenSet<string> NeverZero =
+        FrozenSet.Create(StringComparer.Ordinal, MaxConnections.Name, MaxConnectionCreationRate.Name);
 
-    private static readonly string[] Threads =
-        ["background.threads", "log.cleaner.threads", "num.io.threads", "num.network.threads", "num.recovery.threads.per.data.dir", "num.replica.fetchers"];
+    private static readonly ConfigKey<int>[] Threads =
+    [
+        ServerConfigs.BackgroundThreads,
+        CleaningConfigs.LogCleanerThreads,
+        ServerConfigs.NumIoThreads,
+        NumNetworkThreads,
+        LogsConfigs.NumRecoveryThreadsPerDataDir,
+        ReplicationConfigs.NumReplicaFetchers,
+    ];
 
     /// <summary>Checks dynamic values for one broker, or for all brokers if <paramref name="isPerBroker"/> is false. Returns null if they are valid.</summary>
     public static string? Validate(IReadOnlyDictionary<string, string> values, bool isPerBroker)
@@ -79,9 +90,10 @@ public static class DynamicBrokerRules
     /// </summary>
     public static string? FaultOfThreads(BrokerConfiguration current, BrokerConfiguration next)
     {
-        foreach (string name in Threads)
+        foreach (var key in Threads)
         {
-            (int before, int after) = ((int)current.Value(name)!, (int)next.Value(name)!);
+            int before = current.Get(key);
+            int after = next.Get(key);
             string? bound = after == before ? null
                 : after < 1 ? "value should be at least 1"
                 : after < before / 2 ? $"value should be at least half the current value {before}"
@@ -89,7 +101,7 @@ public static class DynamicBrokerRules
                 : null;
             if (bound is not null)
             {
-                return $"Dynamic thread count update validation failed for {name}={after}, {bound}";
+                return $"Dynamic thread count update validation failed for {key}={after}, {bound}";
             }
         }
 

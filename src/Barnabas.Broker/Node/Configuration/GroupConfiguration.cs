@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Control;
 using Barnabas.Protocol.Errors;
 
@@ -6,11 +7,6 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>The configuration of a group: its own values, then the broker's (<see cref="ConfigDefinition.BrokerKey"/>), then the defaults. Stateless.</summary>
 internal static class GroupConfiguration
 {
-    private const string DeadLetterTopic = "errors.deadletterqueue.topic.name";
-
-    /// <summary>A group that chooses no assignor inherits the first one in the broker's list.</summary>
-    private const string StreamsAssignor = "streams.assignor.name", StreamsAssignors = "group.streams.assignors";
-
     /// <summary>
     /// Checks the values of a group. The broker's configuration limits many of them, for example <c>consumer.session.timeout.ms</c> by
     /// <c>group.consumer.min.session.timeout.ms</c> and <c>group.consumer.max.session.timeout.ms</c>.
@@ -41,8 +37,10 @@ internal static class GroupConfiguration
             }
         }
 
-        return values.GetValueOrDefault(DeadLetterTopic)?.Trim().StartsWith("__", StringComparison.Ordinal) == true
-            ? new(ErrorCode.InvalidConfig, $"{DeadLetterTopic}: DLQ topic name must not start with '__'")
+        return values.GetValueOrDefault(GroupConfigs.ErrorsDeadLetterQueueTopicName.Name)?.Trim().StartsWith("__", StringComparison.Ordinal) == true
+            ? new(
+                ErrorCode.InvalidConfig,
+                $"{GroupConfigs.ErrorsDeadLetterQueueTopicName}: DLQ topic name must not start with '__'")
             : ApiError.None;
     }
 
@@ -57,8 +55,9 @@ internal static class GroupConfiguration
                 synonyms.Add(new(definition.Name, text, ConfigSource.Group));
             }
 
-            bool isAssignor = definition.Name == StreamsAssignor;
-            string? key = isAssignor ? StreamsAssignors : definition.BrokerKey;
+            // A group that chooses no assignor inherits the first one in the broker's list.
+            bool isAssignor = definition.Name == GroupConfigs.StreamsAssignorName.Name;
+            string? key = isAssignor ? StreamsConfigs.GroupStreamsAssignors.Name : definition.BrokerKey;
             synonyms.AddRange(key is not null ? broker.Synonyms(key) : [new(definition.Name, definition.DefaultText, ConfigSource.Default)]);
             object? inherited = key is null ? definition.DefaultValue : isAssignor ? ConfigValue.Format(broker.Value(key)!).Split(',')[0] : broker.Value(key);
             yield return new(
@@ -73,25 +72,27 @@ internal static class GroupConfiguration
         }
     }
 
+    /// <summary>Values are checked before they enter the metadata, so one that does not parse counts as not set.</summary>
+    public static T Get<T>(ConfigKey<T> key, IReadOnlyDictionary<string, string>? values, BrokerConfiguration broker)
+    {
+        if (values?.GetValueOrDefault(key.Name) is { } text
+            && ConfigValue.TryParse(key.Definition, text, out object? value, out _))
+        {
+            return (T)value!;
+        }
+
+        return key.Definition.BrokerKey is { } inherited ? (T)broker.Value(inherited)! : key.Default;
+    }
+
     private static string? OutOfBounds(ConfigDefinition definition, int value, BrokerConfiguration broker)
     {
-        int dot = definition.Name.IndexOf('.');
-        string kind = definition.Name[..dot];
-        string rest = definition.Name[(dot + 1)..];
-        if (rest.StartsWith("num.", StringComparison.Ordinal))
+        if (definition.MinKey is { } min && value < broker.Get(min))
         {
-            rest = rest["num.".Length..];
+            return $"{definition.Name} must be greater than or equal to {min}";
         }
 
-        string lowest = $"group.{kind}.min.{rest}";
-        string highest = $"group.{kind}.max.{rest}";
-        if (Bound(lowest) is { } least && value < least)
-        {
-            return $"{definition.Name} must be greater than or equal to {lowest}";
-        }
-
-        return Bound(highest) is { } most && value > most ? $"{definition.Name} must be less than or equal to {highest}" : null;
-
-        int? Bound(string name) => ConfigTable.Broker.TryFind(name, out _) ? (int?)broker.Value(name) : null;
+        return definition.MaxKey is { } max && value > broker.Get(max)
+            ? $"{definition.Name} must be less than or equal to {max}"
+            : null;
     }
 }

@@ -1,23 +1,44 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Protocol.Records;
+using static Barnabas.Broker.Configuration.Definitions.SharingConfigs;
+using static Barnabas.Broker.Configuration.Definitions.StreamsConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Rules that involve several group keys.</summary>
 internal static class GroupConfigurationRules
 {
-    private const string ShareCodec = "share.coordinator.state.topic.compression.codec";
-
-    /// <summary>The keys <c>group.TYPE.KEY</c> that have a <c>min</c> and a <c>max</c> for every type of group.</summary>
-    private static readonly string[] BoundedKeys = ["session.timeout.ms", "heartbeat.interval.ms", "assignment.interval.ms"];
-
-    private static readonly string[] BoundedShareKeys = [.. BoundedKeys, "record.lock.duration.ms", "delivery.count.limit", "partition.max.record.locks"];
-
-    private static readonly (string Key, string Most)[] OtherBounds =
+    /// <summary>Group keys whose default on the broker must lie within their bounds too.</summary>
+    private static readonly ConfigKey<int>[] ConsumerKeys =
     [
-        ("group.share.max.size", "group.share.max.share.sessions"),
-        ("group.streams.num.standby.replicas", "group.streams.max.standby.replicas"),
-        ("group.streams.num.warmup.replicas", "group.streams.max.warmup.replicas"),
-        ("group.streams.min.task.offset.interval.ms", "group.streams.task.offset.interval.ms"),
+        GroupConfigs.ConsumerSessionTimeoutMs,
+        GroupConfigs.ConsumerHeartbeatIntervalMs,
+        GroupConfigs.ConsumerAssignmentIntervalMs,
+    ];
+
+    private static readonly ConfigKey<int>[] ShareKeys =
+    [
+        GroupConfigs.ShareSessionTimeoutMs,
+        GroupConfigs.ShareHeartbeatIntervalMs,
+        GroupConfigs.ShareAssignmentIntervalMs,
+        GroupConfigs.ShareRecordLockDurationMs,
+        GroupConfigs.ShareDeliveryCountLimit,
+        GroupConfigs.SharePartitionMaxRecordLocks,
+    ];
+
+    private static readonly ConfigKey<int>[] StreamsKeys =
+    [
+        GroupConfigs.StreamsSessionTimeoutMs,
+        GroupConfigs.StreamsHeartbeatIntervalMs,
+        GroupConfigs.StreamsAssignmentIntervalMs,
+    ];
+
+    private static readonly (ConfigKey<int> Key, ConfigKey<int> Max)[] OtherBounds =
+    [
+        (GroupShareMaxSize, GroupShareMaxShareSessions),
+        (GroupStreamsNumStandbyReplicas, GroupStreamsMaxStandbyReplicas),
+        (GroupStreamsNumWarmupReplicas, GroupStreamsMaxWarmupReplicas),
+        (GroupStreamsMinTaskOffsetIntervalMs, GroupStreamsTaskOffsetIntervalMs),
     ];
 
     private static readonly string[] Assignors = ["uniform", "range"];
@@ -30,9 +51,14 @@ internal static class GroupConfigurationRules
         _ => configured,
     };
 
-    public static IEnumerable<string> Check(BrokerConfiguration configuration, ConfigLayers layers)
+    public static IEnumerable<string> Check(BrokerConfiguration configuration)
     {
-        foreach (string conflict in Conflicts("consumer", BoundedKeys, name => (int)layers[name]!))
+        var conflicts = Conflicts(
+            configuration,
+            ConsumerKeys,
+            GroupCoordinatorConfigs.GroupConsumerHeartbeatIntervalMs,
+            GroupCoordinatorConfigs.GroupConsumerSessionTimeoutMs);
+        foreach (string conflict in conflicts)
         {
             yield return conflict;
         }
@@ -61,49 +87,62 @@ internal static class GroupConfigurationRules
     /// <summary>What Apache Kafka refuses among the keys of share and Streams groups. Earlier releases started with such values, so they only warn.</summary>
     public static IEnumerable<string> Warnings(BrokerConfiguration configuration)
     {
-        return Conflicts("share", BoundedShareKeys, Int)
-            .Concat(Conflicts("streams", BoundedKeys, Int))
-            .Concat(OtherBounds.Where(bound => Int(bound.Key) > Int(bound.Most))
-                .Select(static bound => $"{bound.Key} must be less than or equal to {bound.Most}"))
-            .Concat((int)ShareStateCodec(configuration) == Int(ShareCodec) ? [] : [$"{ShareCodec}: {Int(ShareCodec)} is not the id of a codec"]);
-
-        int Int(string name) => (int)configuration.Value(name)!;
+        var ofShares = Conflicts(
+            configuration,
+            ShareKeys,
+            GroupShareHeartbeatIntervalMs,
+            GroupShareSessionTimeoutMs);
+        var ofStreams = Conflicts(
+            configuration,
+            StreamsKeys,
+            GroupStreamsHeartbeatIntervalMs,
+            GroupStreamsSessionTimeoutMs);
+        var others = OtherBounds.Where(bound => configuration.Get(bound.Key) > configuration.Get(bound.Max))
+            .Select(static bound => $"{bound.Key} must be less than or equal to {bound.Max}");
+        var codec = ShareCoordinatorStateTopicCompressionCodec;
+        int id = configuration.Get(codec);
+        string[] ofCodec = (int)ShareStateCodec(configuration) == id ? [] : [$"{codec}: {id} is not the id of a codec"];
+        return ofShares.Concat(ofStreams).Concat(others).Concat(ofCodec);
     }
 
     /// <summary>An unknown id means no compression.</summary>
     public static CompressionCodec ShareStateCodec(BrokerConfiguration configuration) =>
-        Enum.GetValues<CompressionCodec>().FirstOrDefault(codec => (int)codec == (int)configuration.Value(ShareCodec)!, CompressionCodec.None);
+        Enum.GetValues<CompressionCodec>().FirstOrDefault(
+            codec => (int)codec == configuration.Get(ShareCoordinatorStateTopicCompressionCodec),
+            CompressionCodec.None);
 
     /// <summary>Shortens an interval with which every session would end before the next heartbeat.</summary>
     public static int HeartbeatIntervalWithin(int sessionTimeoutMs, int intervalMs) =>
         intervalMs < sessionTimeoutMs ? intervalMs : Math.Max(sessionTimeoutMs / 3, 1);
 
-    private static IEnumerable<string> Conflicts(string type, string[] boundedKeys, Func<string, int> valueOf)
+    private static IEnumerable<string> Conflicts(
+        BrokerConfiguration configuration, ConfigKey<int>[] groupKeys, ConfigKey<int> heartbeat, ConfigKey<int> session)
     {
-        foreach (string key in boundedKeys)
+        foreach (var key in groupKeys)
         {
-            string name = $"group.{type}.{key}";
-            string least = $"group.{type}.min.{key}";
-            string most = $"group.{type}.max.{key}";
-            if (valueOf(most) < valueOf(least))
+            string name = key.Definition.BrokerKey!;
+            int value = GroupConfiguration.Get(key, values: null, configuration);
+            var min = key.Definition.MinKey!;
+            var max = key.Definition.MaxKey!;
+            if (configuration.Get(max) < configuration.Get(min))
             {
-                yield return $"{most} must be greater than or equal to {least}";
+                yield return $"{max} must be greater than or equal to {min}";
             }
 
-            if (valueOf(name) < valueOf(least))
+            if (value < configuration.Get(min))
             {
-                yield return $"{name} must be greater than or equal to {least}";
+                yield return $"{name} must be greater than or equal to {min}";
             }
 
-            if (valueOf(name) > valueOf(most))
+            if (value > configuration.Get(max))
             {
-                yield return $"{name} must be less than or equal to {most}";
+                yield return $"{name} must be less than or equal to {max}";
             }
         }
 
-        if (valueOf($"group.{type}.heartbeat.interval.ms") >= valueOf($"group.{type}.session.timeout.ms"))
+        if (configuration.Get(heartbeat) >= configuration.Get(session))
         {
-            yield return $"group.{type}.heartbeat.interval.ms must be less than group.{type}.session.timeout.ms";
+            yield return $"{heartbeat} must be less than {session}";
         }
     }
 }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Serving;
 
 namespace Barnabas.Broker.Configuration;
@@ -5,16 +6,16 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>The listener configuration that results from all keys about listeners, and the errors in it. Immutable.</summary>
 internal sealed class ListenerConfiguration
 {
-    private const string ProtocolMapKey = "listener.security.protocol.map";
     private readonly List<string> _errors = [];
 
     public ListenerConfiguration(ConfigLayers layers)
     {
-        ControllerListenerNames = [.. ListOf(layers, "controller.listener.names").Select(name => name.ToUpperInvariant())];
+        ControllerListenerNames =
+            [.. (layers.Get(ListenersConfigs.ControllerListenerNames) ?? []).Select(name => name.ToUpperInvariant())];
         SecurityProtocols = ParseProtocols(layers);
-        Listeners = Parse(layers, "listeners", ListOf(layers, "listeners"));
-        MaxConnections = FindLimits(layers, BrokerConfiguration.MaxConnectionsKey);
-        ConnectionRates = FindLimits(layers, BrokerConfiguration.ConnectionRateKey);
+        Listeners = Parse(layers, ListenersConfigs.Listeners.Name, layers.Get(ListenersConfigs.Listeners));
+        MaxConnections = FindLimits(layers, ListenersConfigs.MaxConnections.Name);
+        ConnectionRates = FindLimits(layers, ListenersConfigs.MaxConnectionCreationRate.Name);
         CheckPorts();
         InterBrokerListenerName = FindInterBrokerListener(layers);
         AdvertisedListeners = FindAdvertised(layers);
@@ -35,8 +36,6 @@ internal sealed class ListenerConfiguration
     public IReadOnlyDictionary<string, SecurityProtocol> SecurityProtocols { get; }
     public IReadOnlyList<string> Errors => _errors;
 
-    private static IReadOnlyList<string> ListOf(ConfigLayers layers, string key) => (IReadOnlyList<string>?)layers[key] ?? [];
-
     private static SecurityProtocol? ProtocolOf(string name) => name.ToUpperInvariant() switch
     {
         "PLAINTEXT" => SecurityProtocol.Plaintext,
@@ -49,22 +48,26 @@ internal sealed class ListenerConfiguration
     private Dictionary<string, SecurityProtocol> ParseProtocols(ConfigLayers layers)
     {
         Dictionary<string, SecurityProtocol> protocols = new(StringComparer.Ordinal);
-        string map = (string)layers[ProtocolMapKey]!;
+        string map = layers.Get(ListenersConfigs.ListenerSecurityProtocolMap);
         foreach (string pair in map.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
             string[] parts = pair.Split(':', StringSplitOptions.TrimEntries);
             if (parts is not [{ Length: > 0 } name, _] || ProtocolOf(parts[1]) is not { } protocol)
             {
-                _errors.Add(ConfigValue.InvalidMessage(ProtocolMapKey, map, $"'{pair}' must be a listener name, a colon, and PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"));
+                _errors.Add(ConfigValue.InvalidMessage(
+                    ListenersConfigs.ListenerSecurityProtocolMap.Name,
+                    map,
+                    $"'{pair}' must be a listener name, a colon, and PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"));
             }
             else if (!protocols.TryAdd(name.ToUpperInvariant(), protocol))
             {
-                _errors.Add(ConfigValue.InvalidMessage(ProtocolMapKey, map, $"listener {name} occurs twice"));
+                _errors.Add(ConfigValue.InvalidMessage(
+                    ListenersConfigs.ListenerSecurityProtocolMap.Name, map, $"listener {name} occurs twice"));
             }
         }
 
         // If the map is not set, a controller listener needs no entry in it and is plaintext.
-        if (!layers.IsSet(ProtocolMapKey))
+        if (!layers.IsSet(ListenersConfigs.ListenerSecurityProtocolMap.Name))
         {
             foreach (string name in ControllerListenerNames)
             {
@@ -87,7 +90,8 @@ internal sealed class ListenerConfiguration
             }
             else if (!SecurityProtocols.TryGetValue(endpoint.Name, out SecurityProtocol protocol))
             {
-                _errors.Add(Invalid($"No security protocol defined for listener {endpoint.Name} in {ProtocolMapKey}"));
+                _errors.Add(Invalid(
+                    $"No security protocol defined for listener {endpoint.Name} in {ListenersConfigs.ListenerSecurityProtocolMap}"));
             }
             else if (endpoints.Any(other => other.Name == endpoint.Name))
             {
@@ -144,21 +148,23 @@ internal sealed class ListenerConfiguration
 
     private string FindInterBrokerListener(ConfigLayers layers)
     {
-        string? name = (string?)layers["inter.broker.listener.name"];
-        string protocol = (string)layers["security.inter.broker.protocol"]!;
+        string? name = layers.Get(ListenersConfigs.InterBrokerListenerName);
+        string protocol = layers.Get(ListenersConfigs.SecurityInterBrokerProtocol);
         if (name is null)
         {
             return protocol;
         }
 
-        if (layers.IsSet("security.inter.broker.protocol"))
+        if (layers.IsSet(ListenersConfigs.SecurityInterBrokerProtocol.Name))
         {
             _errors.Add("Only one of inter.broker.listener.name and security.inter.broker.protocol should be set.");
         }
 
         if (!SecurityProtocols.ContainsKey(name.ToUpperInvariant()))
         {
-            _errors.Add($"Invalid value {name} for configuration inter.broker.listener.name: No security protocol defined for the listener in {ProtocolMapKey}");
+            _errors.Add(
+                $"Invalid value {name} for configuration inter.broker.listener.name: "
+                    + $"No security protocol defined for the listener in {ListenersConfigs.ListenerSecurityProtocolMap}");
         }
 
         return name.ToUpperInvariant();
@@ -166,8 +172,9 @@ internal sealed class ListenerConfiguration
 
     private IReadOnlyList<ListenerEndpoint> FindAdvertised(ConfigLayers layers)
     {
-        IReadOnlyList<ListenerEndpoint> advertised = layers["advertised.listeners"] is IReadOnlyList<string> texts
-            ? Parse(layers, "advertised.listeners", texts)
+        IReadOnlyList<ListenerEndpoint> advertised =
+            layers.Get(ListenersConfigs.AdvertisedListeners) is IReadOnlyList<string> texts
+            ? Parse(layers, ListenersConfigs.AdvertisedListeners.Name, texts)
             : [.. Listeners.Where(listener => !ControllerListenerNames.Contains(listener.Name))];
         return [.. advertised.Select(WithHost)];
     }
@@ -176,7 +183,7 @@ internal sealed class ListenerConfiguration
 
     private void CheckRoles(ConfigLayers layers)
     {
-        IReadOnlyList<string> roles = ListOf(layers, "process.roles");
+        IReadOnlyList<string> roles = layers.Get(ServerConfigs.ProcessRoles) ?? [];
         bool isBroker = roles.Count == 0 || roles.Contains("broker");
         bool isController = roles.Count == 0 || roles.Contains("controller");
         if (isBroker && _errors.Count == 0)

@@ -1,4 +1,6 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Serving;
+using static Barnabas.Broker.Configuration.Definitions.ListenersConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -14,7 +16,10 @@ internal sealed class ListenerSettings(ConfigLayers layers, string name, Securit
 
     /// <summary>Whether the broker looks for a key under the prefix of a listener.</summary>
     public static bool Covers(string key) =>
-        key is BrokerConfiguration.MaxConnectionsKey or BrokerConfiguration.ConnectionRateKey or "connections.max.reauth.ms" or "principal.builder.class"
+        key == MaxConnections.Name
+        || key == MaxConnectionCreationRate.Name
+        || key == ConnectionsMaxReauthMs.Name
+        || key == SecurityConfigs.PrincipalBuilderClass.Name
         || key.StartsWith("ssl.", StringComparison.Ordinal)
         || key.StartsWith("sasl.", StringComparison.Ordinal);
 
@@ -47,6 +52,9 @@ internal sealed class ListenerSettings(ConfigLayers layers, string name, Securit
             ? value
             : throw new ConfigurationException(error!);
     }
+
+    /// <inheritdoc cref="Value"/>
+    public T Get<T>(ConfigKey<T> key) => (T)Value(key.Name)!;
 
     /// <inheritdoc cref="Value"/>
     public string? Text(string key, string? mechanism = null) => Value(key, mechanism) is { } value ? ConfigValue.Format(value) : null;

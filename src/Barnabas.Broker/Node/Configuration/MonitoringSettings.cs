@@ -1,18 +1,20 @@
+using Barnabas.Broker.Configuration.Definitions;
+
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>The keys about metrics. Not a record, because its ToString would show the token. Immutable.</summary>
-internal sealed class MonitoringSettings(Func<string, object?> valueOf)
+internal sealed class MonitoringSettings(ConfigLayers layers)
 {
-    public int MaxSeries => (int)valueOf("barnabas.metrics.max.series")!;
+    public int MaxSeries => layers.Get(MetricsConfigs.MetricsMaxSeries);
 
-    public int TelemetryMaxBytes => (int)valueOf("telemetry.max.bytes")!;
+    public int TelemetryMaxBytes => layers.Get(MetricsConfigs.TelemetryMaxBytes);
 
     /// <summary>Whether the node serves <c>/metrics</c> or pushes to a collector.</summary>
-    public bool IsExported => OtlpEndpoint.Length > 0 || valueOf("barnabas.http.listener") is string { Length: > 0 };
+    public bool IsExported => OtlpEndpoint.Length > 0 || layers.Get(ListenersConfigs.HttpListener) is string { Length: > 0 };
 
-    public string Token => (string?)valueOf("barnabas.metrics.token") ?? "";
+    public string Token => layers.Get(MetricsConfigs.MetricsToken) ?? "";
 
-    public string OtlpEndpoint => (string?)valueOf("barnabas.metrics.otlp.endpoint") ?? "";
+    public string OtlpEndpoint => layers.Get(MetricsConfigs.MetricsOtlpEndpoint);
 
-    public TimeSpan OtlpInterval => TimeSpan.FromMilliseconds((int)valueOf("barnabas.metrics.otlp.interval.ms")!);
+    public TimeSpan OtlpInterval => TimeSpan.FromMilliseconds(layers.Get(MetricsConfigs.MetricsOtlpIntervalMs));
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Barnabas.Metadata.Znodes.Formats;
+using static Barnabas.Broker.Configuration.Definitions.SecurityConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -26,7 +27,8 @@ internal sealed class PasswordEncoder(BrokerConfiguration configuration) : IPass
             return value;
         }
 
-        int iterations = Math.Min((int)configuration.Value("password.encoder.iterations")!, MaxIterations), bits = (int)configuration.Value("password.encoder.key.length")!;
+        int iterations = Math.Min(configuration.Get(PasswordEncoderIterations), MaxIterations);
+        int bits = configuration.Get(PasswordEncoderKeyLength);
         byte[] salt = RandomNumberGenerator.GetBytes(SaltBytes);
         using var aes = Aes.Create();
         aes.Key = Rfc2898DeriveBytes.Pbkdf2(secret, salt, iterations, HashAlgorithmName.SHA512, Math.Clamp(bits / 64, 2, 4) * 8);
@@ -36,7 +38,9 @@ internal sealed class PasswordEncoder(BrokerConfiguration configuration) : IPass
     }
 
     public string Decode(string key, string stored) => IsPassword(key) && IsEncrypted(stored)
-        ? Decrypt(stored, configuration.ZooKeeper.PasswordSecret) ?? Decrypt(stored, (string?)configuration.Value("password.encoder.old.secret")) ?? stored
+        ? Decrypt(stored, configuration.ZooKeeper.PasswordSecret)
+        ?? Decrypt(stored, configuration.Get(PasswordEncoderOldSecret))
+        ?? stored
         : stored;
 
     /// <summary>Returns null if the secret is not the right one.</summary>

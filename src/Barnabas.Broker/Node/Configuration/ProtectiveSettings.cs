@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
+using static Barnabas.Broker.Configuration.Definitions.SecurityConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -10,18 +12,18 @@ namespace Barnabas.Broker.Configuration;
 /// </summary>
 internal static class ProtectiveSettings
 {
-    private const string PrincipalBuilderKey = "principal.builder.class";
-    private const string ControlPlaneKey = "control.plane.listener.name";
-    private const string CipherKey = "password.encoder.cipher.algorithm";
-
     /// <summary>The keys that name Java classes, and what to do without them.</summary>
     private static readonly Dictionary<string, string> Plugins = new(StringComparer.Ordinal)
     {
-        ["create.topic.policy.class.name"] = "so topics would be created unchecked. Remove the key; ACLs can limit who creates topics",
-        ["alter.config.policy.class.name"] = "so configurations would be changed unchecked. Remove the key; ACLs can limit who changes them",
-        ["client.quota.callback.class"] = "so its quotas would not apply. Remove the key, and set quotas with kafka-configs.sh",
-        ["security.providers"] = "so the system's cryptography would be used instead. Remove the key",
-        [PrincipalBuilderKey] = "so ACLs and quotas would apply to other names. Remove the key; ssl.principal.mapping.rules can rename principals",
+        [ServerConfigs.CreateTopicPolicyClassName.Name] =
+            "so topics would be created unchecked. Remove the key; ACLs can limit who creates topics",
+        [ServerConfigs.AlterConfigPolicyClassName.Name] =
+            "so configurations would be changed unchecked. Remove the key; ACLs can limit who changes them",
+        [QuotasConfigs.ClientQuotaCallbackClass.Name] =
+            "so its quotas would not apply. Remove the key, and set quotas with kafka-configs.sh",
+        [SecurityProviders.Name] = "so the system's cryptography would be used instead. Remove the key",
+        [PrincipalBuilderClass.Name] =
+            "so ACLs and quotas would apply to other names. Remove the key; ssl.principal.mapping.rules can rename principals",
     };
 
     public static IEnumerable<string> Check(BrokerConfiguration configuration, ConfigLayers layers)
@@ -39,18 +41,21 @@ internal static class ProtectiveSettings
             yield break;
         }
 
-        if (layers[ControlPlaneKey] is string name && configuration.OfListener(name.ToUpperInvariant()).Protocol is var asked
+        if (layers.Get(ListenersConfigs.ControlPlaneListenerName) is string name
+            && configuration.OfListener(name.ToUpperInvariant()).Protocol is var asked
             && configuration.OfListener(configuration.InterBrokerListenerName).Protocol is var used
                 && ((asked.HasTls && !used.HasTls) || (asked.HasSasl && !used.HasSasl)))
         {
-            yield return $"{ControlPlaneKey} is {name}, but the controller would use the less protected listener {configuration.InterBrokerListenerName}. "
+            yield return $"{ListenersConfigs.ControlPlaneListenerName} is {name}, "
+                + $"but the controller would use the less protected listener {configuration.InterBrokerListenerName}. "
                 + $"Remove the key, and consider inter.broker.listener.name={name}.";
         }
 
-        if (configuration.ZooKeeper.PasswordSecret is not null && layers[CipherKey] is string cipher
-            && !cipher.Equals(ConfigTable.Broker[CipherKey].DefaultText, StringComparison.OrdinalIgnoreCase))
+        if (configuration.ZooKeeper.PasswordSecret is not null && layers.Get(PasswordEncoderCipherAlgorithm) is string cipher
+            && !cipher.Equals(PasswordEncoderCipherAlgorithm.Default, StringComparison.OrdinalIgnoreCase))
         {
-            yield return $"{CipherKey} is {cipher}, but Barnabas reads and writes passwords only with {ConfigTable.Broker[CipherKey].DefaultText}. "
+            yield return $"{PasswordEncoderCipherAlgorithm} is {cipher}, "
+                + $"but Barnabas reads and writes passwords only with {PasswordEncoderCipherAlgorithm.Default}. "
                 + "Remove the key, and set the dynamic passwords again.";
         }
     }
@@ -70,8 +75,8 @@ internal static class ProtectiveSettings
         from pair in layers.PerBroker.Concat(layers.ClusterWide)
         where IsRead(pair.Key, configuration) && !layers.File.ContainsKey(pair.Key)
         let fault = FaultOf(pair.Key, pair.Value)
-        where fault is not null && pair.Key.EndsWith(PrincipalBuilderKey, StringComparison.Ordinal)
-        select $"{fault} It was set dynamically: start with --override {pair.Key}={ConfigTable.Broker[PrincipalBuilderKey].DefaultText}, "
+        where fault is not null && pair.Key.EndsWith(PrincipalBuilderClass.Name, StringComparison.Ordinal)
+        select $"{fault} It was set dynamically: start with --override {pair.Key}={PrincipalBuilderClass.Default}, "
             + "and delete it with kafka-configs.sh.").FirstOrDefault();
 
     /// <summary>The listeners that stay as the file has them, because the node has registered their addresses: advertised ones, and the controller's.</summary>
@@ -95,6 +100,6 @@ internal static class ProtectiveSettings
 
     /// <summary>Files are often shared by nodes with different listeners, and Apache Kafka ignores the keys of a listener that a node does not have.</summary>
     private static bool IsRead(string key, BrokerConfiguration configuration) => Plugins.ContainsKey(key)
-        || (key.EndsWith(PrincipalBuilderKey, StringComparison.Ordinal)
+        || (key.EndsWith(PrincipalBuilderClass.Name, StringComparison.Ordinal)
             && configuration.Listeners.Any(listener => key.StartsWith(ConfigTable.OfListener(listener.Name, ""), StringComparison.Ordinal)));
 }

@@ -1,3 +1,5 @@
+using Barnabas.Broker.Configuration.Definitions;
+
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Which parts of a topic's records must name a registered schema. Immutable.</summary>
@@ -16,12 +18,17 @@ internal sealed record SchemaRules(SubjectStrategy? Key, SubjectStrategy? Value)
     public bool NeedsRecordNames => Key is not (null or SubjectStrategy.TopicName) || Value is not (null or SubjectStrategy.TopicName);
 
     /// <summary>Returns null for a topic that validates nothing.</summary>
-    public static SchemaRules? Of(Dictionary<string, object?> values)
+    public static SchemaRules? Of(TopicConfiguration topic)
     {
-        var key = StrategyOf(values["confluent.key.schema.validation"], values["confluent.key.subject.name.strategy"]);
-        var value = StrategyOf(values["confluent.value.schema.validation"], values["confluent.value.subject.name.strategy"]);
+        var key = StrategyOf(
+            topic.Get(TopicConfigs.ConfluentKeySchemaValidation),
+            topic.Get(TopicConfigs.ConfluentKeySubjectNameStrategy));
+        var value = StrategyOf(
+            topic.Get(TopicConfigs.ConfluentValueSchemaValidation),
+            topic.Get(TopicConfigs.ConfluentValueSubjectNameStrategy));
         return key is null && value is null ? null : new(key, value);
     }
 
-    private static SubjectStrategy? StrategyOf(object? validates, object? name) => validates is true ? (SubjectStrategy)Array.IndexOf(StrategyNames, (string)name!) : null;
+    private static SubjectStrategy? StrategyOf(bool validates, string name) =>
+        validates ? (SubjectStrategy)Array.IndexOf(StrategyNames, name) : null;
 }

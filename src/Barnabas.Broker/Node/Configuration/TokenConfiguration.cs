@@ -1,4 +1,5 @@
 using Barnabas.Metadata.Security;
+using static Barnabas.Broker.Configuration.Definitions.SecurityConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -8,10 +9,10 @@ internal static class TokenConfiguration
     extension(BrokerConfiguration configuration)
     {
         public TokenSettings TokenSettings => new(
-            (string?)(configuration.Value("delegation.token.secret.key") ?? configuration.Value("delegation.token.master.key")),
-            (long)configuration.Value("delegation.token.expiry.time.ms")!,
-            (long)configuration.Value("delegation.token.max.lifetime.ms")!);
+            configuration.Get(DelegationTokenSecretKey) ?? configuration.Get(DelegationTokenMasterKey),
+            configuration.Get(DelegationTokenExpiryTimeMs),
+            configuration.Get(DelegationTokenMaxLifetimeMs));
 
-        public long TokenExpiryCheckIntervalMs => (long)configuration.Value("delegation.token.expiry.check.interval.ms")!;
+        public long TokenExpiryCheckIntervalMs => configuration.Get(DelegationTokenExpiryCheckIntervalMs);
     }
 }

@@ -1,4 +1,6 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Storage;
+using static Barnabas.Broker.Configuration.Definitions.LogsConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -19,10 +21,10 @@ public sealed class TopicConfiguration
             _values.Add(definition.Name, Resolve(definition, broker, overrides));
         }
 
-        Log = LogConfigOf(_values);
-        MinInSyncReplicas = (int)_values["min.insync.replicas"]!;
-        SchemaRules = SchemaRules.Of(_values);
-        UncleanLeaderElectionEnable = (bool)_values["unclean.leader.election.enable"]!;
+        Log = ReadLogConfig();
+        MinInSyncReplicas = Get(TopicConfigs.MinInSyncReplicas);
+        SchemaRules = SchemaRules.Of(this);
+        UncleanLeaderElectionEnable = Get(TopicConfigs.UncleanLeaderElectionEnable);
     }
 
     /// <summary>The string values that were set for the topic itself.</summary>
@@ -38,12 +40,14 @@ public sealed class TopicConfiguration
     internal SchemaRules? SchemaRules { get; }
 
     /// <summary>Whether Apache Kafka keeps older records of the topic in a remote store (KIP-405).</summary>
-    internal bool IsTiered => _values["remote.storage.enable"] is true;
+    internal bool IsTiered => Get(TopicConfigs.RemoteStorageEnable);
 
     /// <summary>Returns every key that is set or not internal, in the form that DescribeConfigs reports for this topic.</summary>
     public IEnumerable<ConfigEntry> Describe() => ConfigTable.Topic.Definitions
         .Where(definition => Overrides.ContainsKey(definition.Name) || (!definition.IsInternal && definition.Status != ConfigStatus.Only39))
         .Select(Describe);
+
+    internal T Get<T>(ConfigKey<T> key) => (T)_values[key.Name]!;
 
     private static object? Resolve(ConfigDefinition definition, BrokerConfiguration broker, IReadOnlyDictionary<string, string> overrides)
     {
@@ -55,42 +59,42 @@ public sealed class TopicConfiguration
         return definition.BrokerKey switch
         {
             null => definition.DefaultValue,
-            "log.roll.ms" => broker.LogRollTimeMs,
-            "log.roll.jitter.ms" => broker.LogRollJitterMs,
-            "log.retention.ms" => broker.LogRetentionTimeMs,
-            "log.flush.interval.ms" => broker.LogFlushIntervalMs,
+            var key when key == LogRollMs.Name => broker.LogRollTimeMs,
+            var key when key == LogRollJitterMs.Name => broker.LogRollJitterMs,
+            var key when key == LogRetentionMs.Name => broker.LogRetentionTimeMs,
+            var key when key == LogFlushIntervalMs.Name => broker.LogFlushIntervalMs,
             string key => broker.Value(key),
         };
     }
 
-    private static LogConfig LogConfigOf(Dictionary<string, object?> values) => new()
+    private LogConfig ReadLogConfig() => new()
     {
-        SegmentBytes = (int?)values["internal.segment.bytes"] ?? (int)values["segment.bytes"]!,
-        SegmentMs = (long)values["segment.ms"]!,
-        SegmentJitterMs = (long)values["segment.jitter.ms"]!,
-        SegmentIndexBytes = (int)values["segment.index.bytes"]!,
-        IndexIntervalBytes = (int)values["index.interval.bytes"]!,
-        RetentionBytes = (long)values["retention.bytes"]!,
-        RetentionMs = (long)values["retention.ms"]!,
-        FileDeleteDelayMs = (long)values["file.delete.delay.ms"]!,
-        FlushMessages = (long)values["flush.messages"]!,
-        FlushMs = (long)values["flush.ms"]!,
-        MaxMessageBytes = (int)values["max.message.bytes"]!,
-        MaxDecompressedMessageBytes = (int)values["max.decompressed.message.bytes"]!,
-        Preallocate = (bool)values["preallocate"]!,
-        MessageTimestampType = Enum.Parse<TimestampType>((string)values["message.timestamp.type"]!),
-        MessageTimestampBeforeMaxMs = (long)values["message.timestamp.before.max.ms"]!,
-        MessageTimestampAfterMaxMs = (long)values["message.timestamp.after.max.ms"]!,
-        CompressionType = Enum.Parse<TopicCompression>((string)values["compression.type"]!, ignoreCase: true),
-        CompressionGzipLevel = (int)values["compression.gzip.level"]!,
-        CompressionLz4Level = (int)values["compression.lz4.level"]!,
-        CompressionZstdLevel = (int)values["compression.zstd.level"]!,
-        CleanupPolicy = ((IReadOnlyList<string>)values["cleanup.policy"]!).Aggregate(
+        SegmentBytes = Get(TopicConfigs.InternalSegmentBytes) ?? Get(TopicConfigs.SegmentBytes),
+        SegmentMs = Get(TopicConfigs.SegmentMs),
+        SegmentJitterMs = Get(TopicConfigs.SegmentJitterMs),
+        SegmentIndexBytes = Get(TopicConfigs.SegmentIndexBytes),
+        IndexIntervalBytes = Get(TopicConfigs.IndexIntervalBytes),
+        RetentionBytes = Get(TopicConfigs.RetentionBytes),
+        RetentionMs = Get(TopicConfigs.RetentionMs),
+        FileDeleteDelayMs = Get(TopicConfigs.FileDeleteDelayMs),
+        FlushMessages = Get(TopicConfigs.FlushMessages),
+        FlushMs = Get(TopicConfigs.FlushMs),
+        MaxMessageBytes = Get(TopicConfigs.MaxMessageBytes),
+        MaxDecompressedMessageBytes = Get(TopicConfigs.MaxDecompressedMessageBytes),
+        Preallocate = Get(TopicConfigs.Preallocate),
+        MessageTimestampType = Enum.Parse<TimestampType>(Get(TopicConfigs.MessageTimestampType)),
+        MessageTimestampBeforeMaxMs = Get(TopicConfigs.MessageTimestampBeforeMaxMs),
+        MessageTimestampAfterMaxMs = Get(TopicConfigs.MessageTimestampAfterMaxMs),
+        CompressionType = Enum.Parse<TopicCompression>(Get(TopicConfigs.CompressionType), ignoreCase: true),
+        CompressionGzipLevel = Get(TopicConfigs.CompressionGzipLevel),
+        CompressionLz4Level = Get(TopicConfigs.CompressionLz4Level),
+        CompressionZstdLevel = Get(TopicConfigs.CompressionZstdLevel),
+        CleanupPolicy = Get(TopicConfigs.CleanupPolicy).Aggregate(
             CleanupPolicy.None, (policies, policy) => policies | Enum.Parse<CleanupPolicy>(policy, ignoreCase: true)),
-        DeleteRetentionMs = (long)values["delete.retention.ms"]!,
-        MinCompactionLagMs = (long)values["min.compaction.lag.ms"]!,
-        MaxCompactionLagMs = (long)values["max.compaction.lag.ms"]!,
-        MinCleanableDirtyRatio = (double)values["min.cleanable.dirty.ratio"]!,
+        DeleteRetentionMs = Get(TopicConfigs.DeleteRetentionMs),
+        MinCompactionLagMs = Get(TopicConfigs.MinCompactionLagMs),
+        MaxCompactionLagMs = Get(TopicConfigs.MaxCompactionLagMs),
+        MinCleanableDirtyRatio = Get(TopicConfigs.MinCleanableDirtyRatio),
     };
 
     private ConfigEntry Describe(ConfigDefinition definition)

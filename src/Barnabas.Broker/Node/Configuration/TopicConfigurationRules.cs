@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Configuration.Definitions;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -44,14 +45,15 @@ public static class TopicConfigurationRules
 
     private static string? CheckCompactionLag(Dictionary<string, object?> values)
     {
-        long minimum = ValueOrDefault("min.compaction.lag.ms");
-        long maximum = ValueOrDefault("max.compaction.lag.ms");
+        long minimum = ValueOrDefault(TopicConfigs.MinCompactionLagMs);
+        long maximum = ValueOrDefault(TopicConfigs.MaxCompactionLagMs);
         return minimum > maximum ? $"conflict topic config setting min.compaction.lag.ms ({minimum}) > max.compaction.lag.ms ({maximum})" : null;
 
-        long ValueOrDefault(string name) => (long)(values.GetValueOrDefault(name) ?? ConfigTable.Topic[name].DefaultValue!);
+        long ValueOrDefault(ConfigKey<long> key) => (long?)values.GetValueOrDefault(key.Name) ?? key.Default;
     }
 
-    private static string? CheckTieredStorage(Dictionary<string, object?> values) => values.GetValueOrDefault("remote.storage.enable") is true
+    private static string? CheckTieredStorage(Dictionary<string, object?> values) =>
+        values.GetValueOrDefault(TopicConfigs.RemoteStorageEnable.Name) is true
         ? "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage."
         : null;
 }

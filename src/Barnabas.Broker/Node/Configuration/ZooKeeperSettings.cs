@@ -1,54 +1,57 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Features;
 using Barnabas.Network.Serving;
+using static Barnabas.Broker.Configuration.Definitions.ServerConfigs;
+using static Barnabas.Broker.Configuration.Definitions.ZooKeeperConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>The keys of server.properties about ZooKeeper. Immutable.</summary>
 internal readonly struct ZooKeeperSettings(ConfigLayers layers)
 {
-    private const string MigrationKey = "zookeeper.metadata.migration.enable";
-    private const string ProtocolKey = "inter.broker.protocol.version";
-    private const string EndpointKey = "barnabas.zookeeper.listener";
-
-    public string Connect => (string?)layers["zookeeper.connect"] ?? "";
+    public string Connect => layers.Get(ZooKeeperConnect) ?? "";
 
     /// <summary>Whether the node is a broker in ZooKeeper mode.</summary>
     public bool IsMode => Connect.Length > 0 && Roles.Count == 0;
 
     /// <summary>Whether the node takes part in a migration, as a broker in ZooKeeper mode or as a KRaft controller.</summary>
-    public bool IsMigrating => (bool)layers[MigrationKey]! && Roles is not ["broker"];
+    public bool IsMigrating => layers.Get(ZooKeeperMetadataMigrationEnable) && Roles is not ["broker"];
 
-    public bool SetsAcls => (bool)layers["zookeeper.set.acl"]!;
+    public bool SetsAcls => layers.Get(ZooKeeperSetAcl);
 
-    public TimeSpan SessionTimeout => TimeSpan.FromMilliseconds((int)layers["zookeeper.session.timeout.ms"]!);
+    public TimeSpan SessionTimeout => TimeSpan.FromMilliseconds(layers.Get(ZooKeeperSessionTimeoutMs));
 
-    public TimeSpan ConnectionTimeout => layers["zookeeper.connection.timeout.ms"] is int limit ? TimeSpan.FromMilliseconds(limit) : SessionTimeout;
+    public TimeSpan ConnectionTimeout =>
+        layers.Get(ZooKeeperConnectionTimeoutMs) is int limit ? TimeSpan.FromMilliseconds(limit) : SessionTimeout;
 
     /// <summary>Generated broker ids begin above this one; null if none are generated.</summary>
-    public int? HighestReservedId => (bool)layers["broker.id.generation.enable"]! ? (int)layers["reserved.broker.max.id"]! : null;
+    public int? HighestReservedId => layers.Get(BrokerIdGenerationEnable) ? layers.Get(ReservedBrokerMaxId) : null;
 
-    public string? PasswordSecret => layers["password.encoder.secret"] is string { Length: > 0 } secret ? secret : null;
+    public string? PasswordSecret =>
+        layers.Get(SecurityConfigs.PasswordEncoderSecret) is string { Length: > 0 } secret ? secret : null;
 
     /// <summary>The metadata.version with which a migration begins; null if the protocol between the brokers has none.</summary>
     public MetadataVersion? ProtocolVersion => MetadataVersion.FromName(string.Join('.', Protocol.Split('.').Take(2)));
 
     /// <summary>Where the metadata is offered to ZooKeeper's clients; null if it is not.</summary>
-    public ListenerEndpoint? Endpoint => layers[EndpointKey] is string { Length: > 0 } text ? ListenerText.TryParse($"ZOOKEEPER://{text}") : null;
+    public ListenerEndpoint? Endpoint =>
+        layers.Get(ZooKeeperListener) is string { Length: > 0 } text ? ListenerText.TryParse($"ZOOKEEPER://{text}") : null;
 
-    private string Protocol => (string)layers[ProtocolKey]!;
+    private string Protocol => layers.Get(InterBrokerProtocolVersion);
 
-    private IReadOnlyList<string> Roles => (IReadOnlyList<string>?)layers["process.roles"] ?? [];
+    private IReadOnlyList<string> Roles => layers.Get(ProcessRoles) ?? [];
 
     public IEnumerable<string> Check(BrokerConfiguration configuration)
     {
-        if (layers[EndpointKey] is string { Length: > 0 } text && Endpoint is null)
+        if (layers.Get(ZooKeeperListener) is string { Length: > 0 } text && Endpoint is null)
         {
-            yield return ConfigValue.InvalidMessage(EndpointKey, text, "it must be a host, a colon, and a port, as 127.0.0.1:2181");
+            yield return ConfigValue.InvalidMessage(
+                ZooKeeperListener.Name, text, "it must be a host, a colon, and a port, as 127.0.0.1:2181");
         }
 
         if (IsMode && ProtocolVersion is null && !Protocol.StartsWith("2.8", StringComparison.Ordinal))
         {
-            yield return $"{ProtocolKey} is {Protocol}, but Barnabas needs topic ids. Raise it to 2.8 or later on all brokers first.";
+            yield return $"{InterBrokerProtocolVersion} is {Protocol}, but Barnabas needs topic ids. Raise it to 2.8 or later on all brokers first.";
         }
 
         if (IsMode && configuration.ControllerListenerNames.Any(name => configuration.Listeners.Any(listener => listener.Name == name)))
@@ -58,14 +61,15 @@ internal readonly struct ZooKeeperSettings(ConfigLayers layers)
 
         if (IsMigrating && FaultOfMigration(configuration) is { } fault)
         {
-            yield return $"{MigrationKey} is true, so {fault}.";
+            yield return $"{ZooKeeperMetadataMigrationEnable} is true, so {fault}.";
         }
     }
 
     private string? FaultOfMigration(BrokerConfiguration configuration) =>
         Connect.Length == 0 ? "zookeeper.connect must name the cluster to migrate"
         : Roles.Count > 1 ? "process.roles must be controller alone, or be left out for a broker"
-        : ProtocolVersion is not { SupportsMetadataTransactions: true, SupportsZkMigrationRecords: true } ? $"{ProtocolKey} must be from 3.6 to 3.9, and the same on all nodes"
+        : ProtocolVersion is not { SupportsMetadataTransactions: true, SupportsZkMigrationRecords: true }
+            ? $"{InterBrokerProtocolVersion} must be from 3.6 to 3.9, and the same on all nodes"
         : configuration.ControllerListenerNames.Count == 0 ? "controller.listener.names must name the listener of the KRaft controllers"
         : null;
 }

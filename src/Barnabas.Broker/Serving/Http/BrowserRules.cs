@@ -7,8 +7,6 @@ namespace Barnabas.Broker.Http;
 /// <summary>Recognizes the requests that a browser makes on behalf of another web site. Stateless.</summary>
 internal static class BrowserRules
 {
-    public const string HostNamesKey = "barnabas.http.host.names";
-
     /// <summary>The name under which Docker's containers reach their host. Nobody can register it.</summary>
     public const string DockerHost = "host.docker.internal";
 

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Net;
 using System.Text;
 using Barnabas.Broker.Authentication;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Sasl;
@@ -118,7 +119,7 @@ internal sealed partial class HttpLogins(NodeContext node, Func<MetadataImage> i
         var client = SaslLogin.Of(new()
         {
             Mechanism = mechanism.Name,
-            MechanismKey = "sasl.enabled.mechanisms",
+            MechanismKey = SaslConfigs.SaslEnabledMechanisms.Name,
             Jaas = new JaasEntry(SaslMechanisms.ModuleOf(mechanism.Name), options, "the header Authorization"),
             Values = static _ => null,
             Properties = new(node.Options.SystemProperties),

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Barnabas.Broker.Authentication;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Schemas;
 using Barnabas.Broker.Tls;
@@ -77,7 +78,7 @@ internal sealed class RegistryEndpoint(NodeContext node, NodeTls tls, BrokerSasl
             && !BrowserRules.IsNameOfNode(host, node.Configuration, image().Cluster))
         {
             return RegistryErrors.Of(
-                421, $"{host} is not a name of this node. Use a host of its advertised.listeners, or add the name to {BrowserRules.HostNamesKey}.");
+                421, $"{host} is not a name of this node. Use a host of its advertised.listeners, or add the name to {ListenersConfigs.HttpHostNames}.");
         }
 
         return BrowserRules.IsOwnSite(call.Header("Sec-Fetch-Site"), call.Header("Origin"), call.Header("Host"))
@@ -120,5 +121,6 @@ internal sealed class RegistryEndpoint(NodeContext node, NodeTls tls, BrokerSasl
     private static string Requirements(SaslListener[] withSasl, bool lacksCertificate) =>
         HttpLogins.KindsOf(withSasl).Concat(lacksCertificate ? ["a trusted client certificate over https://"] : []).ToArray() is [_, ..] kinds
             ? $"The schema registry needs {string.Join(", or ", kinds)}."
-            : $"The schema registry needs a listener with passwords, bearer tokens or client certificates. Name one in {RegistryListeners.Key}.";
+            : $"The schema registry needs a listener with passwords, bearer tokens or client certificates. "
+                + $"Name one in {ListenersConfigs.SchemaRegistryListenerName}.";
 }

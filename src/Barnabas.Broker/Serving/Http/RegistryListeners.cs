@@ -4,14 +4,13 @@ using Barnabas.Broker.Tls;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tls;
+using static Barnabas.Broker.Configuration.Definitions.ListenersConfigs;
 
 namespace Barnabas.Broker.Http;
 
 /// <summary>The Kafka listeners whose logins the schema registry accepts, and from where it accepts them. Immutable.</summary>
 internal sealed class RegistryListeners
 {
-    public const string Key = "barnabas.schema.registry.listener.name";
-
     private readonly NodeTls _tls;
     private readonly ListenerEndpoint? _withCertificates;
 
@@ -48,26 +47,28 @@ internal sealed class RegistryListeners
     {
         if (Name is not null && Chosen is [])
         {
-            return $"Broker {Configuration.NodeId} has no listener {Name} for clients. Correct {Key}.";
+            return $"Broker {Configuration.NodeId} has no listener {Name} for clients. Correct {SchemaRegistryListenerName}.";
         }
 
         bool isLocal = IPAddress.IsLoopback(call.Peer);
         if (Name is null)
         {
             bool hasLogin = Array.Exists(Chosen, Authenticates) || (call.Certified is not null && call.Certified != KafkaPrincipal.Anonymous);
-            string opening = $"set {Key} to the Kafka listener that it should be as open as, such as {Chosen.FirstOrDefault()?.Name}";
+            string opening =
+                $"set {SchemaRegistryListenerName} to the Kafka listener that it should be as open as, such as {Chosen.FirstOrDefault()?.Name}";
             return !hasLogin && (!isLocal || call.IsProxied)
                     ? $"This cluster has no logins, so its schema registry answers only on loopback. For other machines, {opening}."
                 : !isLocal && !call.HasTls ? $"Other machines need TLS for the schema registry. Begin barnabas.http.listener with https://, or {opening}."
                 : !isLocal && OpenTo(call.Peer) is []
-                    ? $"The listeners whose logins the schema registry accepts are bound to loopback, so it answers only there. Name another one in {Key}."
+                    ? $"The listeners whose logins the schema registry accepts are bound to loopback, so it answers only there. "
+                        + $"Name another one in {SchemaRegistryListenerName}."
                 : null;
         }
 
         return isLocal ? null
-            : IsOnLoopback(Chosen[0]) ? $"The listener {Name} of {Key} is bound to loopback, so the schema registry answers only there."
+            : IsOnLoopback(Chosen[0]) ? $"The listener {Name} of {SchemaRegistryListenerName} is bound to loopback, so the schema registry answers only there."
             : Chosen[0].SecurityProtocol.HasTls && !call.HasTls
-                ? $"The listener {Name} of {Key} has TLS, so other machines need it too. Begin barnabas.http.listener with https://."
+                ? $"The listener {Name} of {SchemaRegistryListenerName} has TLS, so other machines need it too. Begin barnabas.http.listener with https://."
             : null;
     }
 

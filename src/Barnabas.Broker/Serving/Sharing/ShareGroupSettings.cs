@@ -1,6 +1,7 @@
 using System.Globalization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Constraints;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Coordination.Sharing;
 using Barnabas.Metadata.Images;
 
@@ -15,27 +16,30 @@ internal sealed class ShareGroupSettings
     public ShareGroupSettings(IReadOnlyDictionary<string, string> own, BrokerConfiguration broker)
     {
         _own = own;
-        int backoffMs = Number("share.release.backoff.ms");
+        int backoffMs = Read(GroupConfigs.ShareReleaseBackoffMs);
         Partition = new()
         {
-            LockDurationMs = Bounded("record.lock.duration.ms"),
-            DeliveryLimit = Bounded("delivery.count.limit"),
-            MaxInFlight = Bounded("partition.max.record.locks"),
-            AllowsRenewal = !Text("share.renew.acknowledge.enable").Equals("false", StringComparison.OrdinalIgnoreCase),
-            Backoff = Text("share.release.backoff.mode") switch
+            LockDurationMs = Bounded(GroupConfigs.ShareRecordLockDurationMs),
+            DeliveryLimit = Bounded(GroupConfigs.ShareDeliveryCountLimit),
+            MaxInFlight = Bounded(GroupConfigs.SharePartitionMaxRecordLocks),
+            AllowsRenewal = Read(GroupConfigs.ShareRenewAcknowledgeEnable),
+            Backoff = Read(GroupConfigs.ShareReleaseBackoffMode) switch
             {
                 "fixed" => new(backoffMs, backoffMs),
-                "exponential" => new(backoffMs, Number("share.release.backoff.max.ms")),
+                "exponential" => new(backoffMs, Read(GroupConfigs.ShareReleaseBackoffMaxMs)),
                 _ => default,
             },
         };
-        IsReadCommitted = Text("share.isolation.level") == "read_committed";
-        string reset = Text("share.auto.offset.reset");
+        IsReadCommitted = Read(GroupConfigs.ShareIsolationLevel) == "read_committed";
+        string reset = Read(GroupConfigs.ShareAutoOffsetReset);
         ResetAge = reset == "earliest" ? TimeSpan.MaxValue : ShareOffsetResetConstraint.DurationOf(reset);
 
-        int Bounded(string key) => int.TryParse(own.GetValueOrDefault($"share.{key}"), CultureInfo.InvariantCulture, out int value)
-            ? Math.Min(Math.Max(value, (int)broker.Value($"group.share.min.{key}")!), (int)broker.Value($"group.share.max.{key}")!)
-            : (int)broker.Value($"group.share.{key}")!;
+        T Read<T>(ConfigKey<T> key) => GroupConfiguration.Get(key, own, broker);
+
+        int Bounded(ConfigKey<int> key) =>
+            int.TryParse(own.GetValueOrDefault(key.Name), CultureInfo.InvariantCulture, out int value)
+            ? Math.Min(Math.Max(value, broker.Get(key.Definition.MinKey!)), broker.Get(key.Definition.MaxKey!))
+            : Read(key);
     }
 
     public SharePartitionSettings Partition { get; }
@@ -50,8 +54,4 @@ internal sealed class ShareGroupSettings
 
     public static IReadOnlyDictionary<string, string> ValuesOf(string groupId, MetadataImage image) =>
         image.Configurations.Of(new(ConfigResourceType.Group, groupId));
-
-    private string Text(string key) => (_own.GetValueOrDefault(key) ?? ConfigTable.Group[key].DefaultText!).Trim();
-
-    private int Number(string key) => int.TryParse(Text(key), CultureInfo.InvariantCulture, out int value) ? value : (int)ConfigTable.Group[key].DefaultValue!;
 }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Features;
@@ -18,7 +19,7 @@ internal sealed class ShareSessions(SharePartitions leaders, SharingContext cont
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Group, string Member), ShareSession> _sessions = [];
-    private readonly int _limit = (int)context.Configuration.Value("group.share.max.share.sessions")!;
+    private readonly int _limit = context.Configuration.Get(SharingConfigs.GroupShareMaxShareSessions);
 
     public int Count
     {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net.Security;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.Kerberos;
 using Barnabas.Network.Security;
@@ -84,11 +85,13 @@ internal sealed class KerberosExchange(string ownPrincipal, KerberosNames names,
         {
             return names.UserOf(principal) is { } user
                 ? new LoginStep.Accepted([], KafkaPrincipal.User(user))
-                : LoginStep.Refused.Openly($"no rule in the broker's {KerberosNames.RulesKey} gives {principal} a user name");
+                : LoginStep.Refused.Openly(
+                    $"no rule in the broker's {SaslConfigs.SaslKerberosPrincipalToLocalRules} gives {principal} a user name");
         }
         catch (JavaMatchException e)
         {
-            return LoginStep.Refused.Openly($"a rule in the broker's {KerberosNames.RulesKey} cannot be applied to {principal}: {e.Message}");
+            return LoginStep.Refused.Openly(
+                $"a rule in the broker's {SaslConfigs.SaslKerberosPrincipalToLocalRules} cannot be applied to {principal}: {e.Message}");
         }
     }
 }

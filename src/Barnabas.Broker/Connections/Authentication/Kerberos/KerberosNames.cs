@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Java;
 
@@ -9,12 +10,10 @@ namespace Barnabas.Broker.Authentication.Kerberos;
 /// <c>RULE:[parts:format](filter)s/pattern/replacement/g/L</c>, where everything after the brackets is optional. Patterns, replacements and case are Java's.
 /// Immutable.
 /// </summary>
-/// <param name="rules">The items of <see cref="RulesKey"/>.</param>
+/// <param name="rules">The items of <see cref="SaslConfigs.SaslKerberosPrincipalToLocalRules"/>.</param>
 /// <param name="defaultRealm">The only realm to which <c>DEFAULT</c> applies.</param>
 internal sealed partial class KerberosNames(IEnumerable<string> rules, string defaultRealm)
 {
-    public const string RulesKey = "sasl.kerberos.principal.to.local.rules";
-
     /// <summary>Each takes the realm followed by the parts of the name, and returns null if it does not apply.</summary>
     private readonly Func<string[], string?>[] _rules =
         [.. rules.Select(rule => rule == "DEFAULT" ? parts => parts[0] == defaultRealm ? parts[1] : null : Parse(rule))];
@@ -42,7 +41,8 @@ internal sealed partial class KerberosNames(IEnumerable<string> rules, string de
         }
         catch (FormatException e)
         {
-            throw new SettingException($"{RulesKey} has the rule '{text}', which must be rewritten: {e.Message}.");
+            throw new SettingException(
+                $"{SaslConfigs.SaslKerberosPrincipalToLocalRules} has the rule '{text}', which must be rewritten: {e.Message}.");
         }
     }
 

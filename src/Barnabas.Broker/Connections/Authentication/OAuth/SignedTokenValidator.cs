@@ -3,33 +3,35 @@ using Barnabas.Network.Sasl.OAuth;
 using Barnabas.Protocol.Java;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
+using static Barnabas.Broker.Configuration.Definitions.SaslConfigs;
 
 namespace Barnabas.Broker.Authentication.OAuth;
 
 /// <summary>Accepts JSON Web Tokens that an identity provider has signed, with the expected issuer and audience (KIP-768). Thread-safe.</summary>
 internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys keys)
 {
-    public const string IssuerKey = "sasl.oauthbearer.expected.issuer";
-    public const string AudienceKey = "sasl.oauthbearer.expected.audience";
-
-    private const string AnyIssuerKey = "sasl.oauthbearer.allow.unverified.issuer";
-    private const string AnyAudienceKey = "sasl.oauthbearer.allow.unverified.audience";
-    private const string SkewKey = "sasl.oauthbearer.clock.skew.seconds";
-
     /// <summary>Only public-key signatures: with any other kind, anyone who can read the key set could sign.</summary>
     private static readonly string[] Algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512"];
 
     /// <summary><c>sasl.server.max.receive.size</c> limits a token's size.</summary>
     private readonly JsonWebTokenHandler _handler = new() { MaximumTokenSizeInBytes = int.MaxValue };
-    private readonly string? _issuer = settings[IssuerKey];
-    private readonly string[] _audiences = JavaText.Items(settings[AudienceKey], ',');
-    private readonly bool _allowsAnyAudience = IsOn(settings, AnyAudienceKey);
+    private readonly string? _issuer = settings[SaslOAuthBearerExpectedIssuer.Name];
+    private readonly string[] _audiences = JavaText.Items(settings[SaslOAuthBearerExpectedAudience.Name], ',');
+    private readonly bool _allowsAnyAudience = IsOn(settings, SaslOAuthBearerAllowUnverifiedAudience.Name);
     private readonly ClaimRules _rules =
-        new(settings["sasl.oauthbearer.sub.claim.name"] ?? "sub", TimeSpan.FromSeconds(settings.Number(SkewKey) ?? 0), SkewKey) { TrimsSubject = true };
+        new(
+            settings[SaslOAuthBearerSubClaimName.Name] ?? "sub",
+            TimeSpan.FromSeconds(settings.Number(SaslOAuthBearerClockSkewSeconds.Name) ?? 0),
+            SaslOAuthBearerClockSkewSeconds.Name)
+        { TrimsSubject = true };
 
     /// <summary>The keys of the claims that are neither expected to have a value, nor left unverified on purpose.</summary>
     public IEnumerable<string> MissingKeys =>
-        from claim in new[] { (Expected: IssuerKey, Waiver: AnyIssuerKey), (Expected: AudienceKey, Waiver: AnyAudienceKey) }
+        from claim in new[]
+        {
+            (Expected: SaslOAuthBearerExpectedIssuer.Name, Waiver: SaslOAuthBearerAllowUnverifiedIssuer.Name),
+            (Expected: SaslOAuthBearerExpectedAudience.Name, Waiver: SaslOAuthBearerAllowUnverifiedAudience.Name),
+        }
         where settings[claim.Expected] is null && !IsOn(settings, claim.Waiver)
         select claim.Expected;
 
@@ -57,8 +59,9 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
         SecurityKey[] usable = [.. named.Where(key => key.FaultFor(algorithm) is null).SelectMany(static key => key.Forms)];
         return usable.Length > 0 ? await VerifyAsync(token, claims, usable).ConfigureAwait(false)
             : named is [var key, ..] ? LoginStep.Refused.Openly(
-                $"the key {TokenForm.Quote(key.Id)} at the broker's {SigningKeys.UrlKey} {key.FaultFor(algorithm)}")
-            : LoginStep.Refused.Openly($"the token is not signed by a key at the broker's {SigningKeys.UrlKey}, which has no key {TokenForm.Quote(id)}");
+                $"the key {TokenForm.Quote(key.Id)} at the broker's {SaslOAuthBearerJwksEndpointUrl} {key.FaultFor(algorithm)}")
+            : LoginStep.Refused.Openly(
+                $"the token is not signed by a key at the broker's {SaslOAuthBearerJwksEndpointUrl}, which has no key {TokenForm.Quote(id)}");
     }
 
     private static bool IsOn(SaslSettings settings, string key) => string.Equals(settings[key], "true", StringComparison.OrdinalIgnoreCase);
@@ -81,11 +84,15 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
         return await _handler.ValidateTokenAsync(token, expected).ConfigureAwait(false) switch
         {
             { IsValid: true } => claims.Time("iat") is null ? LoginStep.Refused.Openly("the token has no iat claim") : _rules.Judge(claims, settings.Time.GetUtcNow()),
-            { Exception: SecurityTokenInvalidIssuerException } => LoginStep.Refused.Openly($"the token's issuer '{claims["iss"]}' is not the broker's {IssuerKey}"),
+            { Exception: SecurityTokenInvalidIssuerException } =>
+                LoginStep.Refused.Openly(
+                    $"the token's issuer '{claims["iss"]}' is not the broker's {SaslOAuthBearerExpectedIssuer}"),
             { Exception: SecurityTokenInvalidAudienceException } =>
-                LoginStep.Refused.Openly($"the token's audience '{string.Join(',', claims.ListOf("aud"))}' is not in the broker's {AudienceKey}"),
+                LoginStep.Refused.Openly(
+                    $"the token's audience '{string.Join(',', claims.ListOf("aud"))}' is not in the broker's {SaslOAuthBearerExpectedAudience}"),
             { Exception: SecurityTokenInvalidSignatureException } =>
-                LoginStep.Refused.Openly($"the token is not signed by a key at the broker's {SigningKeys.UrlKey}"),
+                LoginStep.Refused.Openly(
+                    $"the token is not signed by a key at the broker's {SaslOAuthBearerJwksEndpointUrl}"),
             // The library's messages may quote the token.
             var other => LoginStep.Refused.Openly($"the token is malformed ({other.Exception?.GetType().Name})"),
         };

@@ -6,6 +6,7 @@ using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.OAuth;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
+using static Barnabas.Broker.Configuration.Definitions.SaslConfigs;
 
 namespace Barnabas.Broker.Authentication.OAuth;
 
@@ -15,8 +16,6 @@ namespace Barnabas.Broker.Authentication.OAuth;
 /// </summary>
 internal sealed class SigningKeys
 {
-    public const string UrlKey = "sasl.oauthbearer.jwks.endpoint.url";
-
     private readonly SaslSettings _settings;
     private readonly ProviderEndpoint _endpoint;
     private readonly ILogger _logger;
@@ -39,9 +38,9 @@ internal sealed class SigningKeys
         _settings = settings;
         _logger = logger;
         _tasks = tasks;
-        _endpoint = new(settings, UrlKey);
-        _refreshMs = settings.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms") ?? 0;
-        _pauseMs = settings.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms") ?? 0;
+        _endpoint = new(settings, SaslOAuthBearerJwksEndpointUrl.Name);
+        _refreshMs = settings.Number(SaslOAuthBearerJwksEndpointRefreshMs.Name) ?? 0;
+        _pauseMs = settings.Number(SaslOAuthBearerJwksEndpointRetryBackoffMaxMs.Name) ?? 0;
         _fetching = StartFetch();
     }
 

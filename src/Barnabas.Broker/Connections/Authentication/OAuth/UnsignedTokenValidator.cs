@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Sasl.Jaas;
 using Barnabas.Network.Sasl.OAuth;
 using Barnabas.Network.Security;
@@ -20,7 +21,8 @@ internal sealed class UnsignedTokenValidator(JaasEntry jaas, TimeProvider time)
         if (token.Split('.', 4) is not [var head, var payload, ""] || JsonClaims.Decode(head) is not { } header || header["alg"] != "none"
             || JsonClaims.Decode(payload) is not { } claims)
         {
-            return new(LoginStep.Refused.Openly($"the token is signed or malformed, and the broker has no {SigningKeys.UrlKey} to check signatures with"));
+            return new(LoginStep.Refused.Openly(
+                $"the token is signed or malformed, and the broker has no {SaslConfigs.SaslOAuthBearerJwksEndpointUrl} to check signatures with"));
         }
 
         // As in Kafka, a string is one scope, even if it has spaces.

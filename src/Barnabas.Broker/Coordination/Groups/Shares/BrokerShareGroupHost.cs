@@ -1,5 +1,5 @@
-using System.Globalization;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.ShareState;
 using Barnabas.Coordination.Groups.Shares;
 using Barnabas.Coordination.ShareState;
@@ -15,21 +15,16 @@ internal sealed class BrokerShareGroupHost(CurrentConfiguration configuration, F
     {
         BrokerConfiguration broker = configuration.Value;
         var own = image().Configurations.Of(new(ConfigResourceType.Group, groupId));
-        int sessionTimeoutMs = Int("share.session.timeout.ms", "group.share.session.timeout.ms");
-        int heartbeatIntervalMs = Int("share.heartbeat.interval.ms", "group.share.heartbeat.interval.ms");
+        int sessionTimeoutMs = GroupConfiguration.Get(GroupConfigs.ShareSessionTimeoutMs, own, broker);
+        int heartbeatIntervalMs = GroupConfiguration.Get(GroupConfigs.ShareHeartbeatIntervalMs, own, broker);
         return new()
         {
             SessionTimeoutMs = sessionTimeoutMs,
             HeartbeatIntervalMs = GroupConfigurationRules.HeartbeatIntervalWithin(sessionTimeoutMs, heartbeatIntervalMs),
-            AssignmentIntervalMs = Int("share.assignment.interval.ms", "group.share.assignment.interval.ms"),
-            MaxSize = (int)broker.Value("group.share.max.size")!,
-            InitializeRetryIntervalMs = (int)broker.Value("group.share.initialize.retry.interval.ms")!,
+            AssignmentIntervalMs = GroupConfiguration.Get(GroupConfigs.ShareAssignmentIntervalMs, own, broker),
+            MaxSize = broker.Get(SharingConfigs.GroupShareMaxSize),
+            InitializeRetryIntervalMs = broker.Get(SharingConfigs.GroupShareInitializeRetryIntervalMs),
         };
-
-        int Int(string groupKey, string brokerKey) =>
-            own.TryGetValue(groupKey, out string? text) && int.TryParse(text, CultureInfo.InvariantCulture, out int value)
-                ? value
-                : (int)broker.Value(brokerKey)!;
     }
 
     public async Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset)

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
@@ -33,8 +34,8 @@ internal sealed class DeadLetterTopics(
                     ReplicationFactor = -1,
                     Configs =
                     [
-                        new() { Name = DeadLetterSettings.TopicEnable, Value = "true" },
-                        new() { Name = "message.timestamp.type", Value = "CreateTime" },
+                        new() { Name = TopicConfigs.ErrorsDeadLetterQueueGroupEnable.Name, Value = "true" },
+                        new() { Name = TopicConfigs.MessageTimestampType.Name, Value = "CreateTime" },
                     ],
                 },
             ],
