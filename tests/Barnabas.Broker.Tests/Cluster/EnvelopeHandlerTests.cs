@@ -1,3 +1,4 @@
+using System.Collections;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configs;
 using Barnabas.Broker.Controllers;
@@ -132,6 +133,21 @@ public sealed class EnvelopeHandlerTests
         }
     }
 
+    public static TheoryData<ApiKey> Forwardable =>
+        [.. ApiTable.All.Where(static api => api.IsForwardable).Select(static api => api.Key)];
+
+    [Theory]
+    [MemberData(nameof(Forwardable))]
+    public async Task No_api_passes_NOT_CONTROLLER_on_to_the_client(ApiKey key)
+    {
+        var handler = new FormerControllerHandler(key);
+        var envelope = new EnvelopeHandler(() => new HandlerTable([handler]));
+
+        var answer = await envelope.AskAsync(0, Forwarded(ApiTable.CreateRequest(key), handler.HighestVersion));
+
+        Assert.Equal((ErrorCode.NotController, null), (answer.ErrorCode, answer.ResponseData));
+    }
+
     private static CreateTopicsRequest Creation(string topic) => new() { Topics = [new() { Name = topic, NumPartitions = 1, ReplicationFactor = 1 }], TimeoutMs = 1000 };
 
     private static EnvelopeRequest Forwarded(IRequest request, short version)
@@ -144,5 +160,30 @@ public sealed class EnvelopeHandlerTests
         principal.WriteInt16(0);
         new DefaultPrincipalData { Type = "User", Name = "alice" }.Encode(principal, 0);
         return new() { RequestData = data.WrittenSpan.ToArray(), RequestPrincipal = principal.WrittenSpan.ToArray(), ClientHostAddress = new byte[] { 10, 0, 0, 7 } };
+    }
+
+    /// <summary>Refuses with the response's own error code or, if it has none, with that of a first result.</summary>
+    private sealed class FormerControllerHandler(ApiKey key) : IApiHandler
+    {
+        public ApiKey Key => key;
+
+        public short LowestVersion => 0;
+
+        public short HighestVersion => ApiTable.Find(key)!.HighestVersion;
+
+        public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
+        {
+            IResponse response = ApiTable.CreateResponse(key);
+            object refused = response;
+            if (response.GetType().GetProperty(nameof(ErrorCode)) is null)
+            {
+                var results = response.GetType().GetProperties().Select(list => list.GetValue(response)).OfType<IList>().First();
+                refused = Activator.CreateInstance(results.GetType().GenericTypeArguments[0])!;
+                results.Add(refused);
+            }
+
+            refused.GetType().GetProperty(nameof(ErrorCode))!.SetValue(refused, ErrorCode.NotController);
+            return new ValueTask<IResponse?>(response);
+        }
     }
 }

@@ -18,7 +18,8 @@ public sealed class SourceTree
             }
         }
 
-        _files.Add("Apis/ApiTable.cs", ApiTableEmitter.Emit(schemas));
+        _files.Add("Apis/ApiKey.cs", ApiTableEmitter.EmitKeys(schemas));
+        _files.Add("Apis/ApiTable.cs", ApiTableEmitter.EmitTable(schemas));
         _files.Add("MetadataRecords/MetadataRecordType.cs", MetadataTableEmitter.EmitTypes(schemas));
         _files.Add("MetadataRecords/MetadataRecordTable.cs", MetadataTableEmitter.EmitTable(schemas));
     }

@@ -121,27 +121,10 @@ internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<
     }
 
     /// <summary>The broker has to learn this from the envelope: it does not look at the client's response.</summary>
-    private static bool SaysNotController(IResponse? response) => response switch
+    private static bool SaysNotController(IResponse? response)
     {
-        CreateTopicsResponse created => created.Topics.Exists(static topic => topic.ErrorCode == ErrorCode.NotController),
-        DeleteTopicsResponse deleted => deleted.Responses.Exists(static topic => topic.ErrorCode == ErrorCode.NotController),
-        CreatePartitionsResponse created => created.Results.Exists(static topic => topic.ErrorCode == ErrorCode.NotController),
-        AlterConfigsResponse altered => altered.Responses.Exists(static resource => resource.ErrorCode == ErrorCode.NotController),
-        IncrementalAlterConfigsResponse altered => altered.Responses.Exists(static resource => resource.ErrorCode == ErrorCode.NotController),
-        UpdateFeaturesResponse updated => updated.ErrorCode == ErrorCode.NotController,
-        UnregisterBrokerResponse unregistered => unregistered.ErrorCode == ErrorCode.NotController,
-        UnregisterControllerResponse unregistered => unregistered.ErrorCode == ErrorCode.NotController,
-        AllocateProducerIdsResponse allocated => allocated.ErrorCode == ErrorCode.NotController,
-        ElectLeadersResponse elected => elected.ErrorCode == ErrorCode.NotController,
-        AlterPartitionReassignmentsResponse altered => altered.ErrorCode == ErrorCode.NotController,
-        ListPartitionReassignmentsResponse listed => listed.ErrorCode == ErrorCode.NotController,
-        CreateDelegationTokenResponse created => created.ErrorCode == ErrorCode.NotController,
-        RenewDelegationTokenResponse renewed => renewed.ErrorCode == ErrorCode.NotController,
-        ExpireDelegationTokenResponse expired => expired.ErrorCode == ErrorCode.NotController,
-        CreateAclsResponse created => created.Results.Exists(static acl => acl.ErrorCode == ErrorCode.NotController),
-        DeleteAclsResponse deleted => deleted.FilterResults.Exists(static filter => filter.ErrorCode == ErrorCode.NotController),
-        AlterClientQuotasResponse altered => altered.Entries.Exists(static entity => entity.ErrorCode == ErrorCode.NotController),
-        AlterUserScramCredentialsResponse altered => altered.Results.Exists(static user => user.ErrorCode == ErrorCode.NotController),
-        _ => false,
-    };
+        List<ErrorCode>? errors = null;
+        (response as IErrorSource)?.CollectErrors(ref errors);
+        return errors?.Contains(ErrorCode.NotController) == true;
+    }
 }
