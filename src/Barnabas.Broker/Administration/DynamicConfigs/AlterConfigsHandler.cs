@@ -5,6 +5,7 @@ using Barnabas.Broker.Controllers;
 using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Messages;
@@ -21,18 +22,19 @@ public sealed class AlterConfigsHandler(
     LoggerConfigs loggers,
     TimeProvider time) : ApiHandler<AlterConfigsRequest, AlterConfigsResponse>
 {
-    private readonly AlterationCheck _check = new(identity, image, configuration, loggers);
+    private readonly ConfigAlterer _alterer =
+        new(new AlterationCheck(identity, image, configuration, loggers), configuration, loggers, time);
 
     /// <summary>Whether this is the controller's handler, to which brokers forward requests after checking their own part.</summary>
     internal bool IsOfController
     {
-        init => _check.IsOfController = value;
+        init => _alterer.Check.IsOfController = value;
     }
 
     /// <inheritdoc cref="CurrentConfiguration.FaultOf"/>
     internal Func<BrokerConfiguration, string?> FaultOf
     {
-        init => _check.FaultOf = value;
+        init => _alterer.Check.FaultOf = value;
     }
 
     /// <summary>Needs ALTER_CONFIGS on each resource, which <see cref="AlterationCheck"/> checks first.</summary>
@@ -40,33 +42,14 @@ public sealed class AlterConfigsHandler(
 
     protected override async ValueTask<AlterConfigsResponse?> AnswerAsync(RequestContext context, AlterConfigsRequest request)
     {
-        var errors = _check.Check(context, request.Resources.ConvertAll(static resource => new ConfigAlteration(
-            new((ConfigResourceType)resource.ResourceType, resource.ResourceName),
+        var alterations = request.Resources.ConvertAll(static resource => new ConfigAlteration(
+            new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName),
             resource.Configs.ConvertAll(static config => new ConfigChange(config.Name, ConfigOperation.Set, config.Value)),
-            Replaces: true)));
-        var passed = new AlterConfigsRequest
-        {
-            Resources = [.. request.Resources.Where((_, index) => !errors[index].IsFailure)],
-            ValidateOnly = request.ValidateOnly,
-        };
-        ControllerAnswer<AlterConfigsResponse> answer = default;
-        if (passed.Resources.Count > 0)
-        {
-            answer = await ControllerAnswer<AlterConfigsResponse>.AskAsync(
-                () => controller.For(context).AlterConfigsAsync(passed), configuration().RequestTimeoutMs, time).ConfigureAwait(false);
-        }
-
+            Replaces: true));
+        var errors = await _alterer.AlterAsync(context, alterations, request.ValidateOnly, ForwardAsync).ConfigureAwait(false);
         var response = new AlterConfigsResponse();
-        int next = 0;
-        for (int index = 0; index < errors.Length; index++)
+        foreach (var (resource, error) in request.Resources.Zip(errors))
         {
-            var resource = request.Resources[index];
-            var error = errors[index];
-            if (!error.IsFailure)
-            {
-                error = answer.Response?.Responses[next++] is { } answered ? new(answered.ErrorCode, answered.ErrorMessage) : new(answer.Error);
-            }
-
             response.Responses.Add(new()
             {
                 ErrorCode = error.Code,
@@ -77,5 +60,16 @@ public sealed class AlterConfigsHandler(
         }
 
         return response;
+
+        async Task<List<ApiError>> ForwardAsync(List<int> indexes)
+        {
+            var passed = new AlterConfigsRequest
+            {
+                Resources = indexes.ConvertAll(index => request.Resources[index]),
+                ValidateOnly = request.ValidateOnly,
+            };
+            var answer = await controller.For(context).AlterConfigsAsync(passed).ConfigureAwait(false);
+            return answer.Responses.ConvertAll(static result => new ApiError(result.ErrorCode, result.ErrorMessage));
+        }
     }
 }

@@ -5,6 +5,7 @@ using Barnabas.Broker.Controllers;
 using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Messages;
@@ -21,18 +22,19 @@ public sealed class IncrementalAlterConfigsHandler(
     LoggerConfigs loggers,
     TimeProvider time) : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
 {
-    private readonly AlterationCheck _check = new(identity, image, configuration, loggers);
+    private readonly ConfigAlterer _alterer =
+        new(new AlterationCheck(identity, image, configuration, loggers), configuration, loggers, time);
 
     /// <summary>Whether this is the controller's handler, to which brokers forward requests after checking their own part.</summary>
     internal bool IsOfController
     {
-        init => _check.IsOfController = value;
+        init => _alterer.Check.IsOfController = value;
     }
 
     /// <inheritdoc cref="CurrentConfiguration.FaultOf"/>
     internal Func<BrokerConfiguration, string?> FaultOf
     {
-        init => _check.FaultOf = value;
+        init => _alterer.Check.FaultOf = value;
     }
 
     /// <summary>Needs ALTER_CONFIGS on each resource, which <see cref="AlterationCheck"/> checks first.</summary>
@@ -41,38 +43,13 @@ public sealed class IncrementalAlterConfigsHandler(
     protected override async ValueTask<IncrementalAlterConfigsResponse?> AnswerAsync(RequestContext context, IncrementalAlterConfigsRequest request)
     {
         var alterations = request.Resources.ConvertAll(static resource => new ConfigAlteration(
-            new((ConfigResourceType)resource.ResourceType, resource.ResourceName),
+            new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName),
             resource.Configs.ConvertAll(static config => new ConfigChange(config.Name, (ConfigOperation)config.ConfigOperation, config.Value)),
             Replaces: false));
-        var errors = _check.Check(context, alterations);
-        var passed = new IncrementalAlterConfigsRequest
-        {
-            Resources = [.. request.Resources.Where((resource, index) => !errors[index].IsFailure && !IsOfLoggers(resource))],
-            ValidateOnly = request.ValidateOnly,
-        };
-        ControllerAnswer<IncrementalAlterConfigsResponse> answer = default;
-        if (passed.Resources.Count > 0)
-        {
-            answer = await ControllerAnswer<IncrementalAlterConfigsResponse>.AskAsync(
-                () => controller.For(context).IncrementalAlterConfigsAsync(passed), configuration().RequestTimeoutMs, time).ConfigureAwait(false);
-        }
-
+        var errors = await _alterer.AlterAsync(context, alterations, request.ValidateOnly, ForwardAsync).ConfigureAwait(false);
         var response = new IncrementalAlterConfigsResponse();
-        int next = 0;
-        for (int index = 0; index < errors.Length; index++)
+        foreach (var (resource, error) in request.Resources.Zip(errors))
         {
-            var resource = request.Resources[index];
-            var error = errors[index];
-            if (!error.IsFailure && IsOfLoggers(resource))
-            {
-                // Log levels last until the broker stops, so the controller does not store them.
-                loggers.Apply(request.ValidateOnly ? [] : alterations[index].Changes);
-            }
-            else if (!error.IsFailure)
-            {
-                error = answer.Response?.Responses[next++] is { } answered ? new(answered.ErrorCode, answered.ErrorMessage) : new(answer.Error);
-            }
-
             response.Responses.Add(new()
             {
                 ErrorCode = error.Code,
@@ -83,7 +60,16 @@ public sealed class IncrementalAlterConfigsHandler(
         }
 
         return response;
-    }
 
-    private static bool IsOfLoggers(IncrementalAlterConfigsRequest.AlterConfigsResource resource) => resource.ResourceType == (sbyte)ConfigResourceType.BrokerLogger;
+        async Task<List<ApiError>> ForwardAsync(List<int> indexes)
+        {
+            var passed = new IncrementalAlterConfigsRequest
+            {
+                Resources = indexes.ConvertAll(index => request.Resources[index]),
+                ValidateOnly = request.ValidateOnly,
+            };
+            var answer = await controller.For(context).IncrementalAlterConfigsAsync(passed).ConfigureAwait(false);
+            return answer.Responses.ConvertAll(static result => new ApiError(result.ErrorCode, result.ErrorMessage));
+        }
+    }
 }
