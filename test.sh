@@ -85,5 +85,6 @@ build
 if [ $tier != quick ]; then check_sources; fi
 run_projects
 run_failures_again
+refuse_broken_invariants
 if [ "$CI" = true ]; then refuse_unlisted_skips; fi
 finish

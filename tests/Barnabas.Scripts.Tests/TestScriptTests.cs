@@ -78,6 +78,22 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Fact]
+    public void A_broken_invariant_fails_the_run_even_if_the_second_run_passes()
+    {
+        const string Broken = """
+              ---- An invariant was broken: Node 1 changed its vote.
+               A.Tests  Total: 6, Errors: 1, Failed: 0, Skipped: 0, Not Run: 0, Time: 1.6s
+            exit 1
+            """;
+        _repository.Project("A.Tests", Broken, Run(6));
+
+        ScriptResult result = _repository.Test();
+
+        Assert.Equal("6 passed, 1 failed", result.LastLine);
+        Assert.Contains("Node 1 changed its vote.", result.Output);
+    }
+
+    [Fact]
     public void A_project_that_ends_badly_twice_fails_the_run()
     {
         _repository.Project("A.Tests", "exit 134", "exit 134");

@@ -49,3 +49,13 @@ refuse_unlisted_skips() {
     printf '\nFAILED  These tests were skipped, but are not in tests/allowed-skips.txt:\n'
     sort -u <<<"$unlisted" | sed 's/^/    /' | head -n 100
 }
+
+# A broken invariant is a bug of the product, however seldom it shows, so a second run does not excuse it.
+refuse_broken_invariants() {
+    local broken
+    broken=$(grep -h -A 12 'An invariant was broken: ' "$results"/*.Tests*.log)
+    [ -n "$broken" ] && [ "$total_failed" -eq 0 ] || return 0
+    total_failed=1
+    printf '\nFAILED  in the first run:\n'
+    head -n 100 <<<"$broken"
+}
