@@ -1,0 +1,85 @@
+# Runs the first tier on every push, --all on main, and --storm every night (CONTRIBUTING.md).
+name: Tests
+
+on:
+  push:
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+    inputs:
+      tier:
+        description: What to run
+        type: choice
+        options: [quick, all, storm]
+        default: storm
+
+permissions:
+  contents: read
+
+# A push replaces the run of the previous one, but not a storm.
+concurrency:
+  group: tests-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.ref != 'refs/heads/main' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    # test.sh installs Debian's packages. Some tests need root, to cut the network or to fill a disk.
+    container:
+      image: debian:12
+      options: --privileged --init --shm-size 6g
+    env:
+      TIER: >-
+        ${{ inputs.tier
+        || (github.event_name == 'schedule' && 'storm')
+        || (github.ref == 'refs/heads/main' && 'all')
+        || 'quick' }}
+      KAFKA_VERSIONS: 4.4.0 4.3.0 3.9.2
+      BARNABAS_REFERENCE: /opt/kafka
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - name: Install what the checkout and the SDK need
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends ca-certificates curl git libicu72 libssl3 procps python3 unzip
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          # With the commits of the earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - uses: actions/cache@v4
+        id: kafka
+        if: env.TIER != 'quick'
+        with:
+          path: ${{ env.BARNABAS_REFERENCE }}
+          key: kafka-${{ env.KAFKA_VERSIONS }}
+      - name: Download Apache Kafka
+        if: env.TIER != 'quick' && steps.kafka.outputs.cache-hit != 'true'
+        run: |
+          mkdir -p "$BARNABAS_REFERENCE"
+          for version in $KAFKA_VERSIONS; do
+            curl --fail --silent --show-error --location --retry 5 --output /tmp/kafka.tgz \
+              "https://archive.apache.org/dist/kafka/$version/kafka_2.13-$version.tgz"
+            tar -xzf /tmp/kafka.tgz -C "$BARNABAS_REFERENCE"
+          done
+      - name: Test
+        run: |
+          case $TIER in
+            quick) ./test.sh ;;
+            all) .ci/run ;;
+            storm) .ci/run --storm ;;
+          esac
+      # Also after a success, because the logs are the only record of a flaky test.
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with:
+          name: test-results
+          path: artifacts/test-results
