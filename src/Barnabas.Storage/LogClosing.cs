@@ -21,48 +21,75 @@ internal sealed class LogClosing(LogState state, LogFlusher flusher, LogCompacti
             state.IsClosed = true;
         }
 
-        compaction.Stop();
-        bool pending = flusher.IsPending;
-        ErrorCode flushed = flusher.Flush(state.LogEndOffset);
-        flusher.Stop();
-        lock (state.AppendLock)
+        compaction.TryStop(Timeout.InfiniteTimeSpan);
+        lock (state.SyncLock)
         {
-            state.Deletions.Close();
-            ErrorCode closed = state.Guarded(() =>
-            {
-                state.Producers.AdvanceMapEndOffset(state.LogEndOffset);
-                pending |= state.Snapshots.Take(state.Producers);
-                foreach (LogSegment segment in state.Segments.All)
-                {
-                    segment.CloseCleanly(sync: pending && segment == state.Segments.Active);
-                }
-
-                // The next start trusts these files, and assumes from a missing snapshot that no producer had an id.
-                if (pending)
-                {
-                    state.Snapshots.Sync(state.LogEndOffset);
-                    state.Context.Disk.SyncDirectory(state.Directory);
-                }
-
-                flusher.OnClosed();
-            });
-            return flushed != ErrorCode.None ? flushed : closed;
+            bool wasAsClosed = flusher.IsAsClosed;
+            ErrorCode error = flusher.Flush(state.LogEndOffset);
+            error = error == ErrorCode.None ? state.Guarded(() => Complete(wasAsClosed)) : error;
+            TryCloseHandles(Timeout.InfiniteTimeSpan);
+            return error;
         }
     }
 
-    /// <inheritdoc cref="PartitionLog.CloseHandles"/>
-    public void CloseHandles()
+    /// <inheritdoc cref="PartitionLog.TryCloseHandles"/>
+    public bool TryCloseHandles(TimeSpan timeout)
     {
-        compaction.Stop();
-        flusher.Stop();
         lock (state.AppendLock)
         {
             state.IsClosed = true;
+        }
+
+        if (!compaction.TryStop(timeout) || !state.SyncLock.TryEnter(timeout))
+        {
+            return false;
+        }
+
+        try
+        {
+            flusher.Stop();
             state.Deletions.Close();
             foreach (LogSegment segment in state.Segments.All)
             {
                 segment.Close();
             }
+
+            return true;
         }
+        finally
+        {
+            state.SyncLock.Exit();
+        }
+    }
+
+    /// <summary>The next start trusts these files, and assumes from a missing snapshot that no producer had an id.</summary>
+    private void Complete(bool wasAsClosed)
+    {
+        bool mustSync = !wasAsClosed;
+        lock (state.AppendLock)
+        {
+            state.Producers.AdvanceMapEndOffset(state.LogEndOffset);
+            mustSync |= state.Snapshots.Take(state.Producers);
+            foreach (LogSegment segment in state.Segments.All)
+            {
+                segment.Complete();
+            }
+        }
+
+        foreach (LogSegment segment in state.Segments.All)
+        {
+            if (segment.HasUnsavedIndexes || (mustSync && segment == state.Segments.Active))
+            {
+                flusher.TrySeal(segment, state.Truncations);
+            }
+        }
+
+        if (mustSync)
+        {
+            state.Snapshots.Sync(state.Syncer, state.LogEndOffset);
+            state.Syncer.SyncDirectory(state.Directory);
+        }
+
+        flusher.OnClosed();
     }
 }

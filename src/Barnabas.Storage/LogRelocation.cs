@@ -7,24 +7,34 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// Moves a log: renames its directory, and hands its work over to a copy in another log directory. Takes the flush lock and the append lock, in this order, so
+/// Moves a log: renames its directory, and hands its work over to a copy in another log directory. Takes the sync lock and the append lock, in this order, so
 /// it must not be called under the append lock of the same log.
 /// </summary>
-internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher flusher, LogCompaction compaction)
+internal sealed class LogRelocation(LogState state, LogWriter writer, LogRetention retention, LogCompaction compaction)
 {
-    /// <summary>Runs an action while the log is quiesced: no append, flush or compaction runs. Reads continue.</summary>
-    public T WhileQuiesced<T>(Func<T> action) => flusher.WhileQuiesced(() =>
+    /// <summary>Runs an action while no other thread appends, cuts, flushes or deletes segments. Reads go on, and so do changes in memory, such as of the role.</summary>
+    public T WhileMoving<T>(Func<T> action)
     {
-        lock (state.AppendLock)
+        lock (state.SyncLock)
         {
-            return action();
+            SetMoving(true);
+            try
+            {
+                return action();
+            }
+            finally
+            {
+                SetMoving(false);
+            }
         }
-    });
+    }
 
     /// <summary>Renames the directory within its parent. The caller syncs the parent.</summary>
     /// <exception cref="FileInUseException">A file was still open after <paramref name="limit"/>.</exception>
     public void MoveTo(string directory, TimeSpan limit)
     {
+        using Lock.Scope syncing = state.SyncLock.EnterScope();
+        using Lock.Scope deleting = state.Deletions.Running.EnterScope();
         lock (state.AppendLock)
         {
             // Keep readers from opening files meanwhile. They would use the old path, and on Windows they would block the rename.
@@ -66,6 +76,7 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher
         lock (state.AppendLock)
         {
             state.Directory = directory;
+            state.Notes.RelocateTo(directory);
             state.Identity.RelocateTo(directory);
             state.Epochs.RelocateTo(directory);
             state.Snapshots.RelocateTo(directory);
@@ -77,42 +88,64 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogFlusher
         }
     }
 
-    /// <summary>
-    /// Takes over the state that the copied records do not carry: the role, the log start and end offsets, and how far the log is committed and compacted.
-    /// Called while the original is quiesced.
-    /// </summary>
-    public ErrorCode TakeOverFrom(LogState original)
+    /// <summary>Makes this copy end where its original does. Compaction may have removed the last records, but their offsets are not reused.</summary>
+    public ErrorCode ExtendTo(long end)
     {
         lock (state.AppendLock)
         {
-            return state.Change(() =>
+            return state.LogEndOffset >= end ? ErrorCode.None : state.Change(() =>
             {
-                if (state.LogEndOffset < original.LogEndOffset)
-                {
-                    // Compaction has removed the last records, but their offsets are not reused.
-                    writer.RollAt(original.LogEndOffset);
-                    state.LogEndOffset = original.LogEndOffset;
-                }
-
-                state.Epochs.Replace(original.Epochs.Entries);
-                state.Config = original.Config;
-                state.Role = original.Role;
-                state.CleanedUpTo = original.CleanedUpTo;
-                state.HighWatermark = original.HighWatermark;
-                state.Producers.OnHighWatermark(original.HighWatermark);
-                state.PublishFirstUnstableOffset();
+                writer.RollAt(end);
+                state.LogEndOffset = end;
             });
         }
     }
 
-    /// <summary>Makes the log read-only, because another log has taken over. Called while the log is quiesced.</summary>
-    public void Retire() => state.IsClosed = true;
+    /// <summary>Gives a copy the state that its records do not carry: the role, the start, the epochs, and how far the log is committed and compacted.</summary>
+    public void PassStateTo(LogRelocation copy)
+    {
+        lock (state.AppendLock)
+        {
+            copy.TakeStateOf(state);
+        }
+    }
 
-    /// <summary>Undoes <see cref="Retire"/>, because the other log could not take over.</summary>
-    public void Return() => state.IsClosed = false;
+    /// <summary>Makes the log read-only, and lets a copy take over. <paramref name="onReplaced"/> runs before anybody can change either.</summary>
+    public void Retire(LogRelocation successor, Action onReplaced)
+    {
+        lock (state.AppendLock)
+        {
+            successor.TakeStateOf(state);
+            state.IsClosed = true;
+            onReplaced();
+        }
+    }
 
     /// <summary>Cancels the current compaction, waits for it to stop, and prevents new ones.</summary>
     public void PauseCompaction() => compaction.Pause();
 
     public void ResumeCompaction() => compaction.Resume();
+
+    private void SetMoving(bool isMoving)
+    {
+        lock (state.AppendLock)
+        {
+            state.IsMoving = isMoving;
+        }
+    }
+
+    private void TakeStateOf(LogState original)
+    {
+        lock (state.AppendLock)
+        {
+            state.Epochs.Replace(original.Epochs.Entries);
+            state.Config = original.Config;
+            state.Role = original.Role;
+            state.CleanedUpTo = original.CleanedUpTo;
+            state.HighWatermark = original.HighWatermark;
+            state.Producers.OnHighWatermark(original.HighWatermark);
+            retention.AdvanceLogStart(original.LogStartOffset);
+            state.PublishFirstUnstableOffset();
+        }
+    }
 }

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Epochs;
@@ -15,9 +16,8 @@ namespace Barnabas.Storage;
 
 /// <summary>
 /// The log of one partition replica: record batches with increasing offsets, in segments on disk. Each append, truncation, roll or deletion takes one short
-/// lock. Reads take none and see the offsets and segments that were last published. While the disk is full, appends fail. Any other disk failure takes the log
-/// offline (<see cref="IsFailed"/>) and is reported to the storage context. <para>Invariant: log start offset ≤ recovery point ≤ log end offset, except that
-/// the start may pass the recovery point when records are deleted.</para>
+/// lock, which is never held during a sync. Reads take none and see the offsets and segments that were last published. While the disk is full,
+/// appends fail. Any other disk failure takes the log offline (<see cref="IsFailed"/>) and is reported to the storage context.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PartitionLog
@@ -29,24 +29,21 @@ public sealed class PartitionLog
     private readonly LogTruncation _truncation;
     private readonly LogCompaction _compaction;
     private readonly LogClosing _closing;
-    private readonly (long Checkpointed, long Local) _loadedStart;
-    private readonly long _loadedGapStart;
-    private readonly bool _mayHaveOldGap;
+    private readonly LogRetention _retention;
 
     private PartitionLog(PartitionLogOptions options, LoadedLog loaded)
     {
         _state = new LogState(options, loaded);
         _flusher = new LogFlusher(_state, loaded.IsAsClosed);
         _writer = new LogWriter(_state, _flusher);
-        _truncation = new LogTruncation(_state, _writer, _flusher, loaded.Gap, loaded.AnyGap);
+        _truncation = new LogTruncation(_state, _flusher);
+        _retention = new LogRetention(_state, _writer, _flusher);
         _appends = new LogAppends(_state, _writer, _flusher, _truncation);
         _compaction = new LogCompaction(_state, _flusher);
         _closing = new LogClosing(_state, _flusher, _compaction);
-        Relocation = new LogRelocation(_state, _writer, _flusher, _compaction);
+        Relocation = new LogRelocation(_state, _writer, _retention, _compaction);
         Recovery = loaded.Recovery;
-        _loadedStart = (options.LogStartOffset, LogStartOffset);
-        _loadedGapStart = loaded.Gap?.Start ?? 0;
-        _mayHaveOldGap = !options.HasRecoveryPoint && !loaded.Gap.HasValue && (options.HadCleanShutdown ? loaded.Segments.Count > 1 : loaded.AnyGap.HasValue);
+        WasDamaged = loaded.IsDamaged;
     }
 
     public TopicPartition TopicPartition => _state.TopicPartition;
@@ -71,18 +68,17 @@ public sealed class PartitionLog
     /// <summary>Where recovery begins at the next start: at <see cref="RecoveryPoint"/> or just before it.</summary>
     internal long RecoveryStart => _flusher.RecoveryStart;
 
-    /// <summary>
-    /// The recovery point for the checkpoint, or null for none. The next start has to find an unsettled gap again, and must not take a gap for lost records
-    /// only because the log has got its first entry. A start after a clean shutdown looks for no gaps, so there may be one between any two segments.
-    /// </summary>
-    internal long? RecoveryPointToCheckpoint =>
-        HasUnsettledGap ? Math.Min(RecoveryStart, _loadedGapStart) : _mayHaveOldGap && RecoveryStart == 0 ? null : RecoveryStart;
+    /// <inheritdoc cref="LogNotes.VoidAbove"/>
+    internal long? VoidAbove => _state.Notes.VoidAbove;
 
-    /// <summary>Whether records may be missing after a power loss, and <see cref="SettleGap"/> has not been called yet.</summary>
-    internal bool HasUnsettledGap => _truncation.HasGap;
+    /// <inheritdoc cref="PartitionLogOptions.Home"/>
+    internal LogDirectory? Home => _state.Home;
 
-    /// <summary>Whether the log refused records when it last looked at its checkpoints. Never waits.</summary>
-    internal bool HadOutdatedCheckpoint => _state.HadOutdatedCheckpoint;
+    /// <summary>Whether the load found records missing that had been flushed.</summary>
+    internal bool WasDamaged { get; }
+
+    /// <summary>For tests of the rule that nothing syncs under this lock.</summary>
+    internal bool IsLockedByThisThread => _state.AppendLock.IsHeldByCurrentThread;
 
     /// <summary>The high watermark that <see cref="UpdateHighWatermark"/> last set; before the first call, the log start offset.</summary>
     public long HighWatermark => _state.HighWatermark;
@@ -102,14 +98,8 @@ public sealed class PartitionLog
 
     public long FirstSegmentBaseOffset => _state.Segments.First.BaseOffset;
 
-    /// <summary>
-    /// The start offset for the checkpoint, or null for none. The first segment does not make it redundant, because a power loss may bring back the deleted
-    /// ones before it. Until the start moves, the loaded entry stays as it is, because the log may be the local end of a tiered one.
-    /// </summary>
-    internal long? StartToCheckpoint =>
-        (LogStartOffset == _loadedStart.Local && LogStartOffset == FirstSegmentBaseOffset ? _loadedStart.Checkpointed : LogStartOffset) is > 0 and long start
-            ? start
-            : null;
+    /// <summary>The start for the checkpoint, or null for none. The first segment does not make it redundant, because a power loss may bring back earlier ones.</summary>
+    internal long? StartToCheckpoint => _state.Extent.Start is > 0 and long start ? start : null;
 
     public long ActiveSegmentBaseOffset => _state.Segments.Active.BaseOffset;
 
@@ -141,7 +131,14 @@ public sealed class PartitionLog
     /// <summary>For metrics, which must not wait for a disk: empty while writes hang.</summary>
     internal IReadOnlyList<ActiveProducer> ActiveProducersUnlessStalled() => _appends.UnlessStalled(ActiveProducers) ?? [];
 
-    internal bool HasTimedWork => _state.HasTimedWork;
+    internal bool HasTimedWork => Config.FlushMs != long.MaxValue || !_state.Deletions.IsEmpty || _flusher.IsBehind || VoidAbove is not null;
+
+    /// <inheritdoc cref="LogFlusher.OnCaughtUp"/>
+    internal Action? OnFlushRepeated
+    {
+        get => _flusher.OnCaughtUp;
+        set => _flusher.OnCaughtUp = value;
+    }
 
     /// <summary>Lets the log move to another directory.</summary>
     internal LogRelocation Relocation { get; }
@@ -157,7 +154,7 @@ public sealed class PartitionLog
     /// <exception cref="IOException">The disk failed.</exception>
     public static PartitionLog Open(PartitionLogOptions options) => Open(options, new ScanBuffer());
 
-    internal static PartitionLog Open(PartitionLogOptions options, ScanBuffer buffer) => new(options, new LogLoader(options, buffer).Load());
+    internal static PartitionLog Open(PartitionLogOptions options, ScanBuffer buffer) => new(options, LogLoader.Load(options, buffer));
 
     /// <summary>
     /// Appends as the leader: checks the batches, assigns offsets, stamps base offset, leader epoch and append time into
@@ -306,60 +303,101 @@ public sealed class PartitionLog
 
     public void UpdateConfig(LogConfig config) => _state.Config = config;
 
-    /// <summary>Finishes the recovery, now that the log has its topic's real cleanup policy. Call it before the log is used.</summary>
-    internal ErrorCode SettleGap(bool isOnlyReplica) =>
-        _truncation.HasGap ? Relocation.WhileQuiesced(() => _state.Change(() => _truncation.SettleGap(isOnlyReplica))) : ErrorCode.None;
+    /// <summary>Called when no checkpoint has an entry above an offset. Removes the void notes that this makes obsolete, unless the log is being synced.</summary>
+    internal void OnCheckpointsLowered(long limit)
+    {
+        if (_state.SyncLock.TryEnter())
+        {
+            try
+            {
+                _flusher.FlushUpTo(0, limit);
+            }
+            finally
+            {
+                _state.SyncLock.Exit();
+            }
+        }
+    }
 
-    /// <summary>Finishes the recovery of a future log whose original is available to refill it.</summary>
-    internal ErrorCode CutAtAnyGap() => _truncation.HasAnyGap ? Relocation.WhileQuiesced(() => _state.Change(_truncation.CutAtAnyGap)) : ErrorCode.None;
+    /// <summary>Repeats work that has failed, in the background.</summary>
+    internal void CatchUp()
+    {
+        if (_flusher.IsBehind)
+        {
+            _flusher.Post();
+        }
+    }
 
-    /// <summary>Called if a checkpoint has an offset beyond the end of the log. The log takes no records until that is corrected.</summary>
-    internal void OnOffsetsLowered()
+    /// <summary>Records how far a log without a checkpoint is flushed, so that a start can tell damage from a torn end.</summary>
+    internal ErrorCode NoteFlushed()
     {
         lock (_state.AppendLock)
         {
-            _state.OnOffsetsLowered();
+            LogNote? noted = _state.Notes.Find(static note => note.Kind == NoteKind.Flushed);
+            return RecoveryPoint <= (noted?.Offset ?? 0) ? ErrorCode.None : _state.Change(() => _state.Notes.Replace(noted, new(NoteKind.Flushed, RecoveryPoint)));
         }
     }
 
     /// <summary>Writes <c>partition.metadata</c> if the topic id is not known yet.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public void AssignTopicId(Guid topicId) => _state.Identity.Assign(topicId);
+    public void AssignTopicId(Guid topicId)
+    {
+        if (TopicId != Guid.Empty || topicId == Guid.Empty)
+        {
+            return;
+        }
+
+        _state.Notes.Owe(LogNote.OfTopic(topicId));
+        try
+        {
+            _state.Identity.Assign(topicId);
+        }
+        finally
+        {
+            _flusher.Post();
+        }
+    }
 
     /// <summary>Moves the log start offset forward, but never back. Returns OffsetOutOfRange for an offset above the high watermark.</summary>
     public ErrorCode DeleteRecords(long offset)
     {
         lock (_state.AppendLock)
         {
-            return offset > _state.HighWatermark || offset < 0 ? ErrorCode.OffsetOutOfRange : _state.Change(() => _truncation.AdvanceLogStart(offset));
+            return offset > _state.HighWatermark || offset < 0 ? ErrorCode.OffsetOutOfRange : _state.Change(() => _retention.AdvanceLogStart(offset));
         }
     }
 
     /// <summary>Drops all records at and above an offset. Returns KafkaStorageError if the disk failed.</summary>
-    public ErrorCode TruncateTo(long offset) => TruncateTo(offset, leaderEpoch: null);
+    public ErrorCode TruncateTo(long offset) => Truncate(leaderEpoch: null, () => Cut(offset, _truncation.CutAt));
 
     /// <summary>Drops all records; the next one gets <paramref name="offset"/>.</summary>
-    public ErrorCode TruncateFullyAndStartAt(long offset) => TruncateFullyAndStartAt(offset, leaderEpoch: null);
+    public ErrorCode TruncateFullyAndStartAt(long offset) => Truncate(leaderEpoch: null, () => _truncation.ResetTo(offset));
 
-    /// <summary>Like <see cref="TruncateTo(long)"/>, but only while the log follows the leader of that epoch, and never to the middle of a batch.</summary>
-    internal ErrorCode TruncateTo(long offset, int? leaderEpoch) => Relocation.WhileQuiesced(() =>
-        !Follows(leaderEpoch) ? ErrorCode.NotLeaderOrFollower
-        : offset >= _state.LogEndOffset ? _truncation.DropEmptyEpochs()
-        : offset < _state.Segments.First.BaseOffset ? _state.Change(() => _truncation.StartOver(offset))
-        : leaderEpoch is null ? _state.Change(() => _truncation.Truncate(offset))
-        : _state.Change(() => _truncation.TruncateBeforeBatch(offset)));
+    /// <summary>Like <see cref="TruncateTo(long)"/>, but never to the middle of a batch.</summary>
+    internal ErrorCode TruncateBeforeBatchAt(long offset) => Truncate(leaderEpoch: null, () => Cut(offset, _truncation.CutBeforeBatchAt));
 
-    /// <summary>Like <see cref="TruncateFullyAndStartAt(long)"/>, but only while the log follows the leader of that epoch.</summary>
-    internal ErrorCode TruncateFullyAndStartAt(long offset, int? leaderEpoch) => Relocation.WhileQuiesced(() =>
-        !Follows(leaderEpoch) ? ErrorCode.NotLeaderOrFollower : _state.Change(() => _truncation.StartOver(offset)));
+    /// <summary>
+    /// Like <see cref="TruncateBeforeBatchAt"/>, but only while the log follows the leader of that epoch. Waits for no sync: readers see the new end at once, and
+    /// appends fail with ReplicaNotAvailable until it is durable.
+    /// </summary>
+    internal ErrorCode TruncateTo(long offset, int leaderEpoch) => Truncate(leaderEpoch, () => Cut(offset, _truncation.CutBeforeBatchAt));
+
+    /// <summary>Like <see cref="TruncateFullyAndStartAt(long)"/>, but only while the log follows the leader of that epoch. Waits for no sync.</summary>
+    internal ErrorCode TruncateFullyAndStartAt(long offset, int leaderEpoch) => Truncate(leaderEpoch, () => _truncation.ResetTo(offset));
 
     /// <summary>Closes the active segment and starts a new one at the log end offset. Does nothing if the active segment is empty.</summary>
     public ErrorCode Roll()
     {
+        ErrorCode error = _state.Phase == LogPhase.Changing ? _flusher.FlushUpTo(0) : ErrorCode.None;
         lock (_state.AppendLock)
         {
-            return _state.Segments.Active.Size == 0 ? ErrorCode.None : _state.Change(() => _writer.RollAt(_state.LogEndOffset));
+            error = _state.Phase == LogPhase.Changing ? ErrorCode.KafkaStorageError
+                : error != ErrorCode.None || ActiveSegmentSize == 0 ? error
+                : _state.Change(() => _writer.RollAt(_state.LogEndOffset));
         }
+
+        _writer.PostWork();
+        return error;
     }
 
     /// <summary>Flushes everything that has been appended, so that it survives a power loss.</summary>
@@ -377,7 +415,7 @@ public sealed class PartitionLog
     /// <summary>
     /// Removes segments that exceed the retention limits and returns how many. Their files are deleted after <c>file.delete.delay.ms</c>.
     /// </summary>
-    public int DeleteOldSegments(long now) => _truncation.DeleteOldSegments(now);
+    public int DeleteOldSegments(long now) => _retention.DeleteOldSegments(now);
 
     /// <summary>Returns the range of the log that is worth compacting now, or null if there is none.</summary>
     internal DirtyRange? Dirty(long now) => _compaction.Dirty(now);
@@ -441,7 +479,10 @@ public sealed class PartitionLog
     public ErrorCode Close() => _closing.Close();
 
     /// <summary>Closes the files without writing anything, as a crash would.</summary>
-    public void CloseHandles() => _closing.CloseHandles();
+    public void CloseHandles() => _closing.TryCloseHandles(Timeout.InfiniteTimeSpan);
+
+    /// <summary>Like <see cref="CloseHandles"/>, but returns false if a sync or a compaction has not ended in time. The log takes no changes either way.</summary>
+    internal bool TryCloseHandles(TimeSpan timeout) => _closing.TryCloseHandles(timeout);
 
     /// <summary>Takes the log offline because its directory failed. Nothing is read or written after that. Takes no lock.</summary>
     internal void GoOffline() => _state.GoOffline();
@@ -449,8 +490,42 @@ public sealed class PartitionLog
     /// <summary>Renames the directory of the log within the same parent. The caller syncs the parent.</summary>
     internal void MoveTo(string directory) => Relocation.MoveTo(directory, InUseRetry.Longest);
 
-    /// <summary>Takes over from a log of which this one is a copy. Called while the original is quiesced.</summary>
-    internal ErrorCode TakeOverFrom(PartitionLog original) => Relocation.TakeOverFrom(original._state);
+    private void Cut(long offset, Action<long> cut)
+    {
+        if (offset < LogEndOffset)
+        {
+            cut(offset);
+        }
+        else
+        {
+            _truncation.DropEmptyEpochs();
+        }
+    }
 
-    private bool Follows(int? leaderEpoch) => leaderEpoch is null || _state.Role == new LogRole(IsLeader: false, leaderEpoch.Value);
+    /// <summary>Changes the log at once. A follower has the rest done in the background; any other caller waits for it.</summary>
+    private ErrorCode Truncate(int? leaderEpoch, Action change)
+    {
+        ErrorCode error;
+        int before;
+        lock (_state.AppendLock)
+        {
+            before = _state.Truncations;
+            error = leaderEpoch is { } epoch && _state.Role != new LogRole(IsLeader: false, epoch) ? ErrorCode.NotLeaderOrFollower
+                : _state.IsMoving ? ErrorCode.ReplicaNotAvailable
+                : _state.Change(change);
+        }
+
+        if (_state.Truncations == before && _state.Notes.Announcement is null)
+        {
+            return error;
+        }
+
+        if (leaderEpoch is null && error == ErrorCode.None)
+        {
+            return _flusher.FlushUpTo(0);
+        }
+
+        _flusher.Post();
+        return error;
+    }
 }

@@ -50,6 +50,7 @@ public sealed class MetadataLog : IDisposable
             Context = options.Storage,
             LogStartOffset = 0,
             IsWithoutGaps = true,
+            RefusesDamage = true,
             Config = new LogConfig
             {
                 SegmentBytes = options.SegmentBytes,
@@ -283,11 +284,16 @@ public sealed class MetadataLog : IDisposable
             Check(_log.DeleteRecords(_snapshots.Min.Offset));
         }
 
+        _log.NoteFlushed();
         _log.DeleteOldSegments(now);
         Check(_log.DeleteDueFiles(now));
     }
 
-    public void Dispose() => _log.Close();
+    public void Dispose()
+    {
+        _log.NoteFlushed();
+        _log.Close();
+    }
 
     private static long NextOffset(ReadOnlySpan<byte> batches)
     {

@@ -36,7 +36,10 @@ public static class CheckpointFile
         return offsets;
     }
 
-    public static void WriteOffsets(IDisk disk, string path, IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets)
+    public static void WriteOffsets(IDisk disk, string path, IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets) =>
+        WriteOffsets(LogSyncer.Beside(disk, path), path, offsets);
+
+    internal static void WriteOffsets(LogSyncer syncer, string path, IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets)
     {
         // Pooled, because only a full collection frees a buffer for thousands of partitions.
         byte[] text = ArrayPool<byte>.Shared.Rent(LongestNumbers + offsets.Sum(static pair => Encoding.UTF8.GetByteCount(pair.Key.Topic) + LongestNumbers));
@@ -50,7 +53,7 @@ public static class CheckpointFile
                     : throw new UnreachableException($"The entry of {partition} is longer than expected.");
             }
 
-            disk.ReplaceFile(path, text.AsSpan(0, length));
+            syncer.Replace(path, text.AsSpan(0, length));
         }
         finally
         {
@@ -62,8 +65,7 @@ public static class CheckpointFile
     internal static List<EpochEntry> ReadEpochs(IDisk disk, string path) =>
         [.. Read(disk, path, 2).Select(fields => new EpochEntry(Number<int>(fields[0], path), Number<long>(fields[1], path)))];
 
-    /// <summary>Writes and syncs the new content. The caller must still sync the directory, or a power loss may bring the old file back.</summary>
-    internal static void WriteEpochs(IDisk disk, string path, EpochEntry[] entries)
+    internal static byte[] FormatEpochs(EpochEntry[] entries)
     {
         StringBuilder text = Header(entries.Length);
         foreach (EpochEntry entry in entries)
@@ -71,7 +73,7 @@ public static class CheckpointFile
             text.Append(CultureInfo.InvariantCulture, $"{entry.Epoch} {entry.StartOffset}\n");
         }
 
-        disk.ReplaceFile(path, Encoding.UTF8.GetBytes(text.ToString()), syncDirectory: false);
+        return Encoding.UTF8.GetBytes(text.ToString());
     }
 
     private static StringBuilder Header(int count) => new StringBuilder().Append(CultureInfo.InvariantCulture, $"{Version}\n{count}\n");

@@ -138,7 +138,7 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
     {
         WriteOut(output, cleaned);
         cleaned.BecomeInactive();
-        cleaned.Sync(indexes: true);
+        cleaned.Sync(state.Syncer, indexes: true);
 
         // Retention uses the modification time if the records have no timestamps.
         _context.Disk.SetLastModified(cleaned.Log.Path, _context.Disk.LastModified(lastSource.Log.Path));

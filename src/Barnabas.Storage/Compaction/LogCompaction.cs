@@ -109,15 +109,19 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
     public void Resume() => Volatile.Write(ref _paused, new());
 
     /// <summary>
-    /// Cancels the current run, waits for it to stop, and prevents new ones, because the files are about to be renamed or closed. Must not be called under the
-    /// append lock.
+    /// Cancels the current run and prevents new ones, because the files are about to be renamed or closed. Returns false if the run has not stopped in time.
+    /// Must not be called under the append lock.
     /// </summary>
-    public void Stop()
+    public bool TryStop(TimeSpan timeout)
     {
         _stopped.Cancel();
-        lock (_running)
+        if (!_running.TryEnter(timeout))
         {
+            return false;
         }
+
+        _running.Exit();
+        return true;
     }
 
     private void Run(DirtyRange dirty, CompactionOptions options, CancellationToken stopped)
@@ -153,7 +157,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
             }
         }
 
-        state.Context.Disk.SyncDirectory(state.Directory);
+        state.Syncer.SyncDirectory(state.Directory);
         lock (state.AppendLock)
         {
             if (state.Truncations == dirty.Truncations)

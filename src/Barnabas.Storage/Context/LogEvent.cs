@@ -36,11 +36,11 @@ internal static class LogEvent
         public override string Text => $"compaction keeps the faulty batch that ends at offset {Offset} as it is, and goes on. Check its producer: {Fault}";
     }
 
-    public sealed record CutAtGap(TopicPartition Partition, long From, long To) : ReplicaEvent(Partition, LogLevel.Error)
+    public sealed record Damaged(TopicPartition Partition, long Offset, string Fault, string? KeptIn) : ReplicaEvent(Partition, LogLevel.Error)
     {
         protected override string Predicate =>
-            $"lost the records from offset {From} to {To} when the power failed. Those after them are cut off, so that the log has no hole; other "
-            + "replicas restore all of them if they have them";
+            $"has lost flushed records from offset {Offset} on: {Fault}. It now ends there, and copies the rest again if another replica has it. "
+            + (KeptIn is null ? "Check the disk" : $"What was cut off is kept in {KeptIn}. Check the disk");
     }
 
     public sealed record Compacted(TopicPartition Partition, long Offset, long Before, long After, double Milliseconds)
@@ -64,10 +64,10 @@ internal static class LogEvent
         protected override string Predicate => $"is not compacted until the next start: {Reason}";
     }
 
-    public sealed record GapKept(TopicPartition Partition, long From, long To) : ReplicaEvent(Partition, LogLevel.Warning)
+    public sealed record UnflushedKept(TopicPartition Partition, long Offset, string KeptIn) : ReplicaEvent(Partition, LogLevel.Warning)
     {
         protected override string Predicate =>
-            $"has no records from offset {From} to {To}. Unless the topic was once compacted, they were lost when the power failed. Those after them "
-            + "stay, because there is no other replica. A transaction whose marker was in the gap ends like its producer's next one";
+            $"was incomplete at offset {Offset} after a crash, and now ends there. It copies the rest again if another replica has it. What was cut off "
+            + $"is kept in {KeptIn}, which can be deleted by hand";
     }
 }

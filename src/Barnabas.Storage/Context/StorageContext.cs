@@ -78,16 +78,7 @@ public sealed record StorageContext
     /// <summary>Returns the current value of <c>producer.id.expiration.ms</c>.</summary>
     public Func<long> ProducerIdExpirationMs { get; init; } = static () => 24 * 3600_000L;
 
-    /// <summary>Called with a partition and its log directory when a truncation has lowered an offset that the checkpoints may have.</summary>
-    internal Action<TopicPartition, string> OnOffsetsLowered { get; init; } = static (_, _) => { };
-
-    /// <summary>Whether the checkpoints in a log directory still have higher offsets for a partition, because they could not be rewritten.</summary>
-    internal Func<TopicPartition, string, bool> HasOutdatedCheckpoint { get; init; } = static (_, _) => false;
-
-    /// <summary>Adds a partition to the recovery points of a log directory, unless it is there already. Returns false if that is not possible.</summary>
-    internal Func<TopicPartition, string, bool> TryListRecoveryPoint { get; init; } = static (_, _) => true;
-
-    /// <summary>Called when a log gets work that is due at a certain time: a file to delete, or a <c>flush.ms</c>.</summary>
+    /// <summary>Called when a log gets work that is due at a certain time: a file to delete, a <c>flush.ms</c>, a void note, or a failed flush.</summary>
     internal Action OnTimedWork { get; init; } = static () => { };
 
     internal BatchOpener Batches { get; } = new();

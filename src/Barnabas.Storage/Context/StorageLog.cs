@@ -32,7 +32,7 @@ internal static partial class StorageLog
     [LoggerMessage(24, LogLevel.Error, "{Directory}: {Message}")]
     public static partial void OutOfFiles(ILogger logger, string directory, string message);
 
-    [LoggerMessage(23, LogLevel.Warning, "The topic id of {Partition} could not be written; the next start tries again: {Message}")]
+    [LoggerMessage(23, LogLevel.Warning, "The topic id of {Partition} could not be written yet, and will be with the next flush: {Message}")]
     public static partial void NoTopicId(ILogger logger, string partition, string message);
 
     [LoggerMessage(22, LogLevel.Warning, "{Message} From now on fewer files of partitions are kept open")]
@@ -74,7 +74,7 @@ internal static partial class StorageLog
     [LoggerMessage(15, LogLevel.Information, "Deleted directory {Directory}")]
     public static partial void DeletedDirectory(ILogger logger, string directory);
 
-    [LoggerMessage(17, LogLevel.Warning, "{Directory} was set aside because this broker has no such partition. It is not read and can be deleted by hand")]
+    [LoggerMessage(17, LogLevel.Warning, "{Directory} holds records that were set aside. It is not read and can be deleted by hand")]
     public static partial void StrayDirectory(ILogger logger, string directory);
 
     [LoggerMessage(Message = "{Partition}{Text}")]

@@ -43,6 +43,6 @@ public static class CleanShutdownFile
     public static void Delete(IDisk disk, string directory)
     {
         disk.DeleteFile(Path.Combine(directory, FileName));
-        disk.SyncDirectory(directory);
+        new LogSyncer(disk, directory).SyncDirectory(directory);
     }
 }

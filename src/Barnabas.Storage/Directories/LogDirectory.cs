@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 
@@ -27,14 +26,6 @@ public sealed class LogDirectory
 
     private readonly StorageContext _context;
 
-    /// <summary>The entries of each checkpoint, as last read or written.</summary>
-    private readonly Dictionary<string, Dictionary<TopicPartition, long>> _entries = [];
-
-    /// <summary>Held while <see cref="_entries"/> changes after the load, and never while waiting for the disk.</summary>
-    private readonly Lock _changingEntries = new();
-
-    /// <summary>The checkpoints whose last write succeeded. One that was only read may not be durable yet.</summary>
-    private readonly HashSet<string> _written = [];
     private IDisposable? _lock;
     private int _offline;
     private int _logCount;
@@ -43,8 +34,9 @@ public sealed class LogDirectory
     {
         DirectoryPath = FullPath(path);
         _context = context;
-        CreatedNames = new DirectorySync(context.Disk, DirectoryPath);
-        DeletedNames = new DirectorySync(context.Disk, DirectoryPath);
+        Syncer = new LogSyncer(context.Disk, DirectoryPath);
+        Checkpoints = new DirectoryCheckpoints(DirectoryPath, Syncer, context);
+        Room = new DirectorySpace(context.Disk, DirectoryPath);
     }
 
     public string DirectoryPath { get; }
@@ -66,14 +58,11 @@ public sealed class LogDirectory
     /// <summary>Whether the file system is case-insensitive, as is usual on Windows and macOS.</summary>
     internal bool IgnoresCase { get; private set; }
 
-    /// <summary>Tracks new partition directories, whose names are synced before the first of their records is flushed.</summary>
-    internal DirectorySync CreatedNames { get; }
+    internal LogSyncer Syncer { get; }
 
-    /// <summary>
-    /// Tracks partition directories that were renamed for deletion. The renames are synced before a new directory
-    /// is created, because it may have the same name.
-    /// </summary>
-    internal DirectorySync DeletedNames { get; }
+    internal DirectoryCheckpoints Checkpoints { get; }
+
+    internal DirectorySpace Room { get; }
 
     /// <summary>How many logs are in the directory.</summary>
     internal int LogCount => Volatile.Read(ref _logCount);
@@ -110,71 +99,8 @@ public sealed class LogDirectory
         }
     }
 
-    /// <summary>
-    /// Reads a checkpoint of offsets. Returns no offsets if the file is damaged: recovery then takes longer, and a log starts at its first segment again.
-    /// </summary>
-    internal Dictionary<TopicPartition, long> ReadCheckpoint(string name)
-    {
-        try
-        {
-            Dictionary<TopicPartition, long> offsets = CheckpointFile.ReadOffsets(_context.Disk, Path.Combine(DirectoryPath, name));
-            _entries[name] = new(offsets);
-            return offsets;
-        }
-        catch (InvalidDataException exception)
-        {
-            StorageLog.CorruptCheckpoint(_context.Logger, name, exception.Message);
-            return [];
-        }
-    }
-
-    /// <summary>Writes a checkpoint, unless it already has these offsets. Must not be called concurrently.</summary>
-    internal void WriteCheckpoint(string name, List<KeyValuePair<TopicPartition, long>> offsets)
-    {
-        string path = Path.Combine(DirectoryPath, name);
-        Dictionary<TopicPartition, long> entries = _entries.GetValueOrDefault(name) ?? [];
-        if (_written.Remove(name) && entries.Count == offsets.Count && offsets.TrueForAll(IsKnown) && _context.Disk.FileExists(path))
-        {
-            // Checkpoints are how an idle broker notices that a disk has failed or become read-only.
-            using IDiskFile file = _context.Disk.Open(path, create: false);
-            file.Flush();
-        }
-        else
-        {
-            CheckpointFile.WriteOffsets(_context.Disk, path, offsets);
-            lock (_changingEntries)
-            {
-                entries.Clear();
-                offsets.ForEach(pair => entries[pair.Key] = pair.Value);
-                _entries[name] = entries;
-            }
-        }
-
-        _written.Add(name);
-
-        bool IsKnown(KeyValuePair<TopicPartition, long> pair) => entries.TryGetValue(pair.Key, out long offset) && offset == pair.Value;
-    }
-
-    /// <summary>Rewrites a checkpoint if any entry is above its partition's limit. Must not be called concurrently with other writes.</summary>
-    internal void LowerEntries(string name, Func<TopicPartition, long> limitOf)
-    {
-        if (_entries.GetValueOrDefault(name) is { } entries && entries.Any(entry => entry.Value > limitOf(entry.Key)))
-        {
-            WriteCheckpoint(name, [.. entries.Select(entry => KeyValuePair.Create(entry.Key, Math.Min(entry.Value, limitOf(entry.Key))))]);
-        }
-    }
-
-    /// <summary>Whether a checkpoint on the disk has an entry for a partition. May be called during a write.</summary>
-    internal bool IsNamed(string name, TopicPartition partition)
-    {
-        lock (_changingEntries)
-        {
-            return _entries.GetValueOrDefault(name)?.ContainsKey(partition) == true;
-        }
-    }
-
-    /// <summary>Whether a checkpoint on the disk has an entry above an offset for a partition.</summary>
-    internal bool IsAbove(string name, TopicPartition partition, long offset) => _entries.GetValueOrDefault(name)?.GetValueOrDefault(partition) > offset;
+    /// <summary>Called when the load has found flushed records missing. The controller must not take this broker for one that has all its records.</summary>
+    internal void OnDamageFound() => (HadCleanShutdown, PreviousBrokerEpoch) = (false, -1);
 
     internal void WriteCleanShutdown(long brokerEpoch) => CleanShutdownFile.Write(_context.Disk, DirectoryPath, brokerEpoch);
 

@@ -35,22 +35,22 @@ internal static class PartitionMetadataFile
                 : throw new InvalidDataException($"{path} is not a partition metadata file of version 0.");
     }
 
-    /// <summary>Writes the file completely or not at all, even if the process is killed. It survives a power loss only after <see cref="Sync"/>.</summary>
+    /// <summary>Writes the file completely or not at all, even if the process is killed. It survives a power loss only after a sync.</summary>
     public static void Write(IDisk disk, string directory, Guid topicId)
     {
         string path = Path.Combine(directory, FileName);
         string temporary = path + ".tmp";
         using (IDiskFile file = disk.Open(temporary, create: true))
         {
-            file.Write(Encoding.UTF8.GetBytes($"{VersionPrefix}0\n{TopicIdPrefix}{KafkaUuid.ToText(topicId)}"), 0);
+            file.Write(ContentFor(topicId), 0);
         }
 
         disk.MoveFile(temporary, path);
     }
 
-    public static void Sync(IDisk disk, string directory)
-    {
-        using IDiskFile file = disk.Open(Path.Combine(directory, FileName), create: false);
-        file.Flush();
-    }
+    /// <summary>Whether an existing file is exactly as <see cref="Write"/> leaves it.</summary>
+    public static bool Holds(IDisk disk, string directory, Guid topicId) =>
+        disk.ReadFile(Path.Combine(directory, FileName)).AsSpan().SequenceEqual(ContentFor(topicId));
+
+    private static byte[] ContentFor(Guid topicId) => Encoding.UTF8.GetBytes($"{VersionPrefix}0\n{TopicIdPrefix}{KafkaUuid.ToText(topicId)}");
 }

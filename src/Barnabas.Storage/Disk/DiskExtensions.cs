@@ -17,7 +17,7 @@ public static class DiskExtensions
 
         disk.EnsureDirectory(parent);
         disk.CreateDirectory(path);
-        disk.SyncDirectory(parent);
+        new LogSyncer(disk, parent).SyncDirectory(parent);
     }
 
     public static byte[] ReadFile(this IDisk disk, string path)
@@ -34,25 +34,18 @@ public static class DiskExtensions
     /// Replaces a file so that a reader, or a start after a crash, finds either the old content or the new. Writes a temporary file, syncs it, renames
     /// it over the old one, and syncs the directory.
     /// </summary>
-    public static void ReplaceFile(this IDisk disk, string path, ReadOnlySpan<byte> content) => disk.ReplaceFile(path, content, syncDirectory: true);
-
-    /// <summary>Replaces a file in the same way. Without <paramref name="syncDirectory"/> the caller syncs the directory, once for several files.</summary>
-    internal static void ReplaceFile(this IDisk disk, string path, ReadOnlySpan<byte> content, bool syncDirectory)
-    {
-        string temporary = path + ".tmp";
-        using (IDiskFile file = disk.Open(temporary, create: true))
-        {
-            file.SetLength(0);
-            file.Write(content, 0);
-            file.Flush();
-        }
-
-        disk.MoveFile(temporary, path);
-        if (syncDirectory)
-        {
-            disk.SyncDirectory(Path.GetDirectoryName(path)!);
-        }
-    }
+    public static void ReplaceFile(this IDisk disk, string path, ReadOnlySpan<byte> content) => LogSyncer.Beside(disk, path).Replace(path, content);
 
     public static void ReplaceFile(this IDisk disk, string path, string content) => disk.ReplaceFile(path, Encoding.UTF8.GetBytes(content));
+
+    /// <summary>Copies a range of a file to the beginning of another.</summary>
+    internal static void CopyTo(this IDiskFile from, IDiskFile to, long start, long end, byte[] buffer)
+    {
+        for (long position = start; position < end;)
+        {
+            int read = from.Read(buffer.AsSpan(0, (int)Math.Min(buffer.Length, end - position)), position);
+            to.Write(read > 0 ? buffer.AsSpan(0, read) : throw new EndOfStreamException("A file has shrunk while it was being copied."), position - start);
+            position += read;
+        }
+    }
 }

@@ -8,6 +8,9 @@ internal static class FreeSpace
     private const int LargestProbe = 1 << 20;
     private const int Chunk = 64 << 10;
 
+    /// <summary>With more free space than this, creating a reserve can wait.</summary>
+    private const long Plenty = 1 << 30;
+
     /// <summary>
     /// Whether logs in a directory can be written for a while. It also tries a write, because the free space of the volume says nothing about quotas, inodes and
     /// file handles.
@@ -37,6 +40,14 @@ internal static class FreeSpace
         {
             disk.DeleteFile(probe);
         }
+    }
+
+    /// <summary>Returns the size of a reserve, if space is getting low but is not nearly exhausted. Otherwise returns null.</summary>
+    public static long? ReserveToFill(this IDisk disk, string directory, long largest, int partOfVolume)
+    {
+        var (total, usable) = disk.SpaceOrPlenty(directory);
+        long size = Math.Min(largest, total / partOfVolume);
+        return usable < Plenty && usable >= 4 * size ? size : null;
     }
 
     /// <summary>Like <see cref="IDisk.Space"/>, but a network share on Windows, whose size .NET cannot determine, counts as empty.</summary>

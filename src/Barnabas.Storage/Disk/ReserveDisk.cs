@@ -16,8 +16,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
     private const string PartialSnapshot = ".checkpoint.part";
     private const long LargestReserve = 16 << 20;
 
-    /// <summary>With more free space than this, creating the reserve can wait.</summary>
-    private const long Plenty = 1 << 30;
+    private const int PartOfVolume = 32;
 
     /// <summary>Released beyond the bytes of a write, for the rest of its last block and for the file system's own needs.</summary>
     private const int Slack = 16 << 10;
@@ -29,9 +28,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
     /// <exception cref="IOException">The disk has failed, or has filled up meanwhile.</exception>
     public void Replenish()
     {
-        var (total, usable) = disk.SpaceOrPlenty(favoured);
-        long size = Math.Min(LargestReserve, total / 32);
-        if (usable >= Plenty || usable < 4 * size)
+        if (disk.ReserveToFill(favoured, LargestReserve, PartOfVolume) is not { } size)
         {
             return;
         }
@@ -92,7 +89,9 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
 
     public (long Total, long Usable) Space(string path) => disk.Space(path);
 
+#pragma warning disable RS0030 // Passes on what the syncer asks for.
     public void SyncDirectory(string path) => disk.SyncDirectory(path);
+#pragma warning restore RS0030
 
     /// <summary>Releases only what one write needs, because appends to partitions take whatever is left over.</summary>
     private void ReleaseOrThrow(int bytes, IOException full)
@@ -108,7 +107,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
             file.SetLength(Math.Max(0, file.Length - bytes - Slack));
 
             // A journaling file system hands the blocks out again only after the truncation is on the disk.
-            file.Flush();
+            LogSyncer.Beside(disk, _path).Sync(file, _path);
         }
     }
 
@@ -138,7 +137,9 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
 
         public void SetLength(long length) => file.SetLength(length);
 
+#pragma warning disable RS0030
         public void Flush() => file.Flush();
+#pragma warning restore RS0030
 
         public bool IsCached(long position, int length) => file.IsCached(position, length);
 

@@ -80,7 +80,7 @@ public sealed class LeaderEpochCache
     internal void Load() => _saved = _entries = [.. CheckpointFile.ReadEpochs(_disk, _path)];
 
     /// <summary>
-    /// Assigns the records from <paramref name="startOffset"/> on to <paramref name="epoch"/>. This stays in memory until <see cref="Save"/>: after a crash,
+    /// Assigns the records from <paramref name="startOffset"/> on to <paramref name="epoch"/>. This stays in memory until a flush: after a crash,
     /// recovery reads the epochs of unflushed records from the records themselves, and an epoch without records is of no use.
     /// </summary>
     internal void Assign(int epoch, long startOffset)
@@ -102,7 +102,7 @@ public sealed class LeaderEpochCache
     }
 
     /// <summary>
-    /// Drops the epochs that start at or above <paramref name="endOffset"/>, the new end of the log. The file changes only with <see cref="Save"/>.
+    /// Drops the epochs that start at or above <paramref name="endOffset"/>, the new end of the log. The file changes only with a flush.
     /// </summary>
     internal void TruncateFromEnd(long endOffset) => _entries = Below(endOffset).ToArray();
 
@@ -118,7 +118,7 @@ public sealed class LeaderEpochCache
     }
 
     /// <summary>
-    /// Drops the epochs that end at or below <paramref name="startOffset"/>, the new start of the log. The file changes only with <see cref="Save"/>.
+    /// Drops the epochs that end at or below <paramref name="startOffset"/>, the new start of the log. The file changes only with a flush.
     /// </summary>
     internal void TruncateFromStart(long startOffset)
     {
@@ -140,24 +140,39 @@ public sealed class LeaderEpochCache
 
     internal void Clear() => (_entries, _history) = ([], ([], 0));
 
-    /// <summary>
-    /// Writes the epochs of the records below <paramref name="endOffset"/> to the file, unless it already has them. They survive a power loss only after the
-    /// directory has been synced.
-    /// </summary>
-    /// <returns>Whether the file was written.</returns>
-    /// <exception cref="IOException">The disk failed or is full; the next call tries again.</exception>
-    internal bool Save(long endOffset)
+    /// <summary>Clears the epochs, and deletes the file.</summary>
+    internal void Delete()
     {
-        ReadOnlySpan<EpochEntry> entries = WithHistory(Below(endOffset));
-        if (entries.SequenceEqual(_saved))
+        _disk.DeleteFile(_path);
+        _saved = [];
+        Clear();
+    }
+
+    /// <summary>Returns the epochs of the records below <paramref name="endOffset"/>, or null if the file already has them.</summary>
+    internal EpochEntry[]? Unsaved(long endOffset) => WithHistory(Below(endOffset)) is var entries && entries.SequenceEqual(_saved) ? null : entries.ToArray();
+
+    /// <summary>Writes and syncs the next file, which needs no lock. Returns the step that puts it in place; a sync of the directory makes that durable.</summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    internal Action Prepare(EpochEntry[] entries, LogSyncer syncer)
+    {
+        string temporary = syncer.Prepare(_path, CheckpointFile.FormatEpochs(entries));
+        return () =>
         {
-            return false;
+            _disk.MoveFile(temporary, _path);
+            _saved = entries;
+        };
+    }
+
+    /// <summary>Makes the epochs below an offset durable. Only while the log is being loaded.</summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    internal void Save(long endOffset, LogSyncer syncer)
+    {
+        if (Unsaved(endOffset) is { } entries)
+        {
+            Prepare(entries, syncer)();
         }
 
-        EpochEntry[] saved = entries.ToArray();
-        CheckpointFile.WriteEpochs(_disk, _path, saved);
-        _saved = saved;
-        return true;
+        syncer.SyncDirectory(Path.GetDirectoryName(_path)!);
     }
 
     /// <summary>Identifies a log end offset with the epochs below it. Null for so few epochs that checking them is as cheap as remembering that they are right.</summary>

@@ -4,8 +4,8 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Loading;
 
 /// <summary>
-/// Cleans up what an interrupted deletion or compaction left in a partition directory. Deletes <c>.deleted</c> and <c>.cleaned</c> files. A <c>.swap</c>
-/// segment is complete, so it replaces the segments that it was compacted from. Stateless.
+/// Cleans up what an interrupted deletion or compaction left in a partition directory. Deletes <c>.deleted</c> files, except notes, and
+/// <c>.cleaned</c> files. A <c>.swap</c> segment is complete, so it replaces the segments that it was compacted from. Stateless.
 /// </summary>
 internal static class Leftovers
 {
@@ -30,7 +30,7 @@ internal static class Leftovers
         }
 
         // The .swap files come first: those of an unfinished split must be gone before the .cleaned file that gives them away.
-        foreach (string name in names.OrderBy(static name => !name.EndsWith(LogFileNames.Swap, StringComparison.Ordinal)))
+        foreach (string name in names.Where(IsNoNote).OrderBy(static name => !name.EndsWith(LogFileNames.Swap, StringComparison.Ordinal)))
         {
             bool snapshotOfMetadata = name.EndsWith(".checkpoint" + LogFileNames.Deleted, StringComparison.Ordinal);
             if ((name.EndsWith(LogFileNames.Deleted, StringComparison.Ordinal) && !snapshotOfMetadata)
@@ -64,6 +64,8 @@ internal static class Leftovers
         return changed;
     }
 
+    private static bool IsNoNote(string name) => LogNote.Parse(name) is null;
+
     private static void Swap(OpenFiles files, string directory, List<string> swaps)
     {
         IDisk disk = files.Disk;
@@ -75,12 +77,13 @@ internal static class Leftovers
             {
                 var segment = new LogSegment(files, directory, offset, created: 0, rollJitterMs: 0, LogFileNames.Swap);
                 first = Math.Min(first, offset);
-                next = Math.Max(next, segment.ReadNextOffset());
+                segment.TryReadNextOffset(out long end);
+                next = Math.Max(next, end);
                 segment.Close();
             }
         }
 
-        foreach (string name in disk.Files(directory))
+        foreach (string name in disk.Files(directory).Where(IsNoNote))
         {
             if (!name.EndsWith(LogFileNames.Swap, StringComparison.Ordinal)
                 && LogFileNames.TryParseOffset(name, out long offset)

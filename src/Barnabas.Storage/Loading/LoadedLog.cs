@@ -1,4 +1,5 @@
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
@@ -6,21 +7,32 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Loading;
 
 /// <summary>The parts of a log as they were found on disk, handed to its <see cref="PartitionLog"/>.</summary>
-/// <remarks>
-/// <c>IsAsClosed</c>: every file is flushed and still as a clean shutdown left it. <c>Gap</c>: the first offsets that recovery found missing between two
-/// segments. They were lost, unless the topic turns out to be compacted. <c>AnyGap</c>: where the first gap between recovered segments begins, whatever its
-/// cause.
-/// </remarks>
-internal sealed record LoadedLog(
-    SegmentSet Segments,
-    long LogStartOffset,
-    long LogEndOffset,
-    long RecoveryPoint,
-    bool IsAsClosed,
-    PartitionIdentity Identity,
-    LeaderEpochCache Epochs,
-    ProducerStateManager Producers,
-    ProducerSnapshots Snapshots,
-    RecoveryReport? Recovery,
-    (long Start, long End)? Gap,
-    long? AnyGap);
+internal sealed class LoadedLog
+{
+    public required SegmentSet Segments { get; init; }
+
+    public required LogExtent Extent { get; init; }
+
+    /// <summary>Whether every file is durable, and still as a clean shutdown left it.</summary>
+    public required bool IsAsClosed { get; init; }
+
+    /// <summary>Whether records are missing that had been flushed.</summary>
+    public required bool IsDamaged { get; init; }
+
+    public required LogSyncer Syncer { get; init; }
+
+    /// <summary>The change of names in the log directory that created the partition directory, or 0 if that is durable.</summary>
+    public required long Creation { get; init; }
+
+    public required LogNotes Notes { get; init; }
+
+    public required PartitionIdentity Identity { get; init; }
+
+    public required LeaderEpochCache Epochs { get; init; }
+
+    public required ProducerStateManager Producers { get; init; }
+
+    public required ProducerSnapshots Snapshots { get; init; }
+
+    public required RecoveryReport? Recovery { get; init; }
+}

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-using Barnabas.Protocol.Records;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
@@ -10,415 +8,274 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Loading;
 
 /// <summary>
-/// Opens the files of one partition directory. After a clean shutdown, it reads only names, sizes and the last batch. After any other shutdown, it reads every
-/// segment once, starting with the one that contains the recovery point: it checks the CRC of each batch, rebuilds indexes, leader epochs and producer state,
-/// and truncates the log at the first batch that is incomplete or damaged. For one load by one thread.
+/// Opens the files of one partition directory, and finishes what their notes announce. After a clean shutdown it reads only names, sizes and the last
+/// batches. After any other, <see cref="LogRecovery"/> reads the segments that are not sealed. For one load by one thread.
 /// </summary>
 internal sealed class LogLoader
 {
-    private readonly PartitionLogOptions _options;
     private readonly StorageContext _context;
     private readonly IDisk _disk;
-    private readonly ScanBuffer _buffer;
+    private readonly string _directory;
+    private readonly LogSyncer _syncer;
     private readonly LeaderEpochCache _epochs;
     private readonly ProducerStateManager _producers = new();
     private readonly ProducerSnapshots _snapshots;
     private readonly List<LogSegment> _segments = [];
-    private readonly List<RecoveryTruncation> _truncations = [];
-    private bool _isNew;
-    private int _recovered;
-    private long _scanned;
-    private (long Start, long End)? _gap;
-    private long? _anyGap;
+    private readonly long _started;
+    private readonly bool _isNew;
+    private readonly LogNotes _notes;
+    private readonly PartitionIdentity _identity;
+    private readonly PartitionLogOptions _options;
+    private readonly LogRecovery _recovery;
+    private readonly HashSet<string> _names;
 
-    /// <summary>The last segment in which recovery has found traces of compaction.</summary>
-    private LogSegment? _compacted;
-
-    public LogLoader(PartitionLogOptions options, ScanBuffer buffer)
+    private LogLoader(PartitionLogOptions options, ScanBuffer buffer)
     {
-        _options = options;
         _context = options.Context;
+        _started = _context.Time.GetTimestamp();
         _disk = _context.Disk;
-        _buffer = buffer;
-        _epochs = new LeaderEpochCache(_disk, options.Directory);
-        _snapshots = new ProducerSnapshots(_disk, options.Directory, _context.Logger);
+        _directory = options.Directory;
+        _syncer = options.Home?.Syncer ?? LogSyncer.Beside(_disk, _directory);
+        _epochs = new LeaderEpochCache(_disk, _directory);
+        _snapshots = new ProducerSnapshots(_disk, _directory, _context.Logger);
+        _isNew = !_disk.DirectoryExists(_directory);
+        string[] names = _isNew ? CreateDirectory(options) : ListFiles();
+        _names = [.. names];
+        _notes = new LogNotes(_disk, _directory, names);
+        _identity = new PartitionIdentity(_disk, _directory, _notes, _names.Contains(PartitionMetadataFile.FileName));
+        if (_identity.TopicId == Guid.Empty && !SegmentOffsets().Any())
+        {
+            Begin(options);
+        }
+
+        _options = Lowered(options);
+        _recovery = new LogRecovery(_options, _segments, _notes, _syncer, _epochs, _producers, _snapshots, buffer);
     }
 
     /// <exception cref="IOException">The disk failed.</exception>
-    public LoadedLog Load()
+    public static LoadedLog Load(PartitionLogOptions options, ScanBuffer buffer)
     {
-        long started = _context.Time.GetTimestamp();
-        string[] names = OpenDirectory();
-        var identity = new PartitionIdentity(_disk, _options.Directory, _options.Names, names.Contains(PartitionMetadataFile.FileName));
-        if (names.Contains(LeaderEpochCache.FileName))
+        var loader = new LogLoader(options, buffer);
+        try
         {
-            EpochLoading.Read(_epochs, _options);
+            return loader.Load();
         }
-
-        _snapshots.Scan(names);
-        OpenSegments(names);
-        if (!_options.HadCleanShutdown)
+        catch
         {
-            Recover();
+            loader._segments.ForEach(static segment => segment.Close());
+            throw;
         }
+    }
 
+    private LoadedLog Load()
+    {
+        _options.UnlessDiskFull(_identity.Write);
+        OpenFiles();
+        int firstUnsealed = Recover();
         long end = SettleEnd();
         long start = Math.Max(_options.LogStartOffset, _segments[0].BaseOffset);
         var segments = new SegmentSet([.. _segments]);
         if (EpochLoading.Settle(_epochs, _options, segments, start, end))
         {
-            UnlessDiskFull(() => SaveEpochs(end));
+            _options.UnlessDiskFull(() => _epochs.Save(end, _syncer));
         }
 
         LoadProducers(segments, start, end);
-
-        TimeSpan duration = _context.Time.GetElapsedTime(started);
-        RecoveryReport? report = null;
-        if (_recovered > 0)
+        SettleNotes(start, end);
+        bool isAsClosed = _options.HadCleanShutdown && !_recovery.HasScanned;
+        firstUnsealed = Math.Min(firstUnsealed, segments.Count - 1);
+        long unsealedEnd = firstUnsealed + 1 < segments.Count ? segments[firstUnsealed + 1].BaseOffset : end;
+        return new LoadedLog
         {
-            report = new RecoveryReport(_options.TopicPartition, _recovered, _scanned, duration, _truncations);
-            // Do not log the recovery of empty partitions: dozens of such lines would hide the one that matters.
-            if (_scanned > 0 || report.BytesTruncated > 0)
-            {
-                StorageLog.Recovered(
-                    _context.Logger, _options.TopicPartition.ToString(), _recovered, _scanned, report.BytesTruncated, duration.TotalMilliseconds);
-            }
-        }
+            Segments = segments,
+            Extent = new(
+                _options.LogStartOffset,
+                start,
+                Sealed: segments[firstUnsealed].BaseOffset,
+                Flushed: isAsClosed ? end : Math.Min(_options.RecoveryPoint, unsealedEnd),
+                end,
 
-        bool asClosed = _options.HadCleanShutdown && _recovered == 0;
-        long recoveryPoint = asClosed ? end : Math.Min(_options.RecoveryPoint, end);
-        return new LoadedLog(segments, start, end, recoveryPoint, asClosed, identity, _epochs, _producers, _snapshots, report, _gap, _anyGap);
+                // If the checkpoint is beyond the end, records were lost, and the whole log counts as dirty.
+                CleanedUpTo: _options.CleanedUpTo > end ? 0 : _options.CleanedUpTo),
+            IsAsClosed = isAsClosed,
+            IsDamaged = _recovery.IsDamaged,
+            Syncer = _syncer,
+            Creation = _isNew && _options.Home is not null ? _syncer.OnNameChanged() : 0,
+            Notes = _notes,
+            Identity = _identity,
+            Epochs = _epochs,
+            Producers = _producers,
+            Snapshots = _snapshots,
+            Recovery = _recovery.Report(_context.Time.GetElapsedTime(_started)),
+        };
     }
 
-    /// <summary>Returns the names of the files in the partition directory. Creates the directory if it does not exist.</summary>
-    private string[] OpenDirectory()
+    private string[] CreateDirectory(PartitionLogOptions options)
     {
-        _isNew = !_disk.DirectoryExists(_options.Directory);
-        if (_isNew)
+        if (options.Home is null)
         {
-            if (_options.Names is null)
-            {
-                _disk.EnsureDirectory(_options.Directory);
-            }
-            else
-            {
-                _disk.CreateDirectory(_options.Directory);
-            }
-
-            return [];
+            _disk.EnsureDirectory(_directory);
+        }
+        else
+        {
+            _disk.CreateDirectory(_directory);
         }
 
-        string[] names = _disk.Files(_options.Directory);
-        names = Leftovers.Settle(_context.OpenFiles, _options.Directory, names) ? _disk.Files(_options.Directory) : names;
-        while (OverflowedSegments.TrySplit(_context, _options.Directory, names))
+        return [];
+    }
+
+    private string[] ListFiles()
+    {
+        string[] names = _disk.Files(_directory);
+        names = Leftovers.Settle(_context.OpenFiles, _directory, names) ? _disk.Files(_directory) : names;
+        while (OverflowedSegments.TrySplit(_context, _syncer, _directory, names))
         {
-            Leftovers.Settle(_context.OpenFiles, _options.Directory, _disk.Files(_options.Directory));
-            names = _disk.Files(_options.Directory);
+            Leftovers.Settle(_context.OpenFiles, _directory, _disk.Files(_directory));
+            names = _disk.Files(_directory);
         }
 
         return names;
     }
 
-    private void OpenSegments(string[] names)
+    /// <summary>Writes the notes that precede the first segment. Any entries in the checkpoints are those of an earlier log.</summary>
+    private void Begin(PartitionLogOptions options)
     {
-        var logs = new HashSet<long>();
-        var indexes = new HashSet<long>();
-        foreach (string name in names)
+        if (options.Home?.Checkpoints.HasEntryAbove(options.TopicPartition, 0) == true)
         {
-            if (LogFileNames.TryParse(name, LogFileNames.Log, out long offset))
+            var note = new LogNote(NoteKind.Void, 0);
+            (_isNew ? (Action<LogNote>)_notes.Add : _notes.Owe)(note);
+        }
+
+        if (options.TopicId != Guid.Empty && _isNew)
+        {
+            _notes.Add(LogNote.OfTopic(options.TopicId));
+            _identity.Assign(options.TopicId);
+        }
+    }
+
+    /// <summary>Corrects what the checkpoints say by what the notes say.</summary>
+    private PartitionLogOptions Lowered(PartitionLogOptions options)
+    {
+        bool hasUnsealed = _notes.Find(static note => note.Kind == NoteKind.After) is not null;
+        if (_notes.VoidAbove is not { } limit)
+        {
+            return hasUnsealed ? options with { HadCleanShutdown = false } : options;
+        }
+
+        return options with
+        {
+            RecoveryPoint = Math.Min(options.RecoveryPoint, limit),
+            LogStartOffset = _notes.Announcement is { Kind: NoteKind.Reset } reset ? reset.Offset : Math.Min(options.LogStartOffset, limit),
+            CleanedUpTo = Math.Min(options.CleanedUpTo, limit),
+            HadCleanShutdown = _isNew && options.HadCleanShutdown,
+            CheckedEpochs = null,
+        };
+    }
+
+    private IEnumerable<long> SegmentOffsets() =>
+        _names.Select(static name => LogFileNames.TryParse(name, LogFileNames.Log, out long offset) ? offset : -1).Where(static offset => offset >= 0).Order();
+
+    private void OpenFiles()
+    {
+        if (_names.Contains(LeaderEpochCache.FileName))
+        {
+            EpochLoading.Read(_epochs, _options);
+            _epochs.TruncateFromEnd(_notes.VoidAbove ?? long.MaxValue);
+        }
+
+        _snapshots.Scan(_names);
+        _segments.AddRange(SegmentOffsets().Select(NewSegment));
+        foreach (string name in _names.Where(IsOrphanedIndex).Order(StringComparer.Ordinal))
+        {
+            StorageLog.OrphanedIndex(_context.Logger, name);
+            _disk.DeleteFile(Path.Combine(_directory, name));
+        }
+
+        if (_notes.Announcement is { } change)
+        {
+            // A killed process may have left the note unsynced.
+            _syncer.SyncDirectory(_directory);
+            DeleteSegmentsAbove(change.Kind == NoteKind.Cut ? change.Offset : -1);
+        }
+
+        _notes.Remove(note => note.Kind == NoteKind.After && _segments.FindIndex(segment => segment.BaseOffset == note.Offset) < 1);
+    }
+
+    private bool IsOrphanedIndex(string name) =>
+        (LogFileNames.TryParse(name, LogFileNames.Index, out long offset)
+            || LogFileNames.TryParse(name, LogFileNames.TimeIndex, out offset)
+            || LogFileNames.TryParse(name, LogFileNames.TransactionIndex, out offset))
+        && !_names.Contains(LogFileNames.Of(offset, LogFileNames.Log));
+
+    private void DeleteSegmentsAbove(long offset)
+    {
+        while (_segments is [.., var last] && last.BaseOffset > offset)
+        {
+            last.Delete();
+            _segments.RemoveAt(_segments.Count - 1);
+        }
+
+        _notes.Remove(note => note.Kind == NoteKind.After && note.Offset > offset);
+        _snapshots.DeleteOutside(-1, offset);
+        if (_segments.Count == 0)
+        {
+            _snapshots.DeleteAll();
+            _epochs.Delete();
+        }
+    }
+
+    /// <summary>Returns the index of the first segment that is not sealed.</summary>
+    private int Recover()
+    {
+        int first = _options.HadCleanShutdown ? _segments.Count : _recovery.FirstUnsealed();
+        for (int i = 0; i < Math.Min(first, _segments.Count); i++)
+        {
+            if (WhyIndexesAreUnusable(_segments[i]) is { } fault)
             {
-                logs.Add(offset);
+                StorageLog.MissingIndex(_context.Logger, _segments[i].Log.Path, fault);
+                _recovery.RebuildSealed(i);
             }
         }
 
-        foreach (string name in names)
+        if (first >= _segments.Count && _segments is [.., var last] && !last.TryReadNextOffset(out _))
         {
-            bool isOffsetIndex = LogFileNames.TryParse(name, LogFileNames.Index, out long offset);
-            if (!isOffsetIndex
-                && !LogFileNames.TryParse(name, LogFileNames.TimeIndex, out offset)
-                && !LogFileNames.TryParse(name, LogFileNames.TransactionIndex, out offset))
-            {
-                continue;
-            }
-
-            if (!logs.Contains(offset))
-            {
-                StorageLog.OrphanedIndex(_context.Logger, name);
-                _disk.DeleteFile(Path.Combine(_options.Directory, name));
-            }
-            else if (isOffsetIndex)
-            {
-                indexes.Add(offset);
-            }
+            // The last batch is torn, although it had been flushed.
+            first = _segments.Count - 1;
         }
 
-        foreach (long offset in logs.Order())
+        if (first < _segments.Count)
         {
-            _segments.Add(NewSegment(offset));
+            _recovery.RecoverFrom(first);
         }
 
-        int firstToRecover = _options.HadCleanShutdown ? _segments.Count : FirstToRecover();
-        for (int i = 0; i < firstToRecover && i < _segments.Count; i++)
-        {
-            LogSegment segment = _segments[i];
-            string? fault = !indexes.Contains(segment.BaseOffset) ? "the offset index is missing"
-                : segment.TransactionIndex.File.Length % TransactionIndex.EntrySize != 0 ? "the transaction index is incomplete"
-                : null;
-            if (fault is not null)
-            {
-                StorageLog.MissingIndex(_context.Logger, segment.Log.Path, fault);
-                RestoreProducersAt(i);
-                RecoverSegment(i, deleteLater: false);
-                SaveRebuilt(segment);
-            }
-        }
+        return first;
     }
 
-    /// <summary>Syncs at once, because a later start checks a segment below the recovery point only if its offset index is missing.</summary>
-    private void SaveRebuilt(LogSegment segment)
-    {
-        try
-        {
-            segment.WriteIndexes();
-            segment.Sync(indexes: true);
-        }
-        catch (IOException exception) when (exception.IsTransient())
-        {
-            _context.Report(new LogEvent.DiskFull(_options.TopicPartition, exception.Message));
-            segment.KeepIndexesInMemory();
-            _disk.SyncDirectory(_options.Directory);
-        }
-
-        UnlessDiskFull(() => SaveEpochs(long.MaxValue));
-    }
-
-    private void SaveEpochs(long end)
-    {
-        _epochs.Save(end);
-        _disk.SyncDirectory(_options.Directory);
-    }
-
-    /// <summary>Index of the segment that holds the recovery point.</summary>
-    private int FirstToRecover() => Math.Max(_segments.FindLastIndex(segment => segment.BaseOffset <= _options.RecoveryPoint), 0);
-
-    private void Recover()
-    {
-        int first = FirstToRecover();
-        if (first >= _segments.Count)
-        {
-            return;
-        }
-
-        RestoreProducersAt(first);
-        for (int i = first; i < _segments.Count; i++)
-        {
-            if (!RecoverSegment(i, deleteLater: true))
-            {
-                break;
-            }
-        }
-
-        // Replace any snapshot at the end of the log with the state that recovery has read from the records.
-        UnlessDiskFull(() => _snapshots.Take(_producers));
-    }
-
-    /// <summary>
-    /// Writes data that can wait, or that only speeds up the next startup. A full disk is logged and otherwise ignored, because it must not keep a broker from
-    /// serving reads. Index entries stay in memory then and are written with the next flush.
-    /// </summary>
-    private void UnlessDiskFull(Action write)
-    {
-        try
-        {
-            write();
-        }
-        catch (IOException exception) when (exception.IsTransient())
-        {
-            _context.Report(new LogEvent.DiskFull(_options.TopicPartition, exception.Message));
-        }
-    }
-
-    /// <summary>
-    /// Recovers one segment. Returns false if its end was truncated; with <paramref name="deleteLater"/>, all later segments have then been deleted.
-    /// </summary>
-    private bool RecoverSegment(int index, bool deleteLater)
-    {
-        LogSegment segment = _segments[index];
-        int fileSize = (int)Math.Min(segment.Log.Length, int.MaxValue);
-        segment.BeginRebuild();
-        (int valid, long lastOffset, string? fault) = fileSize == 0 ? (0, segment.BaseOffset - 1, null) : Rebuild(segment, fileSize);
-        segment.EndRebuild(valid);
-        UnlessDiskFull(segment.WriteIndexes);
-        _recovered++;
-        _scanned += valid;
-        if (fault is null && deleteLater && index + 1 < _segments.Count && _segments[index + 1].BaseOffset is var next && next > lastOffset + 1)
-        {
-            fault = _options.IsWithoutGaps ? $"the next segment starts at offset {next}" : null;
-            if (fault is null)
-            {
-                NoteGap(segment, lastOffset + 1, next);
-            }
-        }
-
-        if (fault is not null)
-        {
-            CutOff(index, deleteLater ? _segments.Count - index - 1 : 0, fileSize - valid, lastOffset, fault);
-            return false;
-        }
-
-        if (valid == 0 && fileSize > 0)
-        {
-            // A clean shutdown does not flush a log without records. If a power loss brought the zeros back, new records would be appended after them.
-            segment.Sync(indexes: false);
-        }
-
-        if (index + 1 < _segments.Count)
-        {
-            UnlessDiskFull(segment.BecomeInactive);
-            _producers.AdvanceMapEndOffset(_segments[index + 1].BaseOffset);
-            UnlessDiskFull(() => _snapshots.Take(_producers));
-        }
-
-        return true;
-    }
-
-    private void NoteGap(LogSegment segment, long start, long end)
-    {
-        _anyGap ??= start;
-        if (!MayBeLost(segment, start, end))
-        {
-            return;
-        }
-
-        if (end > _options.LogStartOffset)
-        {
-            _gap ??= (start, end);
-        }
-        else
-        {
-            // The lost records were deleted anyway, but they may have had later sequences and the markers of open transactions.
-            _producers.Clear(end);
-        }
-    }
-
-    /// <summary>
-    /// Whether the offsets between two segments may be the unflushed end of the first. Without a recovery point the whole log is read, including parts that
-    /// were compacted before the topic's policy changed. A future log is new, and may not have a recovery point yet.
-    /// </summary>
-    private bool MayBeLost(LogSegment segment, long start, long end) =>
-        (_options.HasRecoveryPoint || _options.Directory.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal))
-        && start >= Math.Max(_options.RecoveryPoint, _options.CleanedUpTo)
-        && segment.CanHold(end - 1)
-        && segment != _compacted;
-
-    /// <summary>
-    /// Reads the batches of a segment and rebuilds its indexes. Stops at the first batch that is incomplete or damaged. Returns the total size and the last
-    /// offset of the valid batches, and what is wrong after them.
-    /// </summary>
-    private (int Valid, long LastOffset, string? Fault) Rebuild(LogSegment segment, int fileSize)
-    {
-        using SegmentFile.Use log = segment.Log.Open();
-        var scanner = new SegmentScanner(log.File, 0, fileSize, _buffer);
-        int valid = 0;
-        int lastIndexed = 0;
-        long lastOffset = segment.BaseOffset - 1;
-        string? fault = null;
-        while (scanner.MoveNext() && scanner.CheckBatch())
-        {
-            BatchFrame frame = scanner.Frame;
-            // Check the offset separately: the CRC does not cover it, and the page that was lost may have held only the offset of this batch.
-            if (frame.BaseOffset <= lastOffset || !segment.CanHold(frame.LastOffset))
-            {
-                fault = $"offset {frame.BaseOffset} cannot follow offset {lastOffset} in the segment with base offset {segment.BaseOffset}";
-                break;
-            }
-
-            if (!frame.IsLegacy && new RecordBatchHeader(scanner.Batch.Span).RecordCount < frame.LastOffset - lastOffset)
-            {
-                // Compaction has reached this point, perhaps on another replica and under an earlier policy, and explains the earlier gaps.
-                (_compacted, _gap) = (segment, null);
-            }
-
-            segment.Rebuild(frame, valid, ref lastIndexed, _options.Config.IndexIntervalBytes);
-            if (frame.Magic == RecordBatchHeader.CurrentMagic)
-            {
-                Replay(scanner.Batch, segment);
-            }
-
-            lastOffset = frame.LastOffset;
-            valid += (int)frame.Size;
-        }
-
-        fault ??= scanner.Fault;
-        return (valid, lastOffset, fault is not null && IsReserved(segment, log.File, valid, fileSize) ? null : fault);
-    }
-
-    /// <summary>
-    /// Whether the segment ends in space that was reserved for records (<c>preallocate</c>) and never used, rather than in the first zeros of a batch that was
-    /// cut off. No segment with records follows such a segment. Checks only the two ends of the space, which may be large; it is cut off in either case.
-    /// </summary>
-    private bool IsReserved(LogSegment segment, IDiskFile file, int position, int end)
-    {
-        Span<byte> bytes = _buffer.Bytes.AsSpan(0, Math.Min(_buffer.Bytes.Length, end - position));
-        return (bytes.Length >= BatchFrame.HeaderSize || end == _options.Config.SegmentBytes)
-            && !bytes[..file.Read(bytes, position)].ContainsAnyExcept((byte)0)
-            && !bytes[..file.Read(bytes, end - bytes.Length)].ContainsAnyExcept((byte)0)
-            && _segments.TrueForAll(other => other.BaseOffset <= segment.BaseOffset || other.Size == 0);
-    }
-
-    private void Replay(ReadOnlyMemory<byte> batch, LogSegment segment)
-    {
-        var header = new RecordBatchHeader(batch.Span);
-        if (_producers.Apply(batch, out AbortedTransaction aborted))
-        {
-            segment.TransactionIndex.Append(aborted);
-        }
-
-        if (header.PartitionLeaderEpoch > _epochs.LatestEpoch)
-        {
-            _epochs.Assign(header.PartitionLeaderEpoch, header.BaseOffset);
-        }
-    }
-
-    private void CutOff(int index, int later, long cut, long lastOffset, string reason)
-    {
-        LogSegment segment = _segments[index];
-        for (int i = index + 1; i <= index + later; i++)
-        {
-            cut += _segments[i].Log.Length;
-            _snapshots.MarkDeleted(_segments[i].BaseOffset);
-            _segments[i].Delete();
-        }
-
-        // Sync the truncation. Otherwise the next power loss may bring back the truncated bytes, after or between new records.
-        segment.Sync(indexes: false);
-        _disk.SyncDirectory(_options.Directory);
-        _segments.RemoveRange(index + 1, later);
-        _truncations.Add(new RecoveryTruncation(segment.Log.Path, segment.Size, lastOffset + 1, cut, later, reason));
-        StorageLog.Truncated(_context.Logger, segment.Log.Path, segment.Size, lastOffset, reason, cut, later);
-    }
+    private string? WhyIndexesAreUnusable(LogSegment segment) =>
+        !_names.Contains(LogFileNames.Of(segment.BaseOffset, LogFileNames.Index)) ? "the offset index is missing"
+        : segment.TransactionIndex.File.Length % TransactionIndex.EntrySize != 0 ? "the transaction index is incomplete"
+        : null;
 
     /// <summary>Returns the log end offset, and creates a segment to append to if there is none.</summary>
     private long SettleEnd()
     {
+        long end = _options.LogStartOffset;
         if (_segments.Count > 0)
         {
-            long end = _segments[^1].ReadNextOffset();
-            if (end >= _options.LogStartOffset)
-            {
-                return end;
-            }
+            _segments[^1].TryReadNextOffset(out end);
+        }
 
+        _recovery.CheckEnd(Math.Max(end, _options.LogStartOffset));
+        if (end < _options.LogStartOffset)
+        {
             _context.Report(new LogEvent.EndBeforeStart(_options.TopicPartition, end, _options.LogStartOffset));
-            foreach (LogSegment segment in _segments)
-            {
-                segment.Delete();
-            }
-
-            _segments.Clear();
-            _epochs.Clear();
-            _snapshots.DeleteAll();
+            DeleteSegmentsAbove(-1);
             _producers.Clear(_options.LogStartOffset);
+        }
+
+        if (_segments.Count > 0)
+        {
+            return end;
         }
 
         LogSegment first = NewSegment(_options.LogStartOffset);
@@ -430,32 +287,51 @@ internal sealed class LogLoader
         else
         {
             // A power loss has left no records. That must not take the whole log directory offline, and the files are created on first use anyway.
-            UnlessDiskFull(Create);
+            _options.UnlessDiskFull(Create);
         }
 
         _segments.Add(first);
-        if (_options.LogStartOffset > 0)
+        return _options.LogStartOffset;
+    }
+
+    /// <summary>Leaves the notes that keep the next start from misreading the records that come now.</summary>
+    private void SettleNotes(long start, long end)
+    {
+        if (_isNew)
         {
-            // The deleted segments must not come back before this one.
-            _disk.SyncDirectory(_options.Directory);
+            return;
         }
 
-        return _options.LogStartOffset;
+        _notes.Remove(note => note.Kind == NoteKind.Flushed && note.Offset > end);
+        if (_notes.Announcement is { } change)
+        {
+            _options.UnlessDiskFull(() =>
+            {
+                _segments[^1].Sync(_syncer, indexes: true);
+                _notes.Replace(change, change with { Kind = NoteKind.Void });
+            });
+        }
+
+        // Such an entry would look right again once the log has grown. A note that is there already may not be durable after a kill.
+        long? limit = _options.Home?.Checkpoints.HasEntryAbove(_options.TopicPartition, end) == true ? end : null;
+        if (_notes.Announcement is null && (limit ?? _notes.VoidAbove) is { } offset)
+        {
+            _notes.Owe(new LogNote(NoteKind.Void, Math.Min(offset, _notes.VoidAbove ?? offset)));
+            _options.UnlessDiskFull(() => _notes.WriteOwed(_syncer));
+        }
+        else if (!_options.HadCleanShutdown && start > _options.LogStartOffset)
+        {
+            // The checkpoint will not have this start, so the segments that a killed process has deleted must not come back.
+            _syncer.SyncDirectory(_directory);
+        }
     }
 
     private LogSegment NewSegment(long baseOffset) => new(
         _context.OpenFiles,
-        _options.Directory,
+        _directory,
         baseOffset,
         _context.Now,
         _context.Jitter(Math.Min(_options.Config.SegmentJitterMs, _options.Config.EffectiveSegmentMs)));
-
-    /// <summary>
-    /// Restores the producer state as of the start of a segment. Snapshots from before the first segment are not
-    /// used, because they lack what was deleted since.
-    /// </summary>
-    private void RestoreProducersAt(int segment) =>
-        RestoreProducers(Math.Max(_options.LogStartOffset, _segments[0].BaseOffset), _segments[segment].BaseOffset);
 
     private void LoadProducers(SegmentSet segments, long start, long end)
     {
@@ -465,20 +341,17 @@ internal sealed class LogLoader
         _snapshots.DeleteStray(segments);
 
         // A log that was closed cleanly and has no snapshot dates from before producer ids existed, so it has no producer state.
-        if (_options.HadCleanShutdown && _recovered == 0 && _snapshots.IsEmpty)
+        if (_options.HadCleanShutdown && !_recovery.HasScanned && _snapshots.IsEmpty)
         {
             _producers.Clear(end);
             return;
         }
 
-        if (_recovered == 0 || _producers.MapEndOffset != end)
+        if (!_recovery.HasScanned || _producers.MapEndOffset != end)
         {
-            RestoreProducers(start, end);
+            _recovery.RestoreProducers(end);
         }
 
         _producers.OnLogStartOffset(start);
     }
-
-    private void RestoreProducers(long start, long end) =>
-        ProducerRestoration.Restore(_producers, _snapshots, CollectionsMarshal.AsSpan(_segments), start, end, _context, _buffer);
 }

@@ -17,13 +17,13 @@ internal static class OverflowedSegments
 
     /// <summary>Splits the first overflowed segment. Returns false if there is none.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public static bool TrySplit(StorageContext context, string directory, string[] names)
+    public static bool TrySplit(StorageContext context, LogSyncer syncer, string directory, string[] names)
     {
         long[] offsets =
             [.. names.Select(static name => LogFileNames.TryParse(name, LogFileNames.Log, out long offset) ? offset : -1).Where(static offset => offset >= 0).Order()];
         for (int i = 0; i + 1 < offsets.Length; i++)
         {
-            if (!OffsetIndex.IsRelative(offsets[i + 1] - 1, offsets[i]) && TrySplit(context, directory, offsets[i], offsets[i + 1]))
+            if (!OffsetIndex.IsRelative(offsets[i + 1] - 1, offsets[i]) && TrySplit(context, syncer, directory, offsets[i], offsets[i + 1]))
             {
                 return true;
             }
@@ -32,7 +32,7 @@ internal static class OverflowedSegments
         return false;
     }
 
-    private static bool TrySplit(StorageContext context, string directory, long baseOffset, long nextSegment)
+    private static bool TrySplit(StorageContext context, LogSyncer syncer, string directory, long baseOffset, long nextSegment)
     {
         IDisk disk = context.Disk;
         byte[] buffer = new byte[BufferBytes];
@@ -49,7 +49,8 @@ internal static class OverflowedSegments
         {
             using (IDiskFile part = disk.Open(paths[i] + LogFileNames.Cleaned, create: true))
             {
-                Copy(file, parts[i].Position, i + 1 < parts.Count ? parts[i + 1].Position : file.Length, part, buffer);
+                file.CopyTo(part, parts[i].Position, i + 1 < parts.Count ? parts[i + 1].Position : file.Length, buffer);
+                syncer.Sync(part, paths[i] + LogFileNames.Cleaned);
             }
 
             // Retention uses the modification time if the records have no timestamps.
@@ -59,11 +60,11 @@ internal static class OverflowedSegments
         // The first part is renamed last, because that completes the split.
         for (int i = parts.Count - 1; i >= 0; i--)
         {
-            disk.SyncDirectory(directory);
+            syncer.SyncDirectory(directory);
             disk.MoveFile(paths[i] + LogFileNames.Cleaned, paths[i] + LogFileNames.Swap);
         }
 
-        disk.SyncDirectory(directory);
+        syncer.SyncDirectory(directory);
         return true;
     }
 
@@ -87,17 +88,5 @@ internal static class OverflowedSegments
         }
 
         return reader.NextPosition == file.Length ? parts : null;
-    }
-
-    private static void Copy(IDiskFile from, long start, long end, IDiskFile to, byte[] buffer)
-    {
-        for (long position = start; position < end;)
-        {
-            int read = from.Read(buffer.AsSpan(0, (int)Math.Min(buffer.Length, end - position)), position);
-            to.Write(read > 0 ? buffer.AsSpan(0, read) : throw new EndOfStreamException("A segment has shrunk while it was being split."), position - start);
-            position += read;
-        }
-
-        to.Flush();
     }
 }

@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
 
 namespace Barnabas.Storage;
 
@@ -32,18 +34,31 @@ public sealed record PartitionLogOptions
     /// <summary>Whether the log was closed cleanly, so that it needs no recovery.</summary>
     public bool HadCleanShutdown { get; init; }
 
-    /// <summary>Whether the checkpoint names the log. A <see cref="RecoveryPoint"/> of 0 then means that nothing was flushed, not that it is unknown.</summary>
-    internal bool HasRecoveryPoint
-    {
-        get => field || RecoveryPoint > 0;
-        init;
-    }
+    /// <summary>The id of a log that is created.</summary>
+    internal Guid TopicId { get; init; }
+
+    /// <summary>Whether the load fails if records below the log's flushed note are lost. Otherwise the log is cut there.</summary>
+    internal bool RefusesDamage { get; init; }
 
     /// <summary>The fingerprint of leader epochs that are known to fit the batches. Others are checked.</summary>
     internal long? CheckedEpochs { get; init; }
 
-    /// <summary>
-    /// Syncs names in the log directory. With it, the name of a new partition directory is synced only when the first records are flushed; without it, at once.
-    /// </summary>
-    internal Directories.DirectorySync? Names { get; init; }
+    /// <summary>The log directory, with its syncer, checkpoints and space. Null for a log that stands alone, such as the metadata log.</summary>
+    internal Directories.LogDirectory? Home { get; init; }
+
+    /// <summary>Makes a write of the load that can wait. A full disk is logged, because it must not keep a broker from serving reads.</summary>
+    /// <returns>Whether it was written.</returns>
+    internal bool UnlessDiskFull(Action write)
+    {
+        try
+        {
+            write();
+            return true;
+        }
+        catch (IOException exception) when (exception.IsTransient())
+        {
+            Context.Report(new LogEvent.DiskFull(TopicPartition, exception.Message));
+            return false;
+        }
+    }
 }

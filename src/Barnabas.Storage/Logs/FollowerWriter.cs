@@ -44,7 +44,7 @@ internal sealed class FollowerWriter(LogState state, LogWriter writer)
         bool canHold = active.CanHold(frame.LastOffset);
         bool fits = canHold && active.Size + frame.Size <= limit;
 
-        // Roll at the log end even if compaction has left a gap, so that a gap between segments means lost records. This also leaves room for the records
+        // Roll at the log end even if compaction has left a gap, which leaves room for the records
         // inside a compressed message of format 0 or 1, whose frame has only the last offset.
         long rollAt = canHold ? state.LogEndOffset : Math.Max(state.LogEndOffset, frame.IsLegacy ? frame.LastOffset - int.MaxValue : frame.BaseOffset);
         (long room, long baseOffset) = fits ? (limit - active.Size, active.BaseOffset) : (limit, rollAt);

@@ -62,7 +62,14 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             return new AppendResult { LogStartOffset = state.LogStartOffset };
         }
 
+        // A fetcher works for other partitions too, so it is refused instead, and tries again.
+        if (leaderEpoch is null && state.Phase == LogPhase.Changing)
+        {
+            flusher.FlushUpTo(0);
+        }
+
         AppendResult result;
+        bool isReset;
         lock (state.AppendLock)
         {
             if (leaderEpoch is { } epoch && state.Role != new LogRole(IsLeader: false, epoch))
@@ -71,14 +78,19 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             }
 
             // Formats 0 and 1 never have epochs.
-            if (BatchFrame.TryParse(batches.Span, out BatchFrame first) && first.LeaderEpoch >= 0 && truncation.DropDeletedRecords() != ErrorCode.None)
-            {
-                return AppendResult.Failed(ErrorCode.KafkaStorageError, $"The deleted records of {state.TopicPartition} could not be removed from the disk.");
-            }
-
-            result = _follower.Append(batches[..validBytes]);
+            ErrorCode error = ErrorCode.None;
+            isReset = BatchFrame.TryParse(batches.Span, out BatchFrame first) && first.LeaderEpoch >= 0 && truncation.DropDeletedRecords(out error);
+            result = error == ErrorCode.None
+                ? _follower.Append(batches[..validBytes])
+                : AppendResult.Failed(error, $"The deleted records of {state.TopicPartition} could not be removed from the disk.");
         }
 
+        if (isReset)
+        {
+            flusher.Post();
+        }
+
+        writer.PostWork();
         return Flushed(WithFlushDue(result));
     }
 
@@ -86,7 +98,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     public T? UnlessStalled<T>(Func<T> read)
         where T : class
     {
-        if (!TryLockUnlessStalled())
+        if (!TryLockUnlessStalled(state.AppendLock))
         {
             return null;
         }
@@ -168,23 +180,50 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             state.AppendLock.Exit();
         }
 
+        writer.PostWork();
         result = result with { LeaderEpoch = leaderEpoch };
         result = WithFlushDue(result.IsDuplicate || result.ErrorCode != ErrorCode.None ? result : result with { LogAppendTime = appendTime });
         return true;
     }
 
-    /// <summary>
-    /// Takes the append lock. Returns false if the disk hangs and the caller can retry later: the threads of coordinators work for other disks too. The metadata
-    /// log has to wait, and an error could reorder the batches of a client.
-    /// </summary>
-    private bool TryWaitForLock(AppendOrigin origin) =>
-        origin is AppendOrigin.RaftLeader or AppendOrigin.Client ? state.AppendLock.TryEnter(Timeout.Infinite) : TryLockUnlessStalled();
+    /// <summary>Takes the append lock, when a cut or a move of the log is over. Returns false if the disk hangs and the caller can retry later.</summary>
+    private bool TryWaitForLock(AppendOrigin origin)
+    {
+        for (bool hasFailed = false; TryEnter(state.AppendLock, origin);)
+        {
+            if (state.Phase != LogPhase.Changing || hasFailed)
+            {
+                return true;
+            }
 
-    private bool TryLockUnlessStalled()
+            state.AppendLock.Exit();
+            if (!TryEnter(state.SyncLock, origin))
+            {
+                return false;
+            }
+
+            try
+            {
+                hasFailed = flusher.FlushUpTo(0) != ErrorCode.None;
+            }
+            finally
+            {
+                state.SyncLock.Exit();
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>The threads of coordinators work for other disks too. The metadata log has to wait, and an error could reorder the batches of a client.</summary>
+    private bool TryEnter(Lock wanted, AppendOrigin origin) =>
+        origin is AppendOrigin.RaftLeader or AppendOrigin.Client ? wanted.TryEnter(Timeout.Infinite) : TryLockUnlessStalled(wanted);
+
+    private bool TryLockUnlessStalled(Lock wanted)
     {
         while (!Activity.WritesHang)
         {
-            if (state.AppendLock.TryEnter(StallCheckMs))
+            if (wanted.TryEnter(StallCheckMs))
             {
                 return true;
             }

@@ -1,129 +1,78 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
 
 /// <summary>
-/// Flushes appended bytes to the disk and then advances the recovery point. Runs concurrently with appends, one flush at a time. Takes the append lock while it
-/// holds its own lock, so it must not be called under the append lock.
+/// Makes a log durable: finishes a cut, seals the closed segments, and flushes records. It holds the sync lock throughout, and the append lock only between
+/// syncs. So appends, rolls and cuts go on meanwhile, and it must not be called under the append lock.
 /// </summary>
 internal sealed class LogFlusher(LogState state, bool isAsClosed)
 {
-    private readonly Lock _flushLock = new();
+    private const long Nothing = -1;
+
     private readonly Lock _sharing = new();
     private Task<ErrorCode>? _shared;
     private long _lastFlush = state.Context.Uptime;
-    private long _syncedSegmentBase = state.Segments[Math.Max(state.Segments.Floor(state.RecoveryPoint), 0)].BaseOffset;
-    private long _recoveryStart = isAsClosed || state.RecoveryPoint < state.LogEndOffset
-        ? state.RecoveryPoint
-        : Math.Max(state.RecoveryPoint - 1, state.Segments.Active.BaseOffset);
-
-    private volatile bool _directoryChanged = true;
+    private int _isPosted;
     private bool _stopped;
 
-    /// <summary>Whether the checkpoint is known to have a recovery point for this log. Guarded by the append lock.</summary>
-    private bool _isListed;
+    /// <summary>Guarded by the append lock. True at first, because a killed process may have left changes unsynced.</summary>
+    private bool _haveNamesChanged = true;
 
-    /// <summary>
-    /// The log end offset while the files are as a clean shutdown leaves them, or while the log has never had a
-    /// record. Otherwise -1 or an offset below the log end.
-    /// </summary>
-    private long _closedEnd = isAsClosed || state.LogEndOffset == 0 ? state.LogEndOffset : -1;
+    /// <summary>The offset of a flush that has failed, 0 if only other work is left over, or <see cref="Nothing"/>.</summary>
+    private long _owed = state.Sealed < state.Segments.Active.BaseOffset || state.Notes.BlockAppends ? 0 : Nothing;
 
-    /// <summary>
-    /// The highest <see cref="RecoveryStart"/> that a truncation has invalidated, and that the checkpoint may still have. Guarded by the append lock.
-    /// </summary>
-    private long _staleRecoveryStart = -1;
+    /// <summary>The values of <see cref="LogState.Truncations"/> up to which cuts are finished, and their epochs saved.</summary>
+    private (int Finished, int Saved) _truncations = (state.Notes.Announcement is null ? 0 : -1, 0);
+
+    /// <summary>The log end offset while the files are as a clean shutdown leaves them, or while the log has never had a record. Otherwise below it.</summary>
+    private long _closedEnd = isAsClosed || state.LogEndOffset == 0 ? state.LogEndOffset : Nothing;
 
     /// <summary>As <see cref="StorageContext.Uptime"/>.</summary>
     public long LastFlush => Volatile.Read(ref _lastFlush);
 
-    /// <summary>
-    /// Whether anything may still have to be flushed. True after every append, because the indexes of the active
-    /// segment are flushed only when the log is closed.
-    /// </summary>
-    public bool IsPending => Volatile.Read(ref _closedEnd) != state.LogEndOffset || Volatile.Read(ref _syncedSegmentBase) < state.Segments.Active.BaseOffset;
+    /// <summary>Whether some work has failed, or was left by the load. <see cref="Post"/> makes up for it.</summary>
+    public bool IsBehind => Volatile.Read(ref _owed) != Nothing;
+
+    /// <summary>Whether every file is durable. False after any append, because the indexes of the active segment are synced only when the log is closed.</summary>
+    public bool IsAsClosed => Volatile.Read(ref _closedEnd) == state.LogEndOffset && state.Sealed >= state.Segments.Active.BaseOffset;
 
     /// <summary>
-    /// The recovery point to write to the checkpoint: recovery begins with the segment that contains this offset. While the indexes of a segment are not
-    /// flushed, this stays below the end of the segment. Otherwise recovery would begin with the next segment and trust those indexes.
+    /// The recovery point for the checkpoint. It stays within the first segment that is not sealed, because Apache Kafka reads no notes, and would trust the
+    /// indexes of that segment otherwise.
     /// </summary>
-    public long RecoveryStart => Volatile.Read(ref _recoveryStart);
+    public long RecoveryStart => state.RecoveryPoint is var flushed && flushed > state.Sealed && !IsAsClosed ? flushed - 1 : flushed;
 
-    /// <summary>
-    /// Called under the append lock when segments were created or deleted. The directory must then be synced too, or else old segments that were never
-    /// flushed may come back below the recovery point.
-    /// </summary>
-    public void OnNamesChanged() => _directoryChanged = true;
+    /// <summary>Called when a flush has succeeded that had failed before. No lock is held.</summary>
+    public Action? OnCaughtUp { get; set; }
 
-    /// <summary>Called under the append lock when segments were truncated or replaced.</summary>
-    public void OnTruncated()
-    {
-        _syncedSegmentBase = Math.Min(_syncedSegmentBase, state.Segments.Active.BaseOffset);
-        _closedEnd = -1;
-        _staleRecoveryStart = Math.Max(_staleRecoveryStart, _recoveryStart);
+    /// <summary>Called under the append lock when files were created, renamed or deleted.</summary>
+    public void OnNamesChanged() => _haveNamesChanged = true;
 
-        // Only if records were truncated. Otherwise each restart with a truncation would lower it, down to 0, where recovery no longer notices gaps.
-        if (_recoveryStart >= state.LogEndOffset)
-        {
-            _recoveryStart = Math.Min(_recoveryStart, StartFor(state.RecoveryPoint));
-        }
-    }
-
-    /// <summary>
-    /// Called under the append lock before a segment is created. If a checkpoint from before a truncation would make recovery begin with that segment, the
-    /// active one is flushed first, because nothing would check it after a power loss. All earlier ones have been flushed, by this rule or before the
-    /// truncation. A compacted log always flushes its records first, because recovery could not tell the lost end of a segment from compaction. Neither
-    /// could it in a log without a recovery point, so the checkpoint gets one now.
-    /// </summary>
-    /// <exception cref="IOException">The disk failed or is full.</exception>
-    public void OnRolling(long baseOffset)
-    {
-        if (baseOffset <= _staleRecoveryStart)
-        {
-            state.Segments.Active.BecomeInactive();
-            state.Segments.Active.Sync(indexes: true);
-            state.Epochs.Save(state.LogEndOffset);
-            state.Context.Disk.SyncDirectory(state.Directory);
-            state.RecoveryPoint = state.LogEndOffset;
-        }
-        else if (state.RecoveryPoint < state.LogEndOffset && (state.Config.IsCompacted || !TryListRecoveryPoint()))
-        {
-            state.Segments.Active.Sync(indexes: false);
-            state.Context.Disk.SyncDirectory(state.Directory);
-        }
-    }
+    /// <summary>Called under the append lock after a cut or a reset.</summary>
+    public void OnTruncated() => (_closedEnd, _haveNamesChanged) = (Nothing, true);
 
     /// <summary>Called when the log is closed and all of it is on the disk.</summary>
-    public void OnClosed() => _recoveryStart = _closedEnd = state.LogEndOffset;
+    public void OnClosed() => _closedEnd = state.LogEndOffset;
 
-    /// <summary>
-    /// Waits for the current flush and prevents new ones, because the files are about to be renamed or closed. Must not be called under the append lock.
-    /// </summary>
-    public void Stop()
+    /// <summary>Prevents further flushes, because the files are about to be renamed or closed. Called under the sync lock.</summary>
+    public void Stop() => _stopped = true;
+
+    /// <summary>Does everything in the background that is due, but flushes the active segment only if that has failed before. Never waits.</summary>
+    public void Post()
     {
-        lock (_flushLock)
+        if (Interlocked.Exchange(ref _isPosted, 1) == 0)
         {
-            _stopped = true;
+            state.Context.Post($"Flushing {state.TopicPartition}", CatchUp);
         }
     }
 
-    /// <summary>Waits for the current flush, and runs an action before any other begins. Must not be called under the append lock.</summary>
-    public T WhileQuiesced<T>(Func<T> action)
-    {
-        lock (_flushLock)
-        {
-            return action();
-        }
-    }
-
-    /// <summary>
-    /// Flushes everything that has been appended when the flush begins. A caller that had to wait for an earlier flush
-    /// may find that its records are already flushed.
-    /// </summary>
+    /// <summary>Flushes all records. A caller that had to wait for an earlier flush may find that its own are already flushed.</summary>
     public ErrorCode Flush(long upTo)
     {
-        lock (_flushLock)
+        lock (state.SyncLock)
         {
             return FlushUpTo(upTo <= state.RecoveryPoint ? upTo : state.LogEndOffset);
         }
@@ -136,7 +85,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         {
             _shared ??= state.Context.Threads.Run(() =>
             {
-                lock (_flushLock)
+                lock (state.SyncLock)
                 {
                     lock (_sharing)
                     {
@@ -150,96 +99,240 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         }
     }
 
-    public ErrorCode FlushUpTo(long offset)
+    /// <summary>Finishes all changes, seals all closed segments, and flushes the records below an offset.</summary>
+    /// <param name="offset">0 for no records of the active segment.</param>
+    /// <param name="checkpointLimit">An offset that no entry of the shared checkpoints exceeds. The void notes from there on are no longer needed.</param>
+    public ErrorCode FlushUpTo(long offset, long checkpointLimit = long.MaxValue)
     {
-        lock (_flushLock)
+        lock (state.SyncLock)
         {
             if (_stopped)
             {
                 return state.IsFailed ? ErrorCode.KafkaStorageError : ErrorCode.None;
             }
 
-            // The log may have been truncated since this flush was requested. While it runs, truncations wait.
-            offset = Math.Min(offset, state.LogEndOffset);
-            SegmentSet segments = state.Segments;
-            if (offset <= state.RecoveryPoint && _syncedSegmentBase >= segments.Active.BaseOffset)
+            // Without a log directory, there are no shared checkpoints.
+            long limit = state.Home is null ? 0 : checkpointLimit;
+            ErrorCode error = state.Guarded(() =>
             {
-                return state.IsFailed ? ErrorCode.KafkaStorageError : ErrorCode.None;
+                do
+                {
+                    FinishChanges();
+                }
+                while (!TrySync(offset, limit));
+            });
+            if (error != ErrorCode.None)
+            {
+                Volatile.Write(ref _owed, Math.Max(_owed, offset));
+                state.Context.OnTimedWork();
             }
 
-            return state.Guarded(() => Sync(segments, offset));
+            return error;
         }
     }
 
-    private bool TryListRecoveryPoint() =>
-        _isListed = _isListed || state.Context.TryListRecoveryPoint(state.TopicPartition, Path.GetDirectoryName(state.Directory)!);
-
-    private long StartFor(long recoveryPoint) => recoveryPoint > _syncedSegmentBase ? recoveryPoint - 1 : recoveryPoint;
-
-    /// <summary>
-    /// Flushes the segments up to an offset. The indexes of the active segment need no fsync, because a start after a crash rebuilds them anyway. The indexes
-    /// of a closed segment, and the producer snapshot at its end, must be flushed before the recovery point passes them.
-    /// </summary>
-    private void Sync(SegmentSet segments, long offset)
+    /// <summary>Writes and syncs the files of a segment that takes no more appends. Returns false if the log has been cut again.</summary>
+    public bool TrySeal(LogSegment segment, int truncations)
     {
-        state.Identity.Sync();
-        int i = Math.Max(segments.Floor(Math.Min(state.RecoveryPoint, _syncedSegmentBase)), 0);
-        for (; i < segments.Count && segments[i].BaseOffset < Math.Max(offset, 1); i++)
+        if (!TryUnlessTruncated(truncations, segment.SealIndexes))
         {
-            bool closed = i + 1 < segments.Count;
-            if (closed)
-            {
-                segments[i].SealIndexes();
-            }
-
-            segments[i].Sync(indexes: closed);
-            if (closed)
-            {
-                state.Snapshots.Sync(segments[i + 1].BaseOffset);
-            }
+            return false;
         }
 
-        SaveEpochs();
-        do
+        segment.Sync(state.Syncer, indexes: true);
+        if (!segment.HasUnsavedIndexes)
         {
-            if (_directoryChanged)
-            {
-                _directoryChanged = false;
-                state.Context.Disk.SyncDirectory(state.Directory);
-            }
+            return true;
         }
-        while (!TryMoveRecoveryPoint(offset, segments[Math.Min(i, segments.Count - 1)].BaseOffset));
 
-        Volatile.Write(ref _lastFlush, state.Context.Uptime);
+        segment.OnOtherIndexesSaved();
+        return TrySeal(segment, truncations);
     }
 
-    /// <summary>
-    /// Saves the leader epochs. A start after a crash reads the epochs of records after the recovery point from the
-    /// records, and all earlier ones from this file.
-    /// </summary>
-    private void SaveEpochs()
+    private void CatchUp()
     {
+        long owed;
+        lock (state.SyncLock)
+        {
+            Volatile.Write(ref _isPosted, 0);
+            owed = _owed;
+            if (FlushUpTo(Math.Max(owed, 0)) != ErrorCode.None)
+            {
+                return;
+            }
+
+            Volatile.Write(ref _owed, Nothing);
+        }
+
+        if (owed > 0)
+        {
+            OnCaughtUp?.Invoke();
+        }
+    }
+
+    /// <summary>Does the part of a cut or a reset that needs syncs. Nothing is destroyed in place before its note is durable.</summary>
+    private void FinishChanges()
+    {
+        state.Notes.WriteOwed(state.Syncer);
+        for (int truncations; (truncations = TruncationsSoFar()) != _truncations.Finished;)
+        {
+            state.Syncer.SyncDirectory(state.Directory);
+            if (state.Notes.Announcement is not { } note)
+            {
+                _truncations.Finished = truncations;
+                continue;
+            }
+
+            LogSegment active = state.Segments.Active;
+            if (!TryUnlessTruncated(truncations, () => active.TrimTo(state.LogEndOffset)))
+            {
+                continue;
+            }
+
+            active.Sync(state.Syncer, indexes: true);
+            if (TryUnlessTruncated(truncations, () => Conclude(note)))
+            {
+                _truncations.Finished = truncations;
+            }
+        }
+    }
+
+    private void Conclude(LogNote announcement)
+    {
+        state.Notes.Replace(announcement, announcement with { Kind = NoteKind.Void });
+        _haveNamesChanged = true;
+    }
+
+    /// <summary>Returns false if the log was cut meanwhile, so that some of this was in vain.</summary>
+    private bool TrySync(long offset, long checkpointLimit)
+    {
+        SegmentSet segments;
+        EpochEntry[]? epochs;
+        int truncations = _truncations.Finished;
+        Func<LogNote, bool> isObsoleteVoid = note => note.Kind == NoteKind.Void && note.Offset >= checkpointLimit;
+        if (state.LogEndOffset > 0)
+        {
+            state.Identity.Sync(state.Syncer);
+        }
+
         lock (state.AppendLock)
         {
-            if (state.Epochs.Save(state.LogEndOffset))
-            {
-                _directoryChanged = true;
-            }
-        }
-    }
-
-    private bool TryMoveRecoveryPoint(long offset, long syncedSegmentBase)
-    {
-        lock (state.AppendLock)
-        {
-            if (_directoryChanged)
+            if (state.Truncations != truncations)
             {
                 return false;
             }
 
+            segments = state.Segments;
+            offset = Math.Min(Math.Max(offset, state.Sealed < segments.Active.BaseOffset ? segments.Active.BaseOffset : 0), state.LogEndOffset);
+            if (offset <= state.RecoveryPoint && state.Sealed >= segments.Active.BaseOffset && _truncations.Saved == truncations
+                && state.Notes.Find(isObsoleteVoid) is null)
+            {
+                return true;
+            }
+
+            epochs = state.Epochs.Unsaved(state.LogEndOffset);
+        }
+
+        if (!TrySyncFiles(segments, offset, truncations) || !TrySave(epochs, truncations)
+            || !TryUnlessTruncated(truncations, () => _haveNamesChanged |= state.Notes.Remove(isObsoleteVoid)))
+        {
+            return false;
+        }
+
+        SyncNames();
+        Volatile.Write(ref _lastFlush, state.Context.Uptime);
+        return TryUnlessTruncated(truncations, () =>
+        {
+            _truncations.Saved = truncations;
             state.RecoveryPoint = Math.Max(state.RecoveryPoint, offset);
-            _syncedSegmentBase = Math.Min(syncedSegmentBase, state.Segments.Active.BaseOffset);
-            _recoveryStart = StartFor(state.RecoveryPoint);
+            state.Sealed = segments.Active.BaseOffset;
+            state.Notes.Remove(note => note.Kind == NoteKind.After && note.Offset <= state.Sealed);
+        });
+    }
+
+    /// <summary>The indexes of the active segment need no sync, because a start after a crash rebuilds them.</summary>
+    private bool TrySyncFiles(SegmentSet segments, long offset, int truncations)
+    {
+        for (int i = Math.Max(segments.Floor(state.Sealed), 0); i + 1 < segments.Count; i++)
+        {
+            if (!TrySeal(segments[i], truncations))
+            {
+                return false;
+            }
+
+            state.Snapshots.Sync(state.Syncer, segments[i + 1].BaseOffset);
+        }
+
+        if (offset > Math.Max(state.RecoveryPoint, segments.Active.BaseOffset))
+        {
+            segments.Active.Sync(state.Syncer, indexes: false);
+        }
+
+        return true;
+    }
+
+    /// <summary>A start reads the epochs of the records that it recovers from those records, and all earlier ones from the file.</summary>
+    private bool TrySave(EpochEntry[]? epochs, int truncations)
+    {
+        if (epochs is null)
+        {
+            return true;
+        }
+
+        Action replaceFile = state.Epochs.Prepare(epochs, state.Syncer);
+        return TryUnlessTruncated(truncations, replaceFile + OnNamesChanged);
+    }
+
+    /// <summary>Comes after the files. Retention may have deleted one before it was synced, and that must not come back torn.</summary>
+    private void SyncNames()
+    {
+        bool haveChanged;
+        lock (state.AppendLock)
+        {
+            (haveChanged, _haveNamesChanged) = (_haveNamesChanged, false);
+        }
+
+        try
+        {
+            if (haveChanged)
+            {
+                state.Syncer.SyncDirectory(state.Directory);
+            }
+        }
+        catch (IOException)
+        {
+            lock (state.AppendLock)
+            {
+                _haveNamesChanged = true;
+            }
+
+            throw;
+        }
+
+        state.Syncer.SyncNames(state.Creation);
+    }
+
+    /// <summary>Waits for a cut that has begun.</summary>
+    private int TruncationsSoFar()
+    {
+        lock (state.AppendLock)
+        {
+            return state.Truncations;
+        }
+    }
+
+    /// <summary>Runs a step under the append lock, unless the log has been cut again.</summary>
+    private bool TryUnlessTruncated(int truncations, Action step)
+    {
+        lock (state.AppendLock)
+        {
+            if (state.Truncations != truncations)
+            {
+                return false;
+            }
+
+            step();
+            state.CheckInvariants();
             return true;
         }
     }

@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Context;
@@ -23,7 +24,9 @@ internal sealed class LogState
     private volatile string _directory;
     private volatile bool _failed;
     private volatile bool _closed;
-    private volatile bool _hadOutdatedCheckpoint;
+    private volatile bool _isMoving;
+    private long _start;
+    private long _sealed;
     private long _logStartOffset;
     private long _logEndOffset;
     private long _recoveryPoint;
@@ -39,6 +42,10 @@ internal sealed class LogState
     {
         Context = options.Context;
         TopicPartition = options.TopicPartition;
+        Home = options.Home;
+        Syncer = loaded.Syncer;
+        Creation = loaded.Creation;
+        Notes = loaded.Notes;
         Identity = loaded.Identity;
         Epochs = loaded.Epochs;
         Producers = loaded.Producers;
@@ -47,17 +54,26 @@ internal sealed class LogState
         _config = options.Config;
         _directory = options.Directory;
         _segments = loaded.Segments;
-        _logStartOffset = loaded.LogStartOffset;
-        _logEndOffset = loaded.LogEndOffset;
-        _recoveryPoint = loaded.RecoveryPoint;
-        _highWatermark = loaded.LogStartOffset;
-
-        // If the checkpoint is beyond the end, records were lost, and the whole log counts as dirty.
-        _cleanedUpTo = options.CleanedUpTo > loaded.LogEndOffset ? 0 : options.CleanedUpTo;
+        (_start, _logStartOffset, _sealed, _recoveryPoint, _logEndOffset, _cleanedUpTo) = loaded.Extent;
+        _highWatermark = _logStartOffset;
         _firstUnstableOffset = Producers.FirstUnstableOffset;
     }
 
+    /// <summary>Held briefly for every change, and never during a sync. Socket threads, fetchers and the metadata loop wait for it.</summary>
     public Lock AppendLock { get; } = new();
+
+    /// <summary>Held while the log is synced, closed or moved, and taken before the append lock. Only threads that may wait for the disk wait for it.</summary>
+    public Lock SyncLock { get; } = new();
+
+    /// <inheritdoc cref="PartitionLogOptions.Home"/>
+    public LogDirectory? Home { get; }
+
+    public LogSyncer Syncer { get; }
+
+    /// <inheritdoc cref="LoadedLog.Creation"/>
+    public long Creation { get; }
+
+    public LogNotes Notes { get; }
 
     public TopicPartition TopicPartition { get; }
 
@@ -101,14 +117,17 @@ internal sealed class LogState
         set => _segments = value;
     }
 
-    public long LogStartOffset
+    /// <inheritdoc cref="LogExtent"/>
+    public LogExtent Extent => new(Volatile.Read(ref _start), LogStartOffset, Sealed, RecoveryPoint, LogEndOffset, CleanedUpTo);
+
+    /// <summary>The local start: the first offset that can be read.</summary>
+    public long LogStartOffset => Volatile.Read(ref _logStartOffset);
+
+    /// <summary>The base offset of the first segment that is not sealed, or a lower one.</summary>
+    public long Sealed
     {
-        get => Volatile.Read(ref _logStartOffset);
-        set
-        {
-            Volatile.Write(ref _logStartOffset, value);
-            OnStartMovedOrFailed?.Invoke();
-        }
+        get => Volatile.Read(ref _sealed);
+        set => Volatile.Write(ref _sealed, value);
     }
 
     public long LogEndOffset
@@ -171,25 +190,53 @@ internal sealed class LogState
         set => _closed = value;
     }
 
-    /// <summary>Whether the log has files to delete or a <c>flush.ms</c>.</summary>
-    public bool HasTimedWork => Config.FlushMs != long.MaxValue || !Deletions.IsEmpty;
-
-    public bool IsWritable => !_failed && !IsClosed;
-
-    /// <summary>The last result of <see cref="HasOutdatedCheckpoint"/>. Never waits.</summary>
-    public bool HadOutdatedCheckpoint => _hadOutdatedCheckpoint;
-
-    /// <summary>Rewrites the checkpoints that have higher offsets than the log has now. Called under the append lock.</summary>
-    public void OnOffsetsLowered()
+    /// <summary>Whether a copy in another log directory is taking over. Set under both locks.</summary>
+    public bool IsMoving
     {
-        string parent = Path.GetDirectoryName(_directory)!;
-        Context.OnOffsetsLowered(TopicPartition, parent);
-        _hadOutdatedCheckpoint = Context.HasOutdatedCheckpoint(TopicPartition, parent);
+        get => _isMoving;
+        set => _isMoving = value;
     }
 
-    /// <summary>Whether the next start would take new records for deleted, flushed, compacted or committed ones. Called under the append lock.</summary>
-    public bool HasOutdatedCheckpoint() =>
-        _hadOutdatedCheckpoint && (_hadOutdatedCheckpoint = Context.HasOutdatedCheckpoint(TopicPartition, Path.GetDirectoryName(_directory)!));
+    public LogPhase Phase =>
+        _failed ? LogPhase.Failed
+        : _closed ? LogPhase.Closed
+        : _isMoving || Notes.BlockAppends ? LogPhase.Changing
+        : Home?.Room.IsFull == true ? LogPhase.Full
+        : LogPhase.Open;
+
+    /// <summary>Whether segments may be rolled, compacted and deleted.</summary>
+    public bool IsWritable => Phase is LogPhase.Open or LogPhase.Full;
+
+    /// <summary>Moves both starts, which differ only until then. Called under the append lock.</summary>
+    public void MoveStartTo(long offset)
+    {
+        Volatile.Write(ref _start, offset);
+        Volatile.Write(ref _logStartOffset, offset);
+        OnStartMovedOrFailed?.Invoke();
+    }
+
+    /// <summary>Makes a write that frees space or is needed for that. If the disk is full, releases the directory's reserve and tries once more.</summary>
+    public void WithReserve(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (IOException full) when (full.IsDiskFull() && Home is not null)
+        {
+            Home.Room.OnRefused();
+            write();
+        }
+    }
+
+    /// <summary>Called under the append lock after each change. Does nothing outside of tests and simulations.</summary>
+    public void CheckInvariants()
+    {
+        if (Invariants.AreChecked && !_failed && Extent.BrokenRule(Segments.First.BaseOffset, Segments.Active.BaseOffset) is { } rule)
+        {
+            throw new BrokenInvariantException($"In {TopicPartition}, {rule}: {Extent}.");
+        }
+    }
 
     /// <summary>Takes the log offline because its directory failed elsewhere, so that new records would never be flushed.</summary>
     public void GoOffline()
@@ -203,8 +250,13 @@ internal sealed class LogState
     public LogSegment NewSegment(long baseOffset) => new(
         Context.OpenFiles, Directory, baseOffset, Context.Now, Context.Jitter(Math.Min(Config.SegmentJitterMs, Config.EffectiveSegmentMs)));
 
-    /// <summary>Runs a change of the log and returns an error code if the disk fails. Does not change a closed log.</summary>
-    public ErrorCode Change(Action action) => IsClosed ? ErrorCode.KafkaStorageError : Guarded(action);
+    /// <summary>Runs a change of the log and returns an error code if the disk fails. Does not change a closed log. Called under the append lock.</summary>
+    public ErrorCode Change(Action action)
+    {
+        ErrorCode error = IsClosed ? ErrorCode.KafkaStorageError : Guarded(action);
+        CheckInvariants();
+        return error;
+    }
 
     /// <summary>Runs an action and returns an error code if the disk fails.</summary>
     public ErrorCode Guarded(Action action)

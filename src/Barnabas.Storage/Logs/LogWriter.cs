@@ -1,16 +1,29 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
 
-/// <summary>Appends checked batches: checks producers, assigns offsets, writes once, updates indexes and rolls segments. Every method is called under the append lock.</summary>
+/// <summary>Appends checked batches: checks producers, assigns offsets, writes once, updates indexes and rolls segments. Called under the append lock.</summary>
 internal sealed class LogWriter(LogState state, LogFlusher flusher)
 {
     /// <summary>The segment of the last append, which has opened and loaded everything that the next append needs.</summary>
     private volatile LogSegment? _warm;
+
+    private volatile bool _hasWorkForFlusher;
+
+    /// <summary>Has the closed segments sealed, and the topic id synced, in the background. Called after the append lock has been released.</summary>
+    public void PostWork()
+    {
+        if (_hasWorkForFlusher)
+        {
+            _hasWorkForFlusher = false;
+            flusher.Post();
+        }
+    }
 
     /// <summary>
     /// Whether writing these batches only copies them into the page cache. False if they begin a segment, or if they are the
@@ -34,7 +47,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
     public bool WritesToMemory(int bytes, long lastOffset, long maxTimestamp)
     {
         LogSegment active = state.Segments.Active;
-        return active == _warm && !state.HadOutdatedCheckpoint && !active.ShouldRoll(bytes, maxTimestamp, lastOffset, state.Context.Now, state.Config);
+        return active == _warm && state.Phase != LogPhase.Changing && !active.ShouldRoll(bytes, maxTimestamp, lastOffset, state.Context.Now, state.Config);
     }
 
     /// <summary>Assigns offsets, stamps them into the batches with the leader epoch and the append time (-1 for none), and writes the batches.</summary>
@@ -53,7 +66,13 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
 
         long baseOffset = state.LogEndOffset;
         long lastOffset = Stamp(batches.Span, baseOffset, leaderEpoch, logAppendTime);
-        return WriteAsLeader(batches, baseOffset, lastOffset);
+        result = WriteAsLeader(batches, baseOffset, lastOffset);
+        if (result.ErrorCode == ErrorCode.KafkaStorageError && origin == AppendOrigin.Client)
+        {
+            state.Producers.OnRefused(new RecordBatchHeader(batches.Span), state.Context.Now);
+        }
+
+        return result;
     }
 
     /// <summary>Appends the batches of a Raft leader with one write.</summary>
@@ -91,7 +110,9 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             return active;
         }
 
-        flusher.OnRolling(baseOffset);
+        // The note comes first, so that recovery knows whether the active segment is complete whenever it finds the next one.
+        var note = new LogNote(NoteKind.After, baseOffset, active.Size);
+        state.Notes.Add(note);
         LogSegment next = state.NewSegment(baseOffset);
         try
         {
@@ -103,13 +124,14 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         catch (IOException)
         {
             next.Delete();
+            state.Notes.Remove(other => other == note);
             throw;
         }
 
         state.Segments = segments.With(next);
         flusher.OnNamesChanged();
         StorageLog.Rolled(state.Context.Logger, state.TopicPartition.ToString(), baseOffset);
-        state.Context.Post($"Flushing a closed segment of {state.TopicPartition}", () => flusher.FlushUpTo(baseOffset));
+        _hasWorkForFlusher = true;
         return next;
     }
 
@@ -171,9 +193,15 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         return true;
     }
 
-    private AppendResult NotWritable() => state.IsFailed
-        ? AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log directory of {state.TopicPartition} is offline.")
-        : AppendResult.Failed(ErrorCode.NotLeaderOrFollower, $"{state.TopicPartition} has been deleted, or the broker is stopping.");
+    private AppendResult NotWritable() => state.Phase switch
+    {
+        LogPhase.Failed => AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log directory of {state.TopicPartition} is offline."),
+        LogPhase.Full => AppendResult.Failed(ErrorCode.KafkaStorageError, $"The disk of {state.TopicPartition} is full, and takes no records until it has room."),
+        LogPhase.Changing when flusher.IsBehind =>
+            AppendResult.Failed(ErrorCode.KafkaStorageError, $"{state.TopicPartition} takes no records until its disk has room to finish a change."),
+        LogPhase.Changing => AppendResult.Failed(ErrorCode.ReplicaNotAvailable, $"{state.TopicPartition} is being truncated or moved."),
+        _ => AppendResult.Failed(ErrorCode.NotLeaderOrFollower, $"{state.TopicPartition} has been deleted, or the broker is stopping."),
+    };
 
     private AppendResult WriteAsLeader(ReadOnlyMemory<byte> batches, long baseOffset, long lastOffset) =>
         state.Config.SegmentBytes is var limit && batches.Length > limit && state.IsWritable
@@ -183,15 +211,9 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
     /// <summary>Writes checked and stamped batches into one segment. If that has to be a new one, it starts at <paramref name="baseOffset"/>.</summary>
     public AppendResult Write(ReadOnlyMemory<byte> batches, long baseOffset, long lastOffset)
     {
-        if (!state.IsWritable)
+        if (state.Phase != LogPhase.Open)
         {
             return NotWritable();
-        }
-
-        if (state.HasOutdatedCheckpoint())
-        {
-            return AppendResult.Failed(
-                ErrorCode.KafkaStorageError, $"{state.TopicPartition} was truncated, and takes no records until there is space to update its checkpoints.");
         }
 
         LogConfig config = state.Config;
@@ -200,11 +222,6 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             ReadOnlySpan<byte> bytes = batches.Span;
             LogSegment active = state.Segments.Active;
             bool isFirst = active.Size == 0 && state.Segments.Count == 1;
-            if (isFirst)
-            {
-                state.Identity.SyncTopicId();
-            }
-
             if (active.ShouldRoll(bytes.Length, MaxTimestampOf(bytes), lastOffset, state.Context.Now, config))
             {
                 active = RollAt(baseOffset);
@@ -213,8 +230,9 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             int size = active.Append(bytes, config.IndexIntervalBytes);
             if (isFirst)
             {
-                // If the disk was full when the log started over, this write has created the file.
+                // If the disk was full when the log was loaded, this write has created the file.
                 flusher.OnNamesChanged();
+                _hasWorkForFlusher |= !state.Identity.IsDurable;
             }
 
             // Assign the epochs only now, so that a failed write leaves no epochs without records.
@@ -226,9 +244,15 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             _warm = active;
             state.Context.OnAppended(active, state.Role is { IsLeader: false });
             UpdateProducers(batches, active);
+            state.CheckInvariants();
         }
         catch (IOException exception)
         {
+            if (exception.IsDiskFull())
+            {
+                state.Guarded(() => state.Home?.Room.OnRefused());
+            }
+
             return AppendResult.Failed(state.Fail(exception), exception.Message);
         }
 

@@ -54,13 +54,18 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
             }
         }
 
-        if (!directory.HadCleanShutdown && names.Length > 0)
+        if (!directory.HadCleanShutdown)
         {
             // Sync all existing names once, also those of removed logs. Only directories that are created later then need a sync with their first records.
-            context.Disk.SyncDirectory(directory.DirectoryPath);
+            directory.Syncer.SyncDirectory(directory.DirectoryPath);
         }
 
         ConcurrentBag<PartitionLog> logs = Load(partitions);
+        if (logs.Any(static log => log.WasDamaged))
+        {
+            directory.OnDamageFound();
+        }
+
         StorageLog.Loaded(
             context.Logger,
             logs.Count,
@@ -72,10 +77,10 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
 
     private ConcurrentBag<PartitionLog> Load(List<(TopicPartition Partition, string Name)> partitions)
     {
-        Dictionary<TopicPartition, long> recoveryPoints = directory.ReadCheckpoint(LogDirectory.RecoveryPointFile);
-        Dictionary<TopicPartition, long> logStarts = directory.ReadCheckpoint(LogDirectory.LogStartOffsetFile);
-        Dictionary<TopicPartition, long> cleanedUpTo = directory.ReadCheckpoint(LogDirectory.CleanerOffsetFile);
-        Dictionary<TopicPartition, long> checkedEpochs = directory.HadCleanShutdown ? directory.ReadCheckpoint(LogDirectory.CheckedEpochsFile) : [];
+        Dictionary<TopicPartition, long> recoveryPoints = directory.Checkpoints.Read(LogDirectory.RecoveryPointFile);
+        Dictionary<TopicPartition, long> logStarts = directory.Checkpoints.Read(LogDirectory.LogStartOffsetFile);
+        Dictionary<TopicPartition, long> cleanedUpTo = directory.Checkpoints.Read(LogDirectory.CleanerOffsetFile);
+        Dictionary<TopicPartition, long> checkedEpochs = directory.HadCleanShutdown ? directory.Checkpoints.Read(LogDirectory.CheckedEpochsFile) : [];
         var logs = new ConcurrentBag<PartitionLog>();
         var buffers = new ConcurrentBag<ScanBuffer>();
         try
@@ -87,24 +92,19 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
                 {
                     (TopicPartition partition, string name) = found;
                     ScanBuffer buffer = buffers.TryTake(out ScanBuffer? free) ? free : new();
-                    LogConfig config = options.ConfigOf(partition.Topic);
-                    long recoveryPoint = recoveryPoints.GetValueOrDefault(partition);
                     logs.Add(PartitionLog.Open(
                         new PartitionLogOptions
                         {
                             TopicPartition = partition,
                             Directory = Path.Combine(directory.DirectoryPath, name),
                             Context = context,
-                            Config = config,
-                            RecoveryPoint = recoveryPoint,
-                            HasRecoveryPoint = recoveryPoints.ContainsKey(partition),
+                            Home = directory,
+                            Config = options.ConfigOf(partition.Topic),
+                            RecoveryPoint = recoveryPoints.GetValueOrDefault(partition),
                             LogStartOffset = logStarts.GetValueOrDefault(partition),
                             CleanedUpTo = cleanedUpTo.GetValueOrDefault(partition),
                             HadCleanShutdown = directory.HadCleanShutdown,
                             CheckedEpochs = checkedEpochs.TryGetValue(partition, out long fingerprint) ? fingerprint : null,
-
-                            // Without a recovery point the whole log is read, including parts that were compacted before the topic's policy changed.
-                            IsWithoutGaps = !config.IsCompacted && recoveryPoint > 0,
                         },
                         buffer));
                     buffers.Add(buffer);

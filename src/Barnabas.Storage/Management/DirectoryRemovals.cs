@@ -7,8 +7,9 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Management;
 
 /// <summary>
-/// Renames the directories of closed logs for deletion, or to set them aside. Windows refuses that while a file in the directory is open, for example
-/// for a fetch that is being sent. The directory then gets a marker file, so that no later start loads it, and the rename is retried. Thread-safe.
+/// Renames the directories of closed logs for deletion, or to set them aside. That has to wait while the log is being synced. Windows also refuses it while a
+/// file is open, for example for a fetch that is being sent. The directory then gets a marker file, so that no later start loads it, and the rename is retried.
+/// Thread-safe.
 /// </summary>
 internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext context)
 {
@@ -18,7 +19,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
     private readonly Lock _lock = new();
     private readonly List<Removal> _pending = [];
 
-    /// <summary>The latest renames, each with its change of <see cref="LogDirectory.DeletedNames"/>. <see cref="Retry"/> forgets the synced ones.</summary>
+    /// <summary>The latest renames, each with its number from the directory's syncer. <see cref="Retry"/> forgets the synced ones.</summary>
     private readonly ConcurrentDictionary<(LogDirectory Directory, TopicPartition Partition), long> _renamed = [];
 
     private IDisk Disk => context.Disk;
@@ -31,14 +32,11 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
     /// <exception cref="IOException">The disk failed.</exception>
     public string Remove(PartitionLog log, LogDirectory directory, string ending)
     {
-        // Close the log before the rename. Code that then misses a file, such as a due deletion, sees a closed log and not a broken disk.
-        log.CloseHandles();
         string target = NewPath(directory, log.TopicPartition, ending);
-        var removal = new Removal(directory, log.TopicPartition, log.DirectoryPath, target, log.Config.FileDeleteDelayMs);
-        log.Relocation.RelocateTo(removal.Target);
+        var removal = new Removal(directory, log.TopicPartition, log.DirectoryPath, target, log.Config.FileDeleteDelayMs) { Log = log };
         lock (_lock)
         {
-            if (!TryWithin(TimeSpan.Zero, () => Rename(removal, removal.Target)))
+            if (!TryClose(removal, TimeSpan.Zero) || !TryWithin(TimeSpan.Zero, () => Rename(removal, removal.Target)))
             {
                 _pending.Add(removal);
                 StorageLog.RenameDeferred(context.Logger, removal.Source);
@@ -66,23 +64,44 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
     /// <exception cref="IOException">The disk failed.</exception>
     public void Retry(LogDirectory directory)
     {
+        Removal[] deferred;
         lock (_lock)
         {
-            foreach (var synced in _renamed.Where(static rename => rename.Key.Directory.DeletedNames.IsSynced(rename.Value)))
+            foreach (var synced in _renamed.Where(static rename => rename.Key.Directory.Syncer.IsSynced(rename.Value)))
             {
                 _renamed.TryRemove(synced);
             }
 
             foreach (Removal removal in _pending.FindAll(removal => removal.Directory == directory))
             {
-                TryWithin(TimeSpan.Zero, () => Finish(removal, moveFiles: false));
+                if (TryClose(removal, TimeSpan.Zero))
+                {
+                    TryWithin(TimeSpan.Zero, () => Finish(removal, moveFiles: false));
+                }
             }
+
+            deferred = [.. _pending.Where(removal => removal.Directory == directory)];
+        }
+
+        // Outside the lock, which the metadata loop waits for.
+        Array.ForEach(deferred, SyncMarker);
+    }
+
+    /// <summary>Called when the directory of a partition has been renamed or deleted.</summary>
+    public void OnGone(LogDirectory directory, TopicPartition partition) => _renamed[(directory, partition)] = directory.Syncer.OnNameChanged();
+
+    /// <summary>Waits for the logs whose removal is deferred, and closes their files.</summary>
+    public void Close()
+    {
+        lock (_lock)
+        {
+            _pending.ForEach(static removal => TryClose(removal, Timeout.InfiniteTimeSpan));
         }
     }
 
     /// <summary>Whether a power loss could bring back a log of the partition that was removed from a log directory.</summary>
     public bool IsUnsynced(LogDirectory directory, TopicPartition partition) =>
-        _renamed.TryGetValue((directory, partition), out long change) && !directory.DeletedNames.IsSynced(change);
+        _renamed.TryGetValue((directory, partition), out long change) && !directory.Syncer.IsSynced(change);
 
     /// <summary>Frees the name of a partition's directory if a removed log still has it.</summary>
     /// <exception cref="IOException">The disk failed, or another program still has a file open.</exception>
@@ -99,12 +118,46 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
             StringComparison comparison = directory.IgnoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
             if (_pending.Find(removal => removal.Directory == directory && name.Equals(Path.GetFileName(removal.Source), comparison)) is { } inTheWay)
             {
+                if (!TryClose(inTheWay, InUseRetry.Brief))
+                {
+                    throw new FileInUseException(inTheWay.Source, new TimeoutException("The deleted log is still being synced."));
+                }
+
                 using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
                 Finish(inTheWay, moveFiles: true);
             }
 
             // Without its marker, a start would find the partition in two log directories.
-            _pending.FindAll(removal => removal.Partition == partition && removal.Directory.IsOnline && Disk.DirectoryExists(removal.Source)).ForEach(Mark);
+            _pending.FindAll(removal => removal.Partition == partition && removal.Directory.IsOnline && Disk.DirectoryExists(removal.Source))
+                .ForEach((Action<Removal>)Mark + SyncMarker);
+        }
+    }
+
+    /// <summary>The log is closed before the rename. Code that then misses a file, such as a due deletion, sees a closed log and not a broken disk.</summary>
+    private static bool TryClose(Removal removal, TimeSpan timeout)
+    {
+        if (removal.Log?.TryCloseHandles(timeout) == false)
+        {
+            return false;
+        }
+
+        removal.Log?.Relocation.RelocateTo(removal.Target);
+        return true;
+    }
+
+    private static void SyncMarker(Removal removal)
+    {
+        try
+        {
+            if (removal.HasUnsyncedMarker)
+            {
+                removal.Directory.Syncer.SyncDirectory(removal.Source);
+                removal.HasUnsyncedMarker = false;
+            }
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // Another thread has renamed the directory meanwhile, so it needs no marker.
         }
     }
 
@@ -151,13 +204,14 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
         }
 
         Mark(removal);
+        SyncMarker(removal);
         Disk.EnsureDirectory(removal.Target);
         foreach (string name in Disk.Files(removal.Source).Where(static name => name != MarkerFile))
         {
             Disk.MoveFile(Path.Combine(removal.Source, name), Path.Combine(removal.Target, name));
         }
 
-        Disk.SyncDirectory(removal.Target);
+        removal.Directory.Syncer.SyncDirectory(removal.Target);
         string rest = NewPath(removal.Directory, removal.Partition, PartitionDirectoryName.Deleted);
         Rename(removal, rest);
         deleted.Add(rest, context.UptimeAfter(removal.DelayMs));
@@ -166,7 +220,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
     private void Rename(Removal removal, string to)
     {
         Disk.MoveDirectory(removal.Source, to);
-        _renamed[(removal.Directory, removal.Partition)] = removal.Directory.DeletedNames.Changed();
+        OnGone(removal.Directory, removal.Partition);
         _pending.Remove(removal);
         if (!removal.IsStray)
         {
@@ -204,20 +258,21 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
             CreateEmpty(marker);
         }
 
-        Disk.SyncDirectory(removal.Source);
+        removal.HasUnsyncedMarker = true;
     }
 
-    private void CreateEmpty(string path)
-    {
-        using IDiskFile file = Disk.Open(path, create: true);
-        file.Flush();
-    }
+    private void CreateEmpty(string path) => Disk.Open(path, create: true).Dispose();
 
     private string NewPath(LogDirectory directory, TopicPartition partition, string ending) =>
         Path.Combine(directory.DirectoryPath, PartitionDirectoryName.Of(partition, context.NewId(), ending));
 
     private sealed record Removal(LogDirectory Directory, TopicPartition Partition, string Source, string Target, long DelayMs)
     {
+        /// <summary>Null if the directory was found at startup.</summary>
+        public PartitionLog? Log { get; init; }
+
+        public bool HasUnsyncedMarker { get; set; }
+
         public bool IsStray => Target.EndsWith(PartitionDirectoryName.Stray, StringComparison.Ordinal);
     }
 }

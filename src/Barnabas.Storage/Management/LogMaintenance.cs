@@ -33,6 +33,12 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
         bool retention = IsDue(ref _nextRetention, options.RetentionCheckIntervalMs, uptime);
         bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime);
         bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || expiration;
+        foreach (LogDirectory directory in manager.Directories.Where(static directory => directory.IsOnline))
+        {
+            context.Try("Checking the free space", () => manager.GuardedUnlessStalled(directory, directory.Room.Check));
+        }
+
+        bool hasVoids = false;
         foreach (PartitionLog log in mayHaveWork ? logs : [])
         {
             if (log.Activity.IsStalled)
@@ -55,6 +61,8 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
             if (log.HasTimedWork)
             {
                 OnTimedWork();
+                hasVoids |= log.VoidAbove is not null;
+                Try("A failed flush", log, uptime, static (log, _) => log.CatchUp());
                 Try("A flush", log, uptime, static (log, uptime) => log.FlushIfDueAt(uptime));
                 Try("The deletion of files", log, uptime, static (log, uptime) => log.DeleteFilesDueAt(uptime));
             }
@@ -63,7 +71,12 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
         foreach (LogDirectory directory in manager.Directories.Where(static directory => directory.IsOnline))
         {
             context.Try("Renaming partition directories", () => manager.GuardedUnlessStalled(directory, () => manager.Removals.Retry(directory)));
-            context.Try("Syncing a log directory", () => manager.GuardedUnlessStalled(directory, directory.DeletedNames.Sync));
+            context.Try("Syncing a log directory", () => manager.GuardedUnlessStalled(directory, directory.Syncer.SyncNames));
+        }
+
+        if (hasVoids)
+        {
+            context.Try("Lowering the checkpoints", manager.Checkpoints.SettleVoids);
         }
 
         foreach (DeletedLogs.Deletion deletion in deleted.TakeDue(uptime))

@@ -26,7 +26,6 @@ public sealed class LogManager : IDisposable
     private readonly DeletedLogs _deleted = new();
     private readonly ConcurrentQueue<Action> _releases = new();
     private readonly Lock _creation = new();
-    private readonly LogCheckpoints _checkpoints;
     private readonly LogMaintenance _upkeep;
     private bool _stopped;
 
@@ -36,16 +35,13 @@ public sealed class LogManager : IDisposable
         _context = options.Context with
         {
             OnDirectoryFailure = OnFailure,
-            OnOffsetsLowered = OnOffsetsLowered,
-            HasOutdatedCheckpoint = (partition, path) => _checkpoints!.IsOutdated(partition, path),
-            TryListRecoveryPoint = (partition, path) => _checkpoints!.TryListRecoveryPoint(partition, path),
             OnTimedWork = () => _upkeep!.OnTimedWork(),
         };
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
         Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
         Namesakes = new Namesakes(this, _logs, _creation);
-        _checkpoints = new LogCheckpoints(_directories, () => AllLogs, GuardedUnlessStalled);
+        Checkpoints = new LogCheckpoints(_directories, () => AllLogs, GuardedUnlessStalled);
         _upkeep = new LogMaintenance(this, _deleted, options, _context);
     }
 
@@ -59,6 +55,8 @@ public sealed class LogManager : IDisposable
     internal DirectoryRemovals Removals { get; }
 
     internal Namesakes Namesakes { get; }
+
+    internal LogCheckpoints Checkpoints { get; }
 
     /// <summary>Whether the file system of any log directory ignores the case of names.</summary>
     internal bool IgnoresCase => _directories.Any(static directory => directory.IgnoresCase);
@@ -84,7 +82,7 @@ public sealed class LogManager : IDisposable
         var manager = new LogManager(options);
         try
         {
-            manager.Load();
+            manager.HighWatermarks = new StartupLoad(manager, manager._logs, manager._deleted, options, manager._context).Run();
             return manager;
         }
         catch
@@ -101,11 +99,7 @@ public sealed class LogManager : IDisposable
     /// in the online directory with the fewest logs.
     /// </summary>
     /// <exception cref="IOException">No directory is online, the disk failed or is full, or the partition's directory belongs to another topic.</exception>
-    public PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory = null) =>
-        GetOrCreate(partition, topicId, config, directory, isOnlyReplica: false);
-
-    /// <summary>Like the other overload. The only replica of a partition keeps its records after a gap, because no other replica could restore them.</summary>
-    internal PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory, bool isOnlyReplica)
+    public PartitionLog GetOrCreate(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory? directory = null)
     {
         if (!_logs.TryGetValue(partition, out PartitionLog? log))
         {
@@ -130,17 +124,6 @@ public sealed class LogManager : IDisposable
         }
 
         log.UpdateConfig(config);
-        if (log.HadOutdatedCheckpoint)
-        {
-            // The disk was full during the load, and a broker that is still starting does not tick yet.
-            _checkpoints.RefreshOutdated(partition);
-        }
-
-        if (log.SettleGap(isOnlyReplica) != ErrorCode.None)
-        {
-            throw new IOException($"{log.DirectoryPath} is missing records after a power loss, and could not be truncated at the gap. Check the disk and its free space.");
-        }
-
         AssignTopicId(log, topicId);
         return log;
     }
@@ -209,7 +192,7 @@ public sealed class LogManager : IDisposable
                 // Move the recovery points past the compacted records. If recovery began with an older producer snapshot, a transaction that was open in it
                 // might never end, because the next compaction may remove its marker.
                 CheckpointRecoveryPoints();
-                _checkpoints.Write(LogDirectory.CleanerOffsetFile);
+                Checkpoints.Write(LogDirectory.CleanerOffsetFile);
                 return true;
             }
         }
@@ -217,15 +200,15 @@ public sealed class LogManager : IDisposable
         return false;
     }
 
-    public void CheckpointRecoveryPoints() => _checkpoints.Write(LogDirectory.RecoveryPointFile);
+    public void CheckpointRecoveryPoints() => Checkpoints.Write(LogDirectory.RecoveryPointFile);
 
-    public void CheckpointLogStartOffsets() => _checkpoints.Write(LogDirectory.LogStartOffsetFile);
+    public void CheckpointLogStartOffsets() => Checkpoints.Write(LogDirectory.LogStartOffsetFile);
 
     /// <summary>Writes the high watermarks that the broker has set on its logs (<c>replica.high.watermark.checkpoint.interval.ms</c>).</summary>
     public void CheckpointHighWatermarks()
     {
         using InUseRetry.Scope scope = InUseRetry.Within(_stopped ? InUseRetry.Longest : InUseRetry.Brief);
-        _checkpoints.Write(LogDirectory.HighWatermarkFile);
+        Checkpoints.Write(LogDirectory.HighWatermarkFile);
     }
 
     /// <summary>
@@ -239,7 +222,6 @@ public sealed class LogManager : IDisposable
         }
 
         _stopped = true;
-        _checkpoints.RefreshOutdated();
         CheckpointHighWatermarks();
         CheckpointLogStartOffsets();
         foreach (IGrouping<LogDirectory, PartitionLog> logs in AllLogs.GroupBy(DirectoryOf).ToArray())
@@ -263,15 +245,13 @@ public sealed class LogManager : IDisposable
 
         CheckpointRecoveryPoints();
 
-        // A start after a clean shutdown looks for no gaps.
-        LogDirectory[] withGaps = [.. AllLogs.Where(static log => log.HasUnsettledGap).Select(DirectoryOf)];
-        foreach (LogDirectory directory in _directories.Where(directory => directory.IsOnline).Except(withGaps))
+        foreach (LogDirectory directory in _directories.Where(static directory => directory.IsOnline))
         {
             Guarded(directory, () => directory.WriteCleanShutdown(brokerEpoch));
         }
 
         // Done last, because it only saves time, and must not take the space that the marker needs.
-        _checkpoints.Write(LogDirectory.CheckedEpochsFile);
+        Checkpoints.Write(LogDirectory.CheckedEpochsFile);
         Dispose();
     }
 
@@ -285,6 +265,7 @@ public sealed class LogManager : IDisposable
         }
 
         ReleaseFailed(static work => work());
+        Removals.Close();
         _deleted.Close();
         _logs.Clear();
         foreach (LogDirectory directory in _directories)
@@ -296,38 +277,10 @@ public sealed class LogManager : IDisposable
     private void Tick(long now, long uptime)
     {
         _context.Watch.Probe();
-        _checkpoints.RefreshOutdated();
         ReleaseFailed(_context.Background);
 
         // Not a copy: a log that is created after the copy is made would have its timed work overlooked.
         _upkeep.Run(Moving.IsEmpty ? CurrentLogs : CurrentLogs.Concat(Moving.All), now, uptime);
-    }
-
-    private void Load()
-    {
-        HighWatermarks = new StartupLoad(this, _logs, _deleted, _options, _context).Run();
-        if (!HadCleanShutdown && !_logs.IsEmpty)
-        {
-            // Update the checkpoints: recovery has rewritten indexes below the old recovery points, and a log that it truncated may end below its old cleaner
-            // offset.
-            CheckpointRecoveryPoints();
-            _checkpoints.Write(LogDirectory.CleanerOffsetFile);
-            _checkpoints.LimitHighWatermarks(partition => Get(partition)?.LogEndOffset ?? long.MaxValue);
-        }
-
-        // A full disk may have refused those writes, or the ones before a clean shutdown. Such an entry would look right again once its log has grown.
-        foreach (PartitionLog log in AllLogs.Where(log => _checkpoints.IsBeyondEnd(log, DirectoryOf(log))))
-        {
-            log.OnOffsetsLowered();
-        }
-    }
-
-    private void OnOffsetsLowered(TopicPartition partition, string path)
-    {
-        if (Array.Find(_directories, candidate => candidate.DirectoryPath == path) is { IsOnline: true } directory)
-        {
-            _checkpoints.OnOutdated(partition, directory);
-        }
     }
 
     private PartitionLog CreateAnywhere(TopicPartition partition, Guid topicId, LogConfig config)
@@ -358,7 +311,7 @@ public sealed class LogManager : IDisposable
 
     private PartitionLog Create(TopicPartition partition, Guid topicId, LogConfig config, LogDirectory directory)
     {
-        Prepare(partition, topicId, directory);
+        ClaimName(partition, topicId, directory);
         string path = Path.Combine(directory.DirectoryPath, partition.ToString());
         bool isNew = !_context.Disk.DirectoryExists(path);
         PartitionLog? log = null;
@@ -371,7 +324,8 @@ public sealed class LogManager : IDisposable
                 Context = _context,
                 Config = config,
                 HadCleanShutdown = true,
-                Names = directory.CreatedNames,
+                Home = directory,
+                TopicId = topicId,
             });
             log.AssignTopicId(topicId);
         }
@@ -382,7 +336,7 @@ public sealed class LogManager : IDisposable
             if (_context.Disk.DirectoryExists(path))
             {
                 _context.Disk.DeleteDirectory(path);
-                _context.Disk.SyncDirectory(directory.DirectoryPath);
+                Removals.OnGone(directory, partition);
             }
 
             throw;
@@ -396,8 +350,8 @@ public sealed class LogManager : IDisposable
     }
 
     /// <summary>
-    /// Gives a log its topic id if it has none, because it predates topic ids or lost its id in a power loss. A full disk is only logged, because the log works
-    /// without an id.
+    /// Gives a log its topic id if it has none, because it predates topic ids or lost its id in a power loss. A full disk is only logged, because the log can
+    /// be read meanwhile.
     /// </summary>
     private void AssignTopicId(PartitionLog log, Guid topicId)
     {
@@ -416,7 +370,7 @@ public sealed class LogManager : IDisposable
         renamed = null;
         lock (_creation)
         {
-            Moving.Cancel(partition);
+            Moving.Abandon(partition);
             Moving.Unreported.Forget(partition);
             if (!_logs.TryRemove(partition, out PartitionLog? log))
             {
@@ -448,27 +402,18 @@ public sealed class LogManager : IDisposable
             throw new IOException($"{partition} cannot be stored in {directory.DirectoryPath}: {obstacle}");
         }
 
-        directory.DeletedNames.Sync();
-        foreach (LogDirectory other in _directories.Where(other => other.IsOnline && Removals.IsUnsynced(other, partition)))
+        foreach (LogDirectory other in _directories.Where(other => other != directory && other.IsOnline && Removals.IsUnsynced(other, partition)))
         {
             try
             {
                 // Otherwise a power loss could bring back the earlier log there, and a start refuses to choose between the two.
-                other.DeletedNames.Sync();
+                other.Syncer.SyncNames();
             }
             catch (IOException exception) when (!exception.IsTransient())
             {
                 OnFailure(other.DirectoryPath, exception);
             }
         }
-    }
-
-    /// <summary>Like <see cref="ClaimName"/>, for a new log or copy, which must not inherit the checkpoints of an earlier one.</summary>
-    /// <exception cref="IOException">The name is taken or reserved, or the disk failed or is full.</exception>
-    internal void Prepare(TopicPartition partition, Guid topicId, LogDirectory directory)
-    {
-        ClaimName(partition, topicId, directory);
-        _checkpoints.Refresh(partition, directory);
     }
 
     internal void Guarded(LogDirectory directory, Action action)

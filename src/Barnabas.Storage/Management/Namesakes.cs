@@ -66,7 +66,7 @@ internal sealed class Namesakes(LogManager manager, ConcurrentDictionary<TopicPa
     }
 
     /// <summary>
-    /// The id of a log is synced only before its first records, so a power cut can leave an empty log without one. That has nothing to lose. A log with records
+    /// A power cut can leave a new partition directory without any file. That has nothing to lose. A log with records
     /// but no id is older than topic ids, and may belong to any topic.
     /// </summary>
     private static bool CanBeToldApart(PartitionLog one, PartitionLog other) => DirectoryNames.IsAnotherTopic(one.TopicId, other.TopicId)

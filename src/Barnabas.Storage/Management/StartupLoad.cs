@@ -40,11 +40,15 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
     {
         try
         {
-            var checkpoint = _checkpoints[directory] = directory.ReadCheckpoint(LogDirectory.HighWatermarkFile);
+            var checkpoint = _checkpoints[directory] = directory.Checkpoints.Read(LogDirectory.HighWatermarkFile);
             var loader = new DirectoryLoader(directory, manager.Removals, options, context);
             foreach (PartitionLog log in loader.Load())
             {
                 _loaded.Enqueue(log);
+                if (log.VoidAbove is { } limit && checkpoint.TryGetValue(log.TopicPartition, out long committed))
+                {
+                    checkpoint[log.TopicPartition] = Math.Min(committed, limit);
+                }
             }
 
             foreach ((TopicPartition partition, long offset) in checkpoint)

@@ -27,7 +27,7 @@ internal sealed class ProducerSnapshots
     public bool IsEmpty => _offsets.Count == 0;
 
     /// <summary>Finds the snapshots among the names of the files in the directory.</summary>
-    public void Scan(string[] names)
+    public void Scan(IEnumerable<string> names)
     {
         _offsets.Clear();
         foreach (string name in names)
@@ -61,12 +61,11 @@ internal sealed class ProducerSnapshots
     }
 
     /// <summary>Flushes the snapshot at an offset, if it still exists. Needs no lock.</summary>
-    public void Sync(long offset)
+    public void Sync(LogSyncer syncer, long offset)
     {
         try
         {
-            using IDiskFile file = _disk.Open(PathOf(offset), create: false);
-            file.Flush();
+            syncer.Sync(PathOf(offset));
         }
         catch (FileNotFoundException)
         {

@@ -19,6 +19,8 @@ internal sealed class ProducerStateManager
     /// <summary>Ended transactions whose marker is at or above the high watermark, as marker offsets by first offset. A replay may add millions.</summary>
     private readonly PriorityQueue<long, long> _unreplicated = new();
 
+    private readonly RefusedSequences _refused = new();
+
     public IReadOnlyDictionary<long, ProducerStateEntry> Producers => _producers;
 
     /// <summary>Transactions that are being verified, or whose first records have not arrived yet.</summary>
@@ -65,6 +67,7 @@ internal sealed class ProducerStateManager
         {
             return header.Attributes is { IsTransactional: true, IsControl: false }
                 ? Admissions.Check(header.ProducerId, header.ProducerEpoch, header.BaseSequence, isKnown: false)
+                : origin == AppendOrigin.Client ? _refused.Check(header.ProducerId, header.ProducerEpoch, header.BaseSequence)
                 : ProducerCheck.Accepted;
         }
 
@@ -135,6 +138,15 @@ internal sealed class ProducerStateManager
         return false;
     }
 
+    /// <summary>Called when a client's batch has passed <see cref="Check"/>, and the disk has not taken it.</summary>
+    public void OnRefused(in RecordBatchHeader header, long now)
+    {
+        if (header.HasProducerId && !_producers.ContainsKey(header.ProducerId))
+        {
+            _refused.Add(header.ProducerId, header.ProducerEpoch, header.BaseSequence, now);
+        }
+    }
+
     public void AdvanceMapEndOffset(long offset) => MapEndOffset = offset;
 
     /// <summary>Transactions that ended below the high watermark are no longer unstable.</summary>
@@ -175,6 +187,7 @@ internal sealed class ProducerStateManager
         }
 
         Admissions.Expire(now, expirationMs);
+        _refused.Expire(now);
     }
 
     public byte[] Snapshot() => ProducerSnapshotFile.Write(_producers);
@@ -282,6 +295,7 @@ internal sealed class ProducerStateManager
         {
             entry = new ProducerStateEntry(producerId);
             _producers[producerId] = entry;
+            _refused.Remove(producerId);
         }
 
         return entry;

@@ -7,6 +7,9 @@ internal sealed class DeferredDeletions(IDisk disk, Action onAdded)
 {
     private readonly Queue<(long Due, LogSegment? Segment, string? File)> _waiting = [];
 
+    /// <summary>Held while files are deleted. A rename of the directory takes it, because a deletion would miss its file.</summary>
+    public Lock Running { get; } = new();
+
     public bool IsEmpty
     {
         get
@@ -25,6 +28,7 @@ internal sealed class DeferredDeletions(IDisk disk, Action onAdded)
     /// <summary>Deletes the files that are due, in the order in which they were added, even if the delay has been changed in the meantime.</summary>
     public void Run(long uptime)
     {
+        using Lock.Scope running = Running.EnterScope();
         while (true)
         {
             LogSegment? segment;

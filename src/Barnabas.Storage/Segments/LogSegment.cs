@@ -22,7 +22,6 @@ internal sealed class LogSegment
     private long _firstBatchTimestamp = Unknown;
     private int _bytesSinceIndexEntry;
     private int _writtenBehind;
-    private bool _hasUnsavedIndexes;
 
     private const long Unknown = long.MinValue;
 
@@ -54,6 +53,9 @@ internal sealed class LogSegment
     public TimeIndex TimeIndex { get; }
 
     public TransactionIndex TransactionIndex { get; }
+
+    /// <summary>See <see cref="KeepIndexesInMemory"/>.</summary>
+    public bool HasUnsavedIndexes { get; private set; }
 
     /// <summary>Bytes of the record file that hold whole batches.</summary>
     public int Size => _size;
@@ -196,16 +198,21 @@ internal sealed class LogSegment
         return false;
     }
 
-    /// <summary>Returns the offset after the last batch, or the base offset of an empty segment.</summary>
-    public long ReadNextOffset()
+    /// <summary>Finds the offset after the last batch, or the base offset of an empty segment. Returns false if the file does not end with that batch.</summary>
+    public bool TryReadNextOffset(out long next)
     {
+        next = BaseOffset;
         if (_size == 0)
         {
-            return BaseOffset;
+            return true;
         }
 
         int start = OffsetIndex.Count == 0 ? 0 : OffsetIndex.Entry(OffsetIndex.Count - 1).Position;
-        long next = BaseOffset;
+        if (start < 0 || start >= _size)
+        {
+            return false;
+        }
+
         Span<byte> buffer = stackalloc byte[ScanBuffer];
         using SegmentFile.Use log = Log.Open();
         var reader = new BatchFrameReader(log.File, start, _size, buffer);
@@ -214,7 +221,7 @@ internal sealed class LogSegment
             next = reader.Current.LastOffset + 1;
         }
 
-        return next;
+        return reader.NextPosition == _size;
     }
 
     /// <summary>Returns the timestamp of the first batch, or -1 if there is none.</summary>
@@ -231,28 +238,33 @@ internal sealed class LogSegment
         return _firstBatchTimestamp == Unknown ? -1 : _firstBatchTimestamp;
     }
 
-    /// <summary>Drops the batches at and above an offset, and makes the segment writable.</summary>
-    public void TruncateTo(long offset, long now)
+    /// <summary>Returns the total size of the batches below an offset.</summary>
+    public int SizeBelow(long offset)
     {
         using SegmentFile.Use log = Log.Open();
-        bool found = TryFind(offset, log.File, _size, out SegmentPosition position);
-        OffsetIndex.TruncateTo(offset);
-        TimeIndex.TruncateTo(offset);
-        TransactionIndex.TruncateTo(offset);
-        if (found)
-        {
-            log.File.SetLength(position.Position);
-            _size = position.Position;
-            _writtenBehind = Math.Min(_writtenBehind, _size);
-        }
+        return TryFind(offset, log.File, _size, out SegmentPosition position) ? position.Position : _size;
+    }
 
-        if (_size == 0)
+    /// <summary>Hides the batches beyond a size from readers. Changes no file: <see cref="TrimTo"/> has to follow before the next append.</summary>
+    public void EndAt(int size, long now)
+    {
+        _size = size;
+        _writtenBehind = Math.Min(_writtenBehind, size);
+        _bytesSinceIndexEntry = 0;
+        if (size == 0)
         {
             Created = now;
             _firstBatchTimestamp = Unknown;
         }
+    }
 
-        _bytesSinceIndexEntry = 0;
+    /// <summary>Removes the hidden batches from the files, and the index entries from an offset on.</summary>
+    public void TrimTo(long offset)
+    {
+        OffsetIndex.TruncateTo(offset);
+        TimeIndex.TruncateTo(offset);
+        TransactionIndex.TruncateTo(offset);
+        TrimLog();
         RescanMaxTimestamp();
     }
 
@@ -266,56 +278,33 @@ internal sealed class LogSegment
         TrimLog();
     }
 
-    /// <summary>
-    /// Writes index entries that are only in memory to the files, and frees their memory. For closed segments only, because
-    /// nothing else changes their indexes at the same time.
-    /// </summary>
+    /// <summary>Writes the index entries that are only in memory, and frees their memory. Called under the append lock, when the segment takes no more appends.</summary>
     public void SealIndexes()
     {
-        if (_hasUnsavedIndexes)
-        {
-            // Once the offset index exists, a start trusts the others.
-            TimeIndex.Seal();
-            TransactionIndex.WriteOut();
-            TimeIndex.Sync();
-            TransactionIndex.Sync();
-            _files.Disk.SyncDirectory(Path.GetDirectoryName(Log.Path)!);
-            _hasUnsavedIndexes = false;
-        }
-
-        OffsetIndex.Seal();
         TimeIndex.Seal();
         TransactionIndex.WriteOut();
+        if (!HasUnsavedIndexes)
+        {
+            OffsetIndex.Seal();
+        }
     }
 
-    /// <summary>
-    /// Flushes (fsync) the record file and, with <paramref name="indexes"/>, also what has been written of the indexes. May run concurrently with appends. If
-    /// the disk reports only here that it is full, it has lost acknowledged records, so this does not count as a full disk, which is transient, but as a
-    /// failure.
-    /// </summary>
-    public void Sync(bool indexes)
-    {
-        if (Log.TryAcquire(out IDiskFile file))
-        {
-            try
-            {
-                file.Flush();
-            }
-            catch (IOException exception) when (exception.IsDiskFull())
-            {
-                throw new IOException($"{Log.Path} could not be flushed, and records that were appended to it may be lost: {exception.Message}", exception);
-            }
-            finally
-            {
-                Log.Release();
-            }
-        }
+    /// <summary>Called when the other indexes are durable. Once the offset index exists, a start trusts them.</summary>
+    public void OnOtherIndexesSaved() => HasUnsavedIndexes = false;
 
+    /// <summary>Makes the record file durable and, with <paramref name="indexes"/>, what has been written of the indexes. May run concurrently with appends.</summary>
+    public void Sync(LogSyncer syncer, bool indexes)
+    {
+        Log.Sync(syncer);
         if (indexes)
         {
-            OffsetIndex.Sync();
-            TimeIndex.Sync();
-            TransactionIndex.Sync();
+            if (!HasUnsavedIndexes)
+            {
+                OffsetIndex.File.Sync(syncer);
+            }
+
+            TimeIndex.File.Sync(syncer);
+            TransactionIndex.Sync(syncer);
         }
     }
 
@@ -331,11 +320,11 @@ internal sealed class LogSegment
     public void KeepIndexesInMemory()
     {
         OffsetIndex.DeleteFile();
-        _hasUnsavedIndexes = true;
+        HasUnsavedIndexes = true;
     }
 
-    /// <summary>Closes the files as a clean shutdown does: adds the last time index entry and trims the files first.</summary>
-    public void CloseCleanly(bool sync)
+    /// <summary>Leaves the files as a clean shutdown does: adds the last time index entry, and trims them.</summary>
+    public void Complete()
     {
         if (Volatile.Read(ref _maxTimestampKnown) && _size > 0)
         {
@@ -345,12 +334,6 @@ internal sealed class LogSegment
 
         SealIndexes();
         TrimLog();
-        if (sync)
-        {
-            Sync(indexes: true);
-        }
-
-        Close();
     }
 
     /// <summary>Closes the files without writing.</summary>

@@ -81,6 +81,22 @@ internal sealed class SegmentFile
         use.File.SetLength(length);
     }
 
+    /// <summary>Makes what has been written durable. Does nothing if the owner has closed the file.</summary>
+    public void Sync(LogSyncer syncer)
+    {
+        if (TryAcquire(out IDiskFile file))
+        {
+            try
+            {
+                syncer.Sync(file, Path);
+            }
+            finally
+            {
+                Release();
+            }
+        }
+    }
+
     /// <summary>Keeps the file open until <see cref="Release"/>. Returns false if its owner has closed it.</summary>
     public bool TryAcquire(out IDiskFile file)
     {

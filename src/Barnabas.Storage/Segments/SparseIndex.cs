@@ -20,6 +20,7 @@ internal abstract class SparseIndex
     private volatile byte[]? _resident;
     private volatile int _count = -1;
     private int _written;
+    private volatile bool _wasShortened;
 
     protected SparseIndex(SegmentFile file, int entrySize, long baseOffset)
     {
@@ -94,22 +95,6 @@ internal abstract class SparseIndex
         _written = count;
     }
 
-    /// <summary>Flushes the file (fsync). Does nothing if the file has been closed or deleted in the meantime.</summary>
-    public void Sync()
-    {
-        if (_file.TryAcquire(out IDiskFile file))
-        {
-            try
-            {
-                file.Flush();
-            }
-            finally
-            {
-                _file.Release();
-            }
-        }
-    }
-
     /// <summary>Removes all entries, so that recovery can rebuild them in memory.</summary>
     public void Reset()
     {
@@ -148,6 +133,7 @@ internal abstract class SparseIndex
         if (_written > entries)
         {
             _written = entries;
+            _wasShortened = true;
             _file.SetLength((long)entries * _entrySize);
         }
     }
@@ -280,7 +266,10 @@ internal abstract class SparseIndex
 
         try
         {
-            return file.Read(bytes, position) == bytes.Length;
+            // A truncation may have shortened the file since the reader took the count. Zeros lead it to the start of the record file.
+            int read = file.Read(bytes, position);
+            bytes[read..].Clear();
+            return read == bytes.Length || _wasShortened;
         }
         finally
         {

@@ -117,24 +117,26 @@ internal sealed class TransactionIndex(SegmentFile file)
             keep--;
         }
 
-        WriteOut();
-        SetLength(keep * EntrySize);
+        // Writes nothing, so that it works on a full disk.
+        lock (_pending)
+        {
+            int keptInMemory = (int)Math.Max((keep * EntrySize) - Length, 0);
+            _pending.RemoveRange(keptInMemory, _pending.Count - keptInMemory);
+            SetLength(Math.Min(keep * EntrySize, Length));
+        }
     }
 
-    public void Reset() => SetLength(0);
-
-    public void Sync()
+    public void Reset()
     {
-        if (Length > 0 && file.TryAcquire(out IDiskFile disk))
+        _pending.Clear();
+        SetLength(0);
+    }
+
+    public void Sync(LogSyncer syncer)
+    {
+        if (file.Exists)
         {
-            try
-            {
-                disk.Flush();
-            }
-            finally
-            {
-                file.Release();
-            }
+            file.Sync(syncer);
         }
     }
 
@@ -172,7 +174,6 @@ internal sealed class TransactionIndex(SegmentFile file)
 
     private void SetLength(long length)
     {
-        _pending.Clear();
         if (file.Exists && file.Length != length)
         {
             file.SetLength(length);

@@ -24,7 +24,7 @@ public sealed class CrashSearchTests(ITestOutputHelper output)
         search.Run();
 
         output.WriteLine($"{scenario}, {Depths}: {search.Sequences} sequences, {search.Faults} faults, {search.CrashStates} crash states");
-        string[] reports = [.. search.Findings.Where(static finding => !KnownFaults.Explain(finding)).GroupBy(static finding => finding.Violation.Rule).Select(Report)];
+        string[] reports = [.. search.Findings.GroupBy(static finding => finding.Violation.Rule).Select(Report)];
         Assert.True(reports.Length == 0, string.Join("\n\n", reports));
         Assert.Equal(Enum.GetValues<StepKind>(), search.StepKinds.Order());
     }

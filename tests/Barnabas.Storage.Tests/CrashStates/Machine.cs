@@ -316,7 +316,14 @@ internal sealed class Machine
         _process = null;
         _disk.CutOff();
         _disk = new CrashDisk(state);
-        _disk.OnStep = () => _moments?.Add(new Moment(Disk, Ledger, _disk.Steps[^1]));
+        _disk.OnStep = () =>
+        {
+            _moments?.Add(new Moment(Disk, Ledger, _disk.Steps[^1]));
+            if (_disk.Steps[^1].Kind is StepKind.SyncFile or StepKind.SyncDirectory && _process?.Log?.IsLockedByThisThread == true)
+            {
+                Violation ??= new Violation("a sync holds the append lock", $"{_disk.Steps[^1]}");
+            }
+        };
         bool isOver = Steps.Count >= _fault.Step && _fault.Kind != FaultKind.NoSpace;
         _disk.Begin(isOver ? default : _fault with { Step = _fault.Step - Steps.Count });
         var process = new StorageProcess(_scenario, _disk, seed: _starts++);

@@ -87,9 +87,7 @@ internal sealed class StoragePart : NodePart
 
     private LogManager OpenLogs(BrokerConfiguration configuration, StorageContext storage)
     {
-        // The metadata, which is loaded later, says which topics are compacted. Until then any topic may be, so that a gap between offsets does not count as
-        // damage.
-        var config = configuration.TopicDefaults.Log with { CleanupPolicy = configuration.TopicDefaults.Log.CleanupPolicy | CleanupPolicy.Compact };
+        var config = configuration.TopicDefaults.Log;
         LogManager? logs = null;
         logs = LogManager.Open(new()
         {

@@ -34,6 +34,7 @@ public sealed partial class Partition
         TopicId = topicId;
         _log = log;
         log.OnStartMovedOrFailed = MakeDue;
+        log.OnFlushRepeated = CommitFlushed;
         _context = context;
         _leadership = new(this, context);
         _leadership.Begin(Math.Clamp(highWatermark, log.LogStartOffset, log.LogEndOffset));
@@ -203,6 +204,7 @@ public sealed partial class Partition
     {
         var original = Log;
         copy.OnStartMovedOrFailed = MakeDue;
+        copy.OnFlushRepeated = CommitFlushed;
         var result = moving.TryFinish(original, copy, () => _log = copy);
         if (result.IsDone)
         {
@@ -411,9 +413,21 @@ public sealed partial class Partition
             {
                 _context.OnRefused(Log);
             }
+            else if (result.IsDuplicate)
+            {
+                // The flush of the first attempt may have failed.
+                _leadership.OnAppended(result.LastOffset + 1, bytes: 0, result.LeaderEpoch);
+            }
         }
 
         return result;
+    }
+
+    /// <summary>The epoch is read first, so that an offset from before a truncation cannot count in a later one.</summary>
+    private void CommitFlushed()
+    {
+        int leaderEpoch = LeaderEpoch;
+        _leadership.OnAppended(Log.RecoveryPoint, bytes: 0, leaderEpoch);
     }
 
     private void FollowLogStart(long logStart)

@@ -290,7 +290,7 @@ internal sealed partial class PartitionPublisher(
 
         directory = stalled.DirectoryFor(id, directory);
         long highWatermark = logs.Get(id) is { } log ? Math.Max(log.HighWatermark, logs.HighWatermarks.GetValueOrDefault(id)) : 0;
-        var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory, isOnlyReplica: replica.New.Replicas.Length == 1);
+        var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory);
         var partition = new Partition(id, replica.TopicId, opened, highWatermark, context) { SchemaRules = topic.SchemaRules };
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
         return partition;

@@ -116,7 +116,11 @@ internal sealed partial class ReplicaMoves(
     {
         if (logs.Moving.Find(partition.Id) is { } other && logs.DirectoryOf(other) != target)
         {
-            logs.Moving.Cancel(partition.Id);
+            if (!logs.Moving.Cancel(partition.Id))
+            {
+                return ErrorCode.ReplicaNotAvailable;
+            }
+
             report(new ReplicationEvent.MoveCancelled(partition.Id, other.DirectoryPath));
         }
 

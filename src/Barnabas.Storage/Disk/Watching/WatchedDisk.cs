@@ -109,7 +109,9 @@ internal sealed class WatchedDisk(IDisk disk, DiskWatch watch) : IDisk
     public void SyncDirectory(string path)
     {
         using DiskActivity.Scope call = Begin(DiskCall.Sync, path);
+#pragma warning disable RS0030 // Passes on what the syncer asks for.
         disk.SyncDirectory(path);
+#pragma warning restore RS0030
     }
 
     private DiskActivity.Scope Begin(DiskCall call, string path) => watch.Of(path).Begin(call, path);

@@ -39,7 +39,9 @@ internal sealed class WatchedFile(IDiskFile file, string path, DiskActivity acti
     public void Flush()
     {
         using DiskActivity.Scope call = activity.Begin(DiskCall.Sync, path);
+#pragma warning disable RS0030 // Passes on what the syncer asks for.
         file.Flush();
+#pragma warning restore RS0030
     }
 
     public void StartReading(long position, long length)

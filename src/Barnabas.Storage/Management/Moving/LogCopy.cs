@@ -2,7 +2,6 @@ using System.Buffers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Logs;
-using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Management.Moving;
 
@@ -15,13 +14,17 @@ internal static class LogCopy
     public static (ErrorCode Error, int Bytes) Next(PartitionLog from, PartitionLog to, int maxBytes)
     {
         int truncations = from.Truncations;
-        ErrorCode aligned = Align(from, to);
-        if (aligned != ErrorCode.None)
+        ErrorCode error;
+        for (bool isAligned = false; !isAligned;)
         {
-            return (aligned, 0);
+            (error, isAligned) = Align(from, to);
+            if (error != ErrorCode.None)
+            {
+                return (error, 0);
+            }
         }
 
-        (ErrorCode error, IMemoryOwner<byte>? memory, int length) = from.ReadToMemory(to.LogEndOffset, maxBytes, minOneMessage: true, long.MaxValue);
+        (error, IMemoryOwner<byte>? memory, int length) = from.ReadToMemory(to.LogEndOffset, maxBytes, minOneMessage: true, long.MaxValue);
         using (memory)
         {
             // After a truncation, these batches may not continue those of the copy. The next call aligns it again.
@@ -31,78 +34,69 @@ internal static class LogCopy
             }
 
             ReadOnlyMemory<byte> batches = memory!.Memory[..length];
-            if (to.LogEndOffset <= from.LogStartOffset && FetchedBatches.OffsetsOfFirst(batches) is var (first, _) && first < to.LogEndOffset)
-            {
-                // DeleteRecords can leave the start of a log within a batch. The copy has to begin with the whole batch.
-                error = to.TruncateFullyAndStartAt(first);
-            }
-            else if (BatchFrame.TryParse(batches.Span, out BatchFrame frame) && frame.BaseOffset < to.LogEndOffset)
-            {
-                // The copy ends inside a batch of the original. The records before that batch stay.
-                error = to.TruncateTo(frame.BaseOffset);
-            }
-
+            error = Apply(Decide(to, OutlineOf(from, to) with { NextBatch = FetchedBatches.OffsetsOfFirst(batches) }), to);
             AppendResult appended = error == ErrorCode.None ? to.AppendAsFollower(batches) : AppendResult.Failed(error, "");
             return (appended.ErrorCode, appended.SizeInBytes);
         }
     }
 
-    /// <summary>
-    /// Removes records from the copy that the original no longer has. The original may have been truncated and grown again: its newer records then have a later
-    /// epoch (KIP-101).
-    /// </summary>
-    private static ErrorCode Align(PartitionLog from, PartitionLog to)
+    /// <summary>Takes one step. The original may have been truncated and grown again: its newer records then have a later epoch (KIP-101).</summary>
+    private static (ErrorCode Error, bool IsAligned) Align(PartitionLog from, PartitionLog to)
     {
-        ErrorCode error = to.CutAtAnyGap();
-        while (error == ErrorCode.None)
+        Alignment alignment = Decide(to, OutlineOf(from, to));
+        if (alignment.Step is Alignment.Steps.Cut or Alignment.Steps.Reset)
         {
-            long end = to.LogEndOffset;
-            int last = to.Epochs.EpochOf(end - 1);
-            int latest = from.Epochs.LatestEpoch;
-
-            // If the original has deleted all of the copy's records, only a shared epoch shows that the copy's producers are those of the original.
-            if (end < from.LogStartOffset || (end == from.LogStartOffset && end > to.LogStartOffset && last != from.Epochs.EpochOf(end)))
-            {
-                return to.TruncateFullyAndStartAt(from.LogStartOffset);
-            }
-
-            if (last < 0 || latest < 0)
-            {
-                return AlignWithoutEpochs(from, to);
-            }
-
-            (error, bool isHidden) = LogComparison.IsHiddenByGap(from, end, last);
-            if (error != ErrorCode.None || isHidden)
-            {
-                return isHidden ? to.TruncateFullyAndStartAt(from.LogStartOffset) : error;
-            }
-
-            EpochEndOffset shared = last > latest ? new(latest, from.LogEndOffset) : from.OffsetForLeaderEpoch(last);
-            if (last == shared.Epoch && end <= shared.EndOffset)
-            {
-                return ErrorCode.None;
-            }
-
-            EpochEndOffset own = to.OffsetForLeaderEpoch(shared.Epoch);
-
-            // The original may have lost the epoch since its latest epoch was read. If so, read it again.
-            error = shared.EndOffset < 0 ? ErrorCode.None : to.TruncateTo(own.Epoch < 0 ? shared.EndOffset : Math.Min(own.EndOffset, shared.EndOffset));
+            return (Apply(alignment, to), false);
         }
 
-        return error;
+        long end = to.LogEndOffset;
+        int last = to.Epochs.EpochOf(end - 1);
+        int latest = from.Epochs.LatestEpoch;
+        if (last < 0 || latest < 0)
+        {
+            return (CompareLastBatch(from, to), true);
+        }
+
+        (ErrorCode error, bool isHidden) = LogComparison.IsHiddenByGap(from, end, last);
+        if (error != ErrorCode.None || isHidden)
+        {
+            return (isHidden ? to.TruncateFullyAndStartAt(from.LogStartOffset) : error, true);
+        }
+
+        EpochEndOffset shared = last > latest ? new(latest, from.LogEndOffset) : from.OffsetForLeaderEpoch(last);
+        if (shared.EndOffset < 0 || (last == shared.Epoch && end <= shared.EndOffset))
+        {
+            // The original may have lost the epoch since its latest epoch was read. If so, read it again.
+            return (ErrorCode.None, shared.EndOffset >= 0);
+        }
+
+        long divergence = Alignment.DivergenceOf(to, shared.Epoch, shared.EndOffset);
+        return (Apply(Decide(to, OutlineOf(from, to) with { Divergence = divergence }), to), false);
     }
 
-    /// <summary>Messages of formats v0 and v1 have no epochs. The copy starts over unless the original still has its last batch.</summary>
-    private static ErrorCode AlignWithoutEpochs(PartitionLog from, PartitionLog to)
+    /// <summary>Nothing in a copy counts as committed, because the original may be truncated after an unclean election.</summary>
+    private static Alignment Decide(PartitionLog copy, in Alignment.Other original) => Alignment.Decide(Alignment.Own.Of(copy, committed: -1), original);
+
+    private static Alignment.Other OutlineOf(PartitionLog original, PartitionLog copy) =>
+        new(original.LogStartOffset, original.Epochs.EpochOf(copy.LogEndOffset)) { End = original.LogEndOffset };
+
+    private static ErrorCode Apply(Alignment alignment, PartitionLog copy) => alignment.Step switch
     {
-        ErrorCode error = to.LogEndOffset > from.LogEndOffset ? to.TruncateTo(from.LogEndOffset) : ErrorCode.None;
+        Alignment.Steps.Cut => copy.TruncateBeforeBatchAt(alignment.Offset),
+        Alignment.Steps.Reset => copy.TruncateFullyAndStartAt(alignment.Offset),
+        _ => ErrorCode.None,
+    };
+
+    /// <summary>Messages of formats v0 and v1 have no epochs. The copy starts over unless the original still has its last batch.</summary>
+    private static ErrorCode CompareLastBatch(PartitionLog from, PartitionLog to)
+    {
         long last = to.LogEndOffset - 1;
-        if (error != ErrorCode.None || last < to.LogStartOffset)
+        if (last < to.LogStartOffset)
         {
-            return error;
+            return ErrorCode.None;
         }
 
-        (error, IMemoryOwner<byte>? memory, int length) = to.ReadToMemory(last, 1, minOneMessage: true, long.MaxValue);
+        (ErrorCode error, IMemoryOwner<byte>? memory, int length) = to.ReadToMemory(last, 1, minOneMessage: true, long.MaxValue);
         using (memory)
         {
             if (error != ErrorCode.None)

@@ -21,6 +21,9 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _preferred = [];
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _copies = [];
 
+    /// <summary>The moves between their first rename and their end. Guarded by the creation lock.</summary>
+    private readonly HashSet<TopicPartition> _decided = [];
+
     public UnreportedMoves Unreported { get; } = new(manager, context.Disk);
 
     public bool IsEmpty => _copies.IsEmpty;
@@ -50,11 +53,11 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                     && PartitionDirectoryName.TryParse(copy, PartitionDirectoryName.Future, out TopicPartition partition))
                 {
                     // The broker may have died before it synced the original's rename, which a power loss would then undo.
-                    manager.Guarded(source, () => context.Disk.SyncDirectory(source.DirectoryPath));
+                    manager.Guarded(source, () => source.Syncer.SyncDirectory(source.DirectoryPath));
                     manager.Guarded(directory, () =>
                     {
                         context.Disk.MoveDirectory(Path.Combine(directory.DirectoryPath, copy), Path.Combine(directory.DirectoryPath, partition.ToString()));
-                        context.Disk.SyncDirectory(directory.DirectoryPath);
+                        directory.Syncer.SyncDirectory(directory.DirectoryPath);
                     });
                 }
             }
@@ -101,7 +104,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                 return copy;
             }
 
-            manager.Prepare(original.TopicPartition, original.TopicId, target);
+            manager.ClaimName(original.TopicPartition, original.TopicId, target);
             copy = PartitionLog.Open(new PartitionLogOptions
             {
                 TopicPartition = original.TopicPartition,
@@ -109,17 +112,32 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                 Context = context,
                 Config = original.Config,
                 HadCleanShutdown = true,
-                Names = target.CreatedNames,
+                Home = target,
+                TopicId = original.TopicId,
             });
-            copy.AssignTopicId(original.TopicId);
             target.CountLogs(1);
             _copies[copy.TopicPartition] = copy;
             return copy;
         }
     }
 
-    /// <summary>Cancels a move, and deletes the copy.</summary>
-    public void Cancel(TopicPartition partition)
+    /// <summary>Cancels a move, and deletes the copy. Returns false if it is too late, because the original has been renamed.</summary>
+    public bool Cancel(TopicPartition partition)
+    {
+        lock (creation)
+        {
+            if (_decided.Contains(partition))
+            {
+                return false;
+            }
+
+            Abandon(partition);
+            return true;
+        }
+    }
+
+    /// <summary>Deletes the copy of a log that is removed itself.</summary>
+    public void Abandon(TopicPartition partition)
     {
         lock (creation)
         {
@@ -144,50 +162,44 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
 
         manager.ClaimName(partition, topicId, directory);
-        copy.Relocation.WhileQuiesced(() =>
-        {
-            copy.MoveTo(Path.Combine(directory.DirectoryPath, partition.ToString()));
-            context.Disk.SyncDirectory(directory.DirectoryPath);
-            return true;
-        });
+        copy.MoveTo(Path.Combine(directory.DirectoryPath, partition.ToString()));
+        directory.Syncer.SyncDirectory(directory.DirectoryPath);
         _copies.TryRemove(partition, out _);
         return logs[partition] = copy;
     }
 
     /// <summary>
-    /// Copies the last records while appends are blocked, and replaces the original with the copy. If the copy is too far behind, nothing happens: copy more,
-    /// and try again. <paramref name="onReplaced"/> is called once the copy is the partition's log, before appends resume.
+    /// Copies the last records while appends wait, and replaces the original with the copy. If the copy is too far behind, nothing happens: copy more, and try
+    /// again. <paramref name="onReplaced"/> is called once the copy is the partition's log, before appends resume.
     /// </summary>
     /// <returns>Whether the copy has taken over, or why that is not possible.</returns>
     /// <exception cref="IOException">A file is in use, or another topic has taken the name in the copy's log directory. Nothing has changed.</exception>
-    public (ErrorCode Error, bool IsDone) TryFinish(PartitionLog original, PartitionLog copy, Action onReplaced)
+    public (ErrorCode Error, bool IsDone) TryFinish(PartitionLog original, PartitionLog copy, Action onReplaced) => original.Relocation.WhileMoving(() =>
     {
-        lock (creation)
+        if (!TryWhileCurrent(original, copy, () => manager.ClaimName(copy.TopicPartition, copy.TopicId, manager.DirectoryOf(copy))))
         {
-            if (logs.GetValueOrDefault(original.TopicPartition) != original || Find(original.TopicPartition) != copy)
-            {
-                return (ErrorCode.UnknownTopicOrPartition, false);
-            }
-
-            manager.ClaimName(copy.TopicPartition, copy.TopicId, manager.DirectoryOf(copy));
-            return original.Relocation.WhileQuiesced(() => copy.Relocation.WhileQuiesced(() =>
-            {
-                ErrorCode error = CopyRest(original, copy, out bool isEqual);
-                if (!isEqual)
-                {
-                    return (error, false);
-                }
-
-                error = TakeOver(original, copy);
-                if (error == ErrorCode.None)
-                {
-                    onReplaced();
-                }
-
-                return (error, error == ErrorCode.None);
-            }));
+            return (ErrorCode.UnknownTopicOrPartition, false);
         }
-    }
+
+        ErrorCode error = CopyRest(original, copy, out bool isEqual);
+        if (!isEqual)
+        {
+            return (error, false);
+        }
+
+        try
+        {
+            error = copy.Relocation.WhileMoving(() => TakeOver(original, copy, onReplaced));
+            return (error, error == ErrorCode.None);
+        }
+        finally
+        {
+            lock (creation)
+            {
+                _decided.Remove(copy.TopicPartition);
+            }
+        }
+    });
 
     private static ErrorCode CopyRest(PartitionLog original, PartitionLog copy, out bool isEqual)
     {
@@ -202,9 +214,13 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
             if (bytes == 0)
             {
-                ErrorCode error = copy.TakeOverFrom(original);
-                error = error == ErrorCode.None ? copy.DeleteRecords(original.LogStartOffset) : error;
-                error = error == ErrorCode.None ? copy.Flush() : error;
+                ErrorCode error = copy.Relocation.ExtendTo(original.LogEndOffset);
+                if (error == ErrorCode.None)
+                {
+                    original.Relocation.PassStateTo(copy.Relocation);
+                    error = copy.Flush();
+                }
+
                 isEqual = error == ErrorCode.None;
                 return error;
             }
@@ -215,34 +231,47 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         return ErrorCode.None;
     }
 
+    /// <summary>Runs a step that must not sync under the creation lock, unless the log or its copy has been removed meanwhile.</summary>
+    private bool TryWhileCurrent(PartitionLog original, PartitionLog copy, Action step)
+    {
+        lock (creation)
+        {
+            if (logs.GetValueOrDefault(original.TopicPartition) != original || Find(original.TopicPartition) != copy)
+            {
+                return false;
+            }
+
+            step();
+            return true;
+        }
+    }
+
     /// <summary>Renames both directories. From the first rename on, a start after a crash uses the copy.</summary>
-    private ErrorCode TakeOver(PartitionLog original, PartitionLog copy)
+    private ErrorCode TakeOver(PartitionLog original, PartitionLog copy, Action onReplaced)
     {
         LogDirectory source = manager.DirectoryOf(original);
         LogDirectory target = manager.DirectoryOf(copy);
-        (string path, string copyPath) = (original.DirectoryPath, copy.DirectoryPath);
-        string deletedPath = Path.Combine(source.DirectoryPath, Path.GetFileName(copyPath)[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted);
-        if (copy.LogStartOffset > copy.FirstSegmentBaseOffset)
-        {
-            manager.CheckpointLogStartOffsets();
-        }
+        TopicPartition partition = copy.TopicPartition;
+        string path = original.DirectoryPath;
+        string deletedName = Path.GetFileName(copy.DirectoryPath)[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted;
+        string deletedPath = Path.Combine(source.DirectoryPath, deletedName);
+        WriteCheckpoints(original, copy);
 
         // A full disk does not stop the move, which may be the operator's way to free it.
-        manager.Guarded(source, () => Unreported.Add(copy.TopicPartition, source, target));
-        if (!source.IsOnline)
-        {
-            return ErrorCode.KafkaStorageError;
-        }
-
+        manager.Guarded(source, () => Unreported.Add(partition, source, target));
         try
         {
-            original.Relocation.MoveTo(deletedPath, InUseRetry.Brief);
-            source.DeletedNames.Changed();
-            source.DeletedNames.Sync();
+            if (!TryWhileCurrent(original, copy, Decide))
+            {
+                Unreported.OnPresent(partition, source);
+                return source.IsOnline ? ErrorCode.UnknownTopicOrPartition : ErrorCode.KafkaStorageError;
+            }
+
+            source.Syncer.SyncDirectory(source.DirectoryPath);
         }
         catch (FileInUseException)
         {
-            Unreported.OnPresent(original.TopicPartition, source);
+            Unreported.OnPresent(partition, source);
             throw;
         }
         catch (IOException failure)
@@ -251,44 +280,103 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             return ErrorCode.KafkaStorageError;
         }
 
-        original.Relocation.Retire();
+        ErrorCode error = Promote(original, copy, () => MoveBack(original, source, path));
+        if (error == ErrorCode.None && !TryWhileCurrent(original, copy, Replace))
+        {
+            error = ErrorCode.UnknownTopicOrPartition;
+        }
+
+        if (error == ErrorCode.None)
+        {
+            Unreported.OnPresent(partition, target);
+        }
+
+        return error;
+
+        void Decide()
+        {
+            original.Relocation.MoveTo(deletedPath, InUseRetry.Brief);
+            _decided.Add(partition);
+        }
+
+        void Replace()
+        {
+            logs[partition] = copy;
+            original.Relocation.Retire(copy.Relocation, onReplaced);
+            _copies.TryRemove(partition, out _);
+            source.CountLogs(-1);
+            deleted.Add(deletedPath, context.UptimeAfter(original.Config.FileDeleteDelayMs), original);
+        }
+    }
+
+    /// <summary>The source's entries outlive the original and its void notes, and the copy's first segment may begin before its start.</summary>
+    private void WriteCheckpoints(PartitionLog original, PartitionLog copy)
+    {
+        if (original.VoidAbove is not null)
+        {
+            manager.Checkpoints.SettleVoids();
+        }
+
+        if (copy.LogStartOffset > copy.FirstSegmentBaseOffset)
+        {
+            manager.CheckpointLogStartOffsets();
+        }
+    }
+
+    /// <summary>Gives the copy the partition's name. The original returns only while that rename has certainly not happened, because a start refuses two logs.</summary>
+    private ErrorCode Promote(PartitionLog original, PartitionLog copy, Action moveBack)
+    {
+        LogDirectory target = manager.DirectoryOf(copy);
+        bool isRenamed = false;
         try
         {
-            copy.MoveTo(Path.Combine(target.DirectoryPath, copy.TopicPartition.ToString()));
-            context.Disk.SyncDirectory(target.DirectoryPath);
+            isRenamed = TryWhileCurrent(original, copy, () => copy.MoveTo(Path.Combine(target.DirectoryPath, copy.TopicPartition.ToString())));
+            if (isRenamed)
+            {
+                target.Syncer.SyncDirectory(target.DirectoryPath);
+                return ErrorCode.None;
+            }
+
+            moveBack();
+            return ErrorCode.UnknownTopicOrPartition;
+        }
+        catch (FileInUseException) when (!isRenamed)
+        {
+            moveBack();
+            throw;
         }
         catch (IOException failure)
         {
-            if (copy.DirectoryPath != copyPath)
+            if (!isRenamed)
             {
-                // Only the sync has failed. A start would refuse two logs with the partition's name.
-                manager.Guarded(target, () => copy.MoveTo(copyPath));
+                moveBack();
             }
-
-            MoveBack(original, source, path);
-            if (failure is FileInUseException)
+            else if (logs.TryRemove(KeyValuePair.Create(original.TopicPartition, original)))
             {
-                throw;
+                manager.DirectoryOf(original).CountLogs(-1);
+                manager.TakeOffline(original);
             }
 
             manager.OnFailure(target.DirectoryPath, failure);
             return ErrorCode.KafkaStorageError;
         }
-
-        logs[copy.TopicPartition] = copy;
-        _copies.TryRemove(copy.TopicPartition, out _);
-        source.CountLogs(-1);
-        deleted.Add(deletedPath, context.UptimeAfter(original.Config.FileDeleteDelayMs), original);
-        Unreported.OnPresent(copy.TopicPartition, target);
-        return ErrorCode.None;
     }
 
     private void MoveBack(PartitionLog original, LogDirectory source, string path)
     {
         try
         {
-            original.MoveTo(path);
-            context.Disk.SyncDirectory(source.DirectoryPath);
+            lock (creation)
+            {
+                if (logs.GetValueOrDefault(original.TopicPartition) != original)
+                {
+                    return;
+                }
+
+                original.MoveTo(path);
+            }
+
+            source.Syncer.SyncDirectory(source.DirectoryPath);
             Unreported.OnPresent(original.TopicPartition, source);
         }
         catch (IOException failure)
@@ -296,7 +384,5 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             // Even if the failure is transient: the next start would use the copy, so the original must not accept any more records.
             manager.OnFailure(source.DirectoryPath, failure);
         }
-
-        original.Relocation.Return();
     }
 }

@@ -53,18 +53,15 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
             return;
         }
 
+        var move = new Move(partition, source, id);
+        Remove(partition, other => other.Source == source);
         lock (_lock)
         {
-            var move = new Move(partition, source, id);
-            Remove(partition, other => other.Source == source);
-            using (IDiskFile file = disk.Open(move.FilePath, create: true))
-            {
-                _moves = _moves.Add(move);
-                file.Flush();
-            }
-
-            disk.SyncDirectory(source.DirectoryPath);
+            disk.Open(move.FilePath, create: true).Dispose();
+            _moves = _moves.Add(move);
         }
+
+        source.Syncer.SyncDirectory(source.DirectoryPath);
     }
 
     /// <summary>Call it when a log is in a directory that it may have left earlier, or that it has failed to leave.</summary>
@@ -89,20 +86,22 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 
     private void Remove(TopicPartition partition, Func<Move, bool> isMeant)
     {
+        ImmutableList<Move> removed;
         lock (_lock)
         {
-            foreach (Move move in _moves.FindAll(move => move.Partition == partition && isMeant(move)))
-            {
-                _moves = _moves.Remove(move);
-                if (move.Source.IsOnline)
-                {
-                    manager.Guarded(move.Source, () =>
-                    {
-                        disk.DeleteFile(move.FilePath);
-                        disk.SyncDirectory(move.Source.DirectoryPath);
-                    });
-                }
-            }
+            removed = _moves.FindAll(move => move.Partition == partition && isMeant(move));
+            _moves = _moves.RemoveRange(removed);
+            InOnlineSources(removed, move => disk.DeleteFile(move.FilePath));
+        }
+
+        InOnlineSources(removed, static move => move.Source.Syncer.SyncDirectory(move.Source.DirectoryPath));
+    }
+
+    private void InOnlineSources(ImmutableList<Move> moves, Action<Move> work)
+    {
+        foreach (Move move in moves.Where(static move => move.Source.IsOnline))
+        {
+            manager.Guarded(move.Source, () => work(move));
         }
     }
 

@@ -1,0 +1,226 @@
+using System.Runtime.InteropServices;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Producers;
+using Barnabas.Storage.Segments;
+
+namespace Barnabas.Storage.Loading;
+
+/// <summary>
+/// The one recovery rule: scan the segments that are not known to be sealed, and cut the log at the first bad batch, or at the first segment whose valid
+/// bytes differ from the note of its successor. A gap without a note is compaction. See docs/design/storage.md. For one load by one thread.
+/// </summary>
+internal sealed class LogRecovery(
+    PartitionLogOptions options,
+    List<LogSegment> segments,
+    LogNotes notes,
+    LogSyncer syncer,
+    LeaderEpochCache epochs,
+    ProducerStateManager producers,
+    ProducerSnapshots snapshots,
+    ScanBuffer buffer)
+{
+    private readonly StorageContext _context = options.Context;
+    private readonly SegmentScan _scan = new(producers, epochs, buffer, options);
+    private readonly List<RecoveryTruncation> _truncations = [];
+    private readonly long _flushed = Math.Max(options.RecoveryPoint, Math.Min(FlushedBy(notes), notes.VoidAbove ?? long.MaxValue));
+    private long _scannedBytes;
+    private int _scannedSegments;
+
+    public bool HasScanned => _scannedSegments > 0;
+
+    /// <summary>Whether records are missing that had been flushed.</summary>
+    public bool IsDamaged { get; private set; }
+
+    /// <summary>The first segment that a crash may have left incomplete: the one that holds the recovery point, or an earlier one that is not sealed.</summary>
+    public int FirstUnsealed()
+    {
+        int recoveryPoint = Math.Max(segments.FindLastIndex(segment => segment.BaseOffset <= options.RecoveryPoint), 0);
+        int noted = segments.FindIndex(Math.Min(1, segments.Count), segment => notes.BytesBefore(segment.BaseOffset) is not null);
+        return noted < 0 ? recoveryPoint : Math.Min(noted - 1, recoveryPoint);
+    }
+
+    /// <summary>Scans from a segment to the end of the log.</summary>
+    public void RecoverFrom(int first)
+    {
+        RestoreProducersAt(first);
+        for (int i = first; i < segments.Count; i++)
+        {
+            Recover(i);
+        }
+
+        // Replace any snapshot at the end of the log with the state that recovery has read from the records.
+        options.UnlessDiskFull(() => snapshots.Take(producers));
+    }
+
+    /// <summary>Scans one sealed segment whose indexes are unusable. Syncs them at once, because the next start will trust them.</summary>
+    public void RebuildSealed(int index)
+    {
+        LogSegment segment = segments[index];
+        RestoreProducersAt(index);
+        Recover(index);
+        if (!options.UnlessDiskFull(() => Save(segment)))
+        {
+            segment.KeepIndexesInMemory();
+            syncer.SyncDirectory(options.Directory);
+        }
+
+        options.UnlessDiskFull(() => epochs.Save(long.MaxValue, syncer));
+    }
+
+    /// <summary>Notices the loss of whole batches, which leaves nothing for a scan to find.</summary>
+    /// <exception cref="DamagedLogException">The log must not go on without them.</exception>
+    public void CheckEnd(long end)
+    {
+        if (end < _flushed && !IsDamaged)
+        {
+            OnDamage(end, "the files end there");
+            _context.Report(new LogEvent.Damaged(options.TopicPartition, end, "the files end there", KeptIn: null));
+        }
+    }
+
+    /// <summary>Restores the producer state as of an offset. Snapshots from before the first segment lack what was deleted since.</summary>
+    public void RestoreProducers(long end) => ProducerRestoration.Restore(
+        producers, snapshots, CollectionsMarshal.AsSpan(segments), Math.Max(options.LogStartOffset, segments[0].BaseOffset), end, _context, buffer);
+
+    /// <summary>Logs and returns what was done, or null if nothing was.</summary>
+    public RecoveryReport? Report(TimeSpan duration)
+    {
+        if (!HasScanned)
+        {
+            return null;
+        }
+
+        var report = new RecoveryReport(options.TopicPartition, _scannedSegments, _scannedBytes, duration, _truncations);
+
+        // Do not log the recovery of empty partitions: dozens of such lines would hide the one that matters.
+        if (_scannedBytes > 0 || report.BytesTruncated > 0)
+        {
+            StorageLog.Recovered(
+                _context.Logger, options.TopicPartition.ToString(), _scannedSegments, _scannedBytes, report.BytesTruncated, duration.TotalMilliseconds);
+        }
+
+        return report;
+    }
+
+    private static long FlushedBy(LogNotes notes) => notes.Find(static note => note.Kind == NoteKind.Flushed)?.Offset ?? 0;
+
+    private void Save(LogSegment segment)
+    {
+        segment.WriteIndexes();
+        segment.Sync(syncer, indexes: true);
+    }
+
+    private void RestoreProducersAt(int segment) => RestoreProducers(segments[segment].BaseOffset);
+
+    private void Recover(int index)
+    {
+        LogSegment segment = segments[index];
+        long size = segment.Log.Length;
+        SegmentScan.Result scanned = _scan.Run(segment, limit: notes.Announcement?.Offset ?? long.MaxValue);
+        _scannedSegments++;
+        _scannedBytes += scanned.ValidBytes;
+        if (FaultOf(index, scanned) is { } fault)
+        {
+            Cut(index, scanned, fault);
+        }
+
+        segment.EndRebuild(scanned.ValidBytes);
+        if (scanned.ValidBytes < size)
+        {
+            // Otherwise the next power loss may bring back the truncated bytes, after or between new records.
+            segment.Sync(syncer, indexes: false);
+        }
+
+        options.UnlessDiskFull(segment.WriteIndexes);
+        if (index + 1 < segments.Count)
+        {
+            options.UnlessDiskFull(segment.BecomeInactive);
+            producers.AdvanceMapEndOffset(segments[index + 1].BaseOffset);
+            options.UnlessDiskFull(() => snapshots.Take(producers));
+        }
+    }
+
+    /// <summary>Returns why the log has to end in this segment, or null if it need not.</summary>
+    private string? FaultOf(int index, in SegmentScan.Result scanned)
+    {
+        long? next = index + 1 < segments.Count ? segments[index + 1].BaseOffset : null;
+        if (next is { } baseOffset && notes.BytesBefore(baseOffset) is { } written)
+        {
+            return written == scanned.ValidBytes ? null : scanned.Fault ?? $"the segment had {written} bytes when the next one began";
+        }
+
+        // Only the last segment with records can have unused space.
+        bool isUnused = scanned.EndsInZeros && scanned.NextOffset >= _flushed && segments.Skip(index + 1).All(static later => later.Size == 0);
+        return scanned.Fault is not null && !isUnused ? scanned.Fault
+            : options.IsWithoutGaps && next > scanned.NextOffset ? $"the next segment starts at offset {next}"
+            : null;
+    }
+
+    /// <summary>Removes the later segments. The fault itself goes last, so that a start after another crash finds it again.</summary>
+    private void Cut(int index, SegmentScan.Result scanned, string fault)
+    {
+        LogSegment segment = segments[index];
+        bool isDamage = options.HadCleanShutdown || scanned.NextOffset < _flushed;
+        if (isDamage)
+        {
+            OnDamage(scanned.NextOffset, $"{fault}, at position {scanned.ValidBytes} of {segment.Log.Path}");
+        }
+
+        var salvage = new Salvage(options, syncer);
+        long bytes = segment.Log.Length - scanned.ValidBytes;
+        if (bytes > 0 && !scanned.EndsInZeros)
+        {
+            Keep(() => salvage.CopyEnd(segment, scanned.ValidBytes), isDamage);
+        }
+
+        int later = segments.Count - index - 1;
+        for (int i = index + later; i > index; i--)
+        {
+            bytes += segments[i].Size;
+            if (segments[i].Size > 0)
+            {
+                Keep(() => salvage.Take(segments[i]), isDamage);
+            }
+
+            snapshots.DeleteOutside(-1, segments[i].BaseOffset - 1);
+            segments[i].Delete();
+            segments.RemoveAt(i);
+        }
+
+        notes.Remove(note => note.Kind == NoteKind.After && note.Offset > segment.BaseOffset);
+        salvage.Sync();
+        syncer.SyncDirectory(options.Directory);
+        _truncations.Add(new RecoveryTruncation(segment.Log.Path, scanned.ValidBytes, scanned.NextOffset, bytes, later, fault));
+        StorageLog.Truncated(_context.Logger, segment.Log.Path, scanned.ValidBytes, scanned.NextOffset - 1, fault, bytes, later);
+        if (isDamage)
+        {
+            _context.Report(new LogEvent.Damaged(options.TopicPartition, scanned.NextOffset, fault, salvage.Directory));
+        }
+        else if (salvage.Directory is { } kept)
+        {
+            _context.Report(new LogEvent.UnflushedKept(options.TopicPartition, scanned.NextOffset, kept));
+        }
+    }
+
+    /// <summary>Records that were flushed are never removed without a copy. For others, a full disk must not keep the broker from starting.</summary>
+    private void Keep(Action keep, bool isDamage)
+    {
+        if (!options.UnlessDiskFull(keep) && isDamage)
+        {
+            throw new DamagedLogException($"{options.Directory} is damaged, and there is no space to keep what has to be cut off. Make room, and start again.");
+        }
+    }
+
+    private void OnDamage(long offset, string fault)
+    {
+        IsDamaged = true;
+        if (options.RefusesDamage && notes.Find(static note => note.Kind == NoteKind.Flushed) is { } note)
+        {
+            throw new DamagedLogException(
+                $"{options.Directory} is damaged at offset {offset}, although it had been flushed up to {_flushed}: {fault}. Restore it from a backup. "
+                + $"If a majority of the other voters is intact, or to give up everything from that offset on, delete {note.FileName} in it and start again.");
+        }
+    }
+}

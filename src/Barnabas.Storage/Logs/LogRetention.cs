@@ -1,0 +1,104 @@
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Segments;
+
+namespace Barnabas.Storage.Logs;
+
+/// <summary>Removes records from the start of a log, for retention and DeleteRecords. Never syncs, and frees space without needing any.</summary>
+internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher flusher)
+{
+    /// <summary>Called under the append lock.</summary>
+    public void AdvanceLogStart(long offset)
+    {
+        if (offset <= state.LogStartOffset)
+        {
+            return;
+        }
+
+        state.MoveStartTo(offset);
+        state.Epochs.TruncateFromStart(offset);
+        state.Producers.OnLogStartOffset(offset);
+        state.PublishFirstUnstableOffset();
+    }
+
+    /// <inheritdoc cref="PartitionLog.DeleteOldSegments"/>
+    public int DeleteOldSegments(long now)
+    {
+        int deleted = DeleteUnderLock(now);
+        writer.PostWork();
+        return deleted;
+    }
+
+    private int DeleteUnderLock(long now)
+    {
+        lock (state.AppendLock)
+        {
+            if (!state.IsWritable)
+            {
+                return 0;
+            }
+
+            int deleted = 0;
+            string reason = "";
+            state.Change(() =>
+            {
+                (int count, reason) = SegmentRetention.Deletable(state.Segments, state.Config, now, state.LogStartOffset, state.LogEndOffset, state.HighWatermark);
+
+                // The closed segments go first, because the roll that frees the active one needs space.
+                deleted = RemoveFirst(Math.Min(count, state.Segments.Count - 1));
+                if (deleted < count)
+                {
+                    state.WithReserve(() => writer.RollAt(state.LogEndOffset));
+                    deleted += RemoveFirst(1);
+                }
+            });
+            if (deleted > 0)
+            {
+                state.Context.Report(new LogEvent.DeletedSegments(state.TopicPartition, deleted, reason, state.LogStartOffset));
+            }
+
+            return deleted;
+        }
+    }
+
+    private int RemoveFirst(int count)
+    {
+        if (count == 0)
+        {
+            return 0;
+        }
+
+        SegmentSet segments = state.Segments;
+        AdvanceLogStart(segments[count].BaseOffset);
+        state.Segments = segments.WithoutFirst(count);
+        long due = state.Context.UptimeAfter(state.Config.FileDeleteDelayMs);
+
+        // A segment that cannot be renamed returns to the log, below its start, so that it is not forgotten and found again by the next start.
+        int renamed = 0;
+        try
+        {
+            for (; renamed < count; renamed++)
+            {
+                new SegmentRenames().ChangeSuffix(segments[renamed], "", LogFileNames.Deleted);
+            }
+        }
+        finally
+        {
+            state.Segments = segments.WithoutFirst(renamed);
+            flusher.OnNamesChanged();
+            foreach (LogSegment segment in segments.All[..renamed])
+            {
+                state.Deletions.Add(segment, due);
+            }
+        }
+
+        foreach (LogSegment segment in segments.All[..count])
+        {
+            if (state.Snapshots.MarkDeleted(segment.BaseOffset) is { } snapshot)
+            {
+                state.Deletions.Add(snapshot, due);
+            }
+        }
+
+        return count;
+    }
+}

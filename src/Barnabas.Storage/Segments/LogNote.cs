@@ -1,0 +1,65 @@
+using System.Globalization;
+
+namespace Barnabas.Storage.Segments;
+
+/// <summary>
+/// A fact for the next start, in the name of an empty file: see docs/design/storage.md. The name ends in <c>.deleted</c>, so Apache Kafka and earlier releases
+/// remove the file, and it cannot outlive a run of software that does not keep it true.
+/// </summary>
+internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes = 0, Guid TopicId = default)
+{
+    private const string TopicPrefix = "topic-";
+    private const string AfterPrefix = "after-";
+
+    public string FileName => Kind switch
+    {
+        NoteKind.Topic => $"{TopicPrefix}{TopicId:N}",
+        NoteKind.After => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{AfterPrefix}{Bytes}")),
+        NoteKind.Cut => LogFileNames.Of(Offset, ".cut"),
+        NoteKind.Reset => LogFileNames.Of(Offset, ".reset"),
+        NoteKind.Void => LogFileNames.Of(Offset, ".void"),
+        _ => LogFileNames.Of(Offset, ".flushed"),
+    } + LogFileNames.Deleted;
+
+    /// <summary>Whether this announces a change that has not been finished.</summary>
+    public bool IsAnnouncement => Kind is NoteKind.Cut or NoteKind.Reset;
+
+    public static LogNote OfTopic(Guid topicId) => new(NoteKind.Topic, 0, TopicId: topicId);
+
+    /// <summary>Returns null if the name is not that of a note.</summary>
+    public static LogNote? Parse(string name)
+    {
+        if (!name.EndsWith(LogFileNames.Deleted, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        ReadOnlySpan<char> text = name.AsSpan(..^LogFileNames.Deleted.Length);
+        if (text.StartsWith(TopicPrefix, StringComparison.Ordinal))
+        {
+            return Guid.TryParseExact(text[TopicPrefix.Length..], "N", out Guid topicId) ? OfTopic(topicId) : null;
+        }
+
+        if (!LogFileNames.TryParseOffset(name, out long offset))
+        {
+            return null;
+        }
+
+        ReadOnlySpan<char> fact = text[(text.IndexOf('.') + 1)..];
+        if (fact.StartsWith(AfterPrefix, StringComparison.Ordinal))
+        {
+            return long.TryParse(fact[AfterPrefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out long bytes)
+                ? new LogNote(NoteKind.After, offset, bytes)
+                : null;
+        }
+
+        return fact switch
+        {
+            "cut" => new LogNote(NoteKind.Cut, offset),
+            "reset" => new LogNote(NoteKind.Reset, offset),
+            "void" => new LogNote(NoteKind.Void, offset),
+            "flushed" => new LogNote(NoteKind.Flushed, offset),
+            _ => null,
+        };
+    }
+}

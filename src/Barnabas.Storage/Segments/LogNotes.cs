@@ -1,0 +1,129 @@
+using System.Collections.Immutable;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Storage.Segments;
+
+/// <summary>
+/// The notes in one partition directory. Changes of names become durable in order, so a note needs no sync to precede a later segment. Only a note that
+/// has to precede writes to an existing file needs one: see <see cref="Owe"/>. Thread-safe.
+/// </summary>
+internal sealed class LogNotes(IDisk disk, string directory, string[] names)
+{
+    private volatile string _directory = directory;
+    private ImmutableArray<LogNote> _notes = [.. names.Select(LogNote.Parse).OfType<LogNote>()];
+    private ImmutableArray<LogNote> _owed = [];
+
+    /// <summary>The cut or reset that is not finished. There is at most one.</summary>
+    public LogNote? Announcement => Find(static note => note.IsAnnouncement);
+
+    /// <summary>Whether the log must take no records yet, because a start would misread them.</summary>
+    public bool BlockAppends => !_owed.IsEmpty || Announcement is not null;
+
+    /// <summary>The offset above which the checkpoints are out of date, or null if they are not.</summary>
+    public long? VoidAbove
+    {
+        get
+        {
+            long? lowest = null;
+            foreach (LogNote note in _notes)
+            {
+                if ((note.Kind == NoteKind.Void || note.IsAnnouncement) && !(lowest <= note.Offset))
+                {
+                    lowest = note.Offset;
+                }
+            }
+
+            return lowest;
+        }
+    }
+
+    public LogNote? Find(Func<LogNote, bool> isMeant)
+    {
+        foreach (LogNote note in _notes)
+        {
+            if (isMeant(note))
+            {
+                return note;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the size of the segment before this one, or null if that is sealed or was written by other software.</summary>
+    public long? BytesBefore(long baseOffset) => Find(note => note.Kind == NoteKind.After && note.Offset == baseOffset)?.Bytes;
+
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public void Add(LogNote note)
+    {
+        disk.Open(PathOf(note), create: true).Dispose();
+        Remember(note);
+    }
+
+    /// <summary>Adds a note in place of another, in one step.</summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public void Replace(LogNote? old, LogNote note)
+    {
+        if (old is not { } replaced)
+        {
+            Add(note);
+        }
+        else if (replaced != note)
+        {
+            disk.MoveFile(PathOf(replaced), PathOf(note));
+            Remember(note);
+            Forget(replaced);
+        }
+    }
+
+    /// <summary>Removes the notes with the lowest offsets first. Returns whether there were any.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public bool Remove(Func<LogNote, bool> isMeant)
+    {
+        if (Find(isMeant) is null)
+        {
+            return false;
+        }
+
+        foreach (LogNote note in _notes.Where(isMeant).OrderBy(static note => note.Offset))
+        {
+            disk.DeleteFile(PathOf(note));
+            Forget(note);
+        }
+
+        return true;
+    }
+
+    /// <summary>Adds a note that has to be durable before the next record is written. <see cref="WriteOwed"/> makes it so.</summary>
+    public void Owe(LogNote note)
+    {
+        ImmutableInterlocked.Update(ref _owed, owed => owed.Add(note));
+        Remember(note);
+    }
+
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public void WriteOwed(LogSyncer syncer)
+    {
+        ImmutableArray<LogNote> written = _owed;
+        if (written.IsEmpty)
+        {
+            return;
+        }
+
+        foreach (LogNote note in written)
+        {
+            Add(note);
+        }
+
+        syncer.SyncDirectory(_directory);
+        ImmutableInterlocked.Update(ref _owed, owed => owed.RemoveRange(written));
+    }
+
+    public void RelocateTo(string path) => _directory = path;
+
+    private string PathOf(LogNote note) => Path.Combine(_directory, note.FileName);
+
+    private void Remember(LogNote note) => ImmutableInterlocked.Update(ref _notes, notes => notes.Contains(note) ? notes : notes.Add(note));
+
+    private void Forget(LogNote note) => ImmutableInterlocked.Update(ref _notes, notes => notes.Remove(note));
+}

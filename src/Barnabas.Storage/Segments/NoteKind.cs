@@ -1,0 +1,23 @@
+namespace Barnabas.Storage.Segments;
+
+/// <summary>What a <see cref="LogNote"/> says. N is its offset.</summary>
+internal enum NoteKind
+{
+    /// <summary><c>topic-ID.deleted</c>: the topic of the directory, until <c>partition.metadata</c> is durable.</summary>
+    Topic,
+
+    /// <summary><c>N.after-BYTES.deleted</c>: the segment before segment N has exactly so many bytes, and is not sealed yet.</summary>
+    After,
+
+    /// <summary><c>N.cut.deleted</c>: the log is being cut at N.</summary>
+    Cut,
+
+    /// <summary><c>N.reset.deleted</c>: the log is being emptied, to begin at N.</summary>
+    Reset,
+
+    /// <summary><c>N.void.deleted</c>: what checkpoints say about offsets above N is out of date.</summary>
+    Void,
+
+    /// <summary><c>N.flushed.deleted</c>: the records below N are durable. For a log that has no checkpoint.</summary>
+    Flushed,
+}
