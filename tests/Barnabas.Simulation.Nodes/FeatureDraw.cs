@@ -44,7 +44,6 @@ internal readonly record struct FeatureDraw(Features With = Features.None, Featu
         Features.Transactions or Features.UnflushedRecords or Features.ClockJumps or Features.SchemaRegistry => 33,
         Features.OldTransactions or Features.ExpiringIds or Features.DuplicateProcesses => 25,
         Features.KillsWithoutFlush or Features.FetchMinimums => 25,
-        Features.LastingFullDisks or Features.FailedSyncs => 0,
         _ => 50,
     };
 }

@@ -31,7 +31,7 @@ public sealed class SimulatedNodesTests
     {
         Features[] drawn = [.. Enumerable.Range(1, 100).Select(static seed => default(FeatureDraw).Of(seed))];
 
-        Assert.Equal((Features.All & ~(Features.LastingFullDisks | Features.FailedSyncs), Features.None), (drawn.Aggregate(static (one, other) => one | other), drawn.Aggregate(static (one, other) => one & other)));
+        Assert.Equal((Features.All, Features.None), (drawn.Aggregate(static (one, other) => one | other), drawn.Aggregate(static (one, other) => one & other)));
     }
 
     [Theory]
