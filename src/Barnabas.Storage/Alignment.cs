@@ -55,9 +55,12 @@ internal readonly record struct Alignment(Alignment.Steps Step, long Offset)
 
         // A log that has deleted all of these offsets cannot tell where the two diverged. The records go either way, but the sequences and open transactions
         // of those that were never committed must not remain.
-        return other.Start >= own.End && own.LastEpoch != other.Epoch ? new(Steps.Reset, own.End)
-            : own.LastEpoch < 0 ? new(Steps.Compare, unconfirmed)
-            : new(Steps.Keep, own.End);
+        if (other.Start >= own.End && own.LastEpoch != other.Epoch)
+        {
+            return new(Steps.Reset, own.End);
+        }
+
+        return own.LastEpoch < 0 ? new(Steps.Compare, unconfirmed) : new(Steps.Keep, own.End);
     }
 
     /// <summary>Returns where a log and another diverge, given where an epoch that both know ends in the other.</summary>

@@ -29,7 +29,7 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogRetenti
         }
     }
 
-    /// <summary>Renames the directory within its parent. The caller syncs the parent.</summary>
+    /// <summary>Renames the directory within its parent. The next flush makes that durable.</summary>
     /// <exception cref="FileInUseException">A file was still open after <paramref name="limit"/>.</exception>
     public void MoveTo(string directory, TimeSpan limit)
     {
@@ -52,6 +52,7 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogRetenti
                 using InUseRetry.Scope scope = InUseRetry.Within(limit, beforeRetry: (Action)Block + CloseUnused, beforePause: Allow);
                 state.Context.Disk.MoveDirectory(state.Directory, directory);
                 RelocateTo(directory);
+                state.Naming = state.Syncer.OnNameChanged();
             }
             finally
             {

@@ -37,7 +37,7 @@ public sealed class PartitionLog
         _flusher = new LogFlusher(_state, loaded.IsAsClosed);
         _writer = new LogWriter(_state, _flusher);
         _truncation = new LogTruncation(_state, _flusher);
-        _retention = new LogRetention(_state, _writer, _flusher);
+        _retention = new LogRetention(_state, _writer, _flusher, _truncation);
         _appends = new LogAppends(_state, _writer, _flusher, _truncation);
         _compaction = new LogCompaction(_state, _flusher);
         _closing = new LogClosing(_state, _flusher, _compaction);
@@ -131,6 +131,9 @@ public sealed class PartitionLog
     /// <summary>For metrics, which must not wait for a disk: empty while writes hang.</summary>
     internal IReadOnlyList<ActiveProducer> ActiveProducersUnlessStalled() => _appends.UnlessStalled(ActiveProducers) ?? [];
 
+    /// <summary>Whether a flush has to come next, to finish a cut or because <c>flush.messages</c> requires it.</summary>
+    internal bool IsFlushDue => _state.Notes.BlockAppends || LogEndOffset - RecoveryPoint >= Math.Max(Config.FlushMessages, 1);
+
     internal bool HasTimedWork => Config.FlushMs != long.MaxValue || !_state.Deletions.IsEmpty || _flusher.IsBehind || VoidAbove is not null;
 
     /// <inheritdoc cref="LogFlusher.OnCaughtUp"/>
@@ -162,10 +165,14 @@ public sealed class PartitionLog
     /// and epochs. Invalid batches result in an error code, not an exception.
     /// </summary>
     public AppendResult AppendAsLeader(Memory<byte> batches, int leaderEpoch, AppendOrigin origin = AppendOrigin.Client) =>
-        _appends.AsLeader(batches, leaderEpoch, origin);
+        _appends.Flushed(AppendUnflushed(batches, leaderEpoch, origin));
+
+    /// <summary>Like <see cref="AppendAsLeader"/>, but the caller must do a flush that is due.</summary>
+    internal AppendResult AppendUnflushed(Memory<byte> batches, int leaderEpoch, AppendOrigin origin) => _appends.AsLeader(batches, leaderEpoch, origin);
 
     /// <summary>Appends a coordinator's batch only if the log ends at <paramref name="end"/>, and fails with OffsetOutOfRange otherwise.</summary>
-    internal AppendResult AppendAsLeaderAt(long end, Memory<byte> batch, int leaderEpoch) => _appends.AsLeader(batch, leaderEpoch, AppendOrigin.Coordinator, end);
+    internal AppendResult AppendAsLeaderAt(long end, Memory<byte> batch, int leaderEpoch) =>
+        _appends.Flushed(_appends.AsLeader(batch, leaderEpoch, AppendOrigin.Coordinator, end));
 
     /// <summary>
     /// Like <see cref="AppendAsLeader"/>, but never waits for the disk: returns false, with nothing changed, if the append would have to. If a flush is due
@@ -193,9 +200,9 @@ public sealed class PartitionLog
     /// Appends batches from a leader at the offsets that they have. An incomplete batch at the end, as in any fetch response, is left out. Returns
     /// OffsetOutOfRange if the batches start below the log end offset.
     /// </summary>
-    public AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches) => _appends.AsFollower(batches);
+    public AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches) => _appends.Flushed(_appends.AsFollower(batches));
 
-    /// <summary>Like <see cref="AppendAsFollower(ReadOnlyMemory{byte})"/>, but only while the log follows the leader of that epoch.</summary>
+    /// <summary>Like <see cref="AppendAsFollower(ReadOnlyMemory{byte})"/>, but only while the log follows the leader of that epoch. Never flushes.</summary>
     internal AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch) => _appends.AsFollower(batches, leaderEpoch);
 
     /// <summary>
@@ -303,40 +310,14 @@ public sealed class PartitionLog
 
     public void UpdateConfig(LogConfig config) => _state.Config = config;
 
-    /// <summary>Called when no checkpoint has an entry above an offset. Removes the void notes that this makes obsolete, unless the log is being synced.</summary>
-    internal void OnCheckpointsLowered(long limit)
-    {
-        if (_state.SyncLock.TryEnter())
-        {
-            try
-            {
-                _flusher.FlushUpTo(0, limit);
-            }
-            finally
-            {
-                _state.SyncLock.Exit();
-            }
-        }
-    }
+    /// <inheritdoc cref="LogFlusher.OnCheckpointsLowered"/>
+    internal void OnCheckpointsLowered(long limit, TimeSpan timeout) => _flusher.OnCheckpointsLowered(limit, timeout);
 
-    /// <summary>Repeats work that has failed, in the background.</summary>
-    internal void CatchUp()
-    {
-        if (_flusher.IsBehind)
-        {
-            _flusher.Post();
-        }
-    }
+    /// <inheritdoc cref="LogFlusher.PostIfBehind"/>
+    internal void CatchUp() => _flusher.PostIfBehind();
 
-    /// <summary>Records how far a log without a checkpoint is flushed, so that a start can tell damage from a torn end.</summary>
-    internal ErrorCode NoteFlushed()
-    {
-        lock (_state.AppendLock)
-        {
-            LogNote? noted = _state.Notes.Find(static note => note.Kind == NoteKind.Flushed);
-            return RecoveryPoint <= (noted?.Offset ?? 0) ? ErrorCode.None : _state.Change(() => _state.Notes.Replace(noted, new(NoteKind.Flushed, RecoveryPoint)));
-        }
-    }
+    /// <inheritdoc cref="LogFlusher.NoteFlushed"/>
+    internal void NoteFlushed() => _flusher.NoteFlushed();
 
     /// <summary>Writes <c>partition.metadata</c> if the topic id is not known yet.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
@@ -368,22 +349,22 @@ public sealed class PartitionLog
     }
 
     /// <summary>Drops all records at and above an offset. Returns KafkaStorageError if the disk failed.</summary>
-    public ErrorCode TruncateTo(long offset) => Truncate(leaderEpoch: null, () => Cut(offset, _truncation.CutAt));
+    public ErrorCode TruncateTo(long offset) => _truncation.Cut(offset, atBatch: false, leaderEpoch: null);
 
     /// <summary>Drops all records; the next one gets <paramref name="offset"/>.</summary>
-    public ErrorCode TruncateFullyAndStartAt(long offset) => Truncate(leaderEpoch: null, () => _truncation.ResetTo(offset));
+    public ErrorCode TruncateFullyAndStartAt(long offset) => _truncation.Reset(offset, leaderEpoch: null);
 
     /// <summary>Like <see cref="TruncateTo(long)"/>, but never to the middle of a batch.</summary>
-    internal ErrorCode TruncateBeforeBatchAt(long offset) => Truncate(leaderEpoch: null, () => Cut(offset, _truncation.CutBeforeBatchAt));
+    internal ErrorCode TruncateBeforeBatchAt(long offset) => _truncation.Cut(offset, atBatch: true, leaderEpoch: null);
 
     /// <summary>
     /// Like <see cref="TruncateBeforeBatchAt"/>, but only while the log follows the leader of that epoch. Waits for no sync: readers see the new end at once, and
     /// appends fail with ReplicaNotAvailable until it is durable.
     /// </summary>
-    internal ErrorCode TruncateTo(long offset, int leaderEpoch) => Truncate(leaderEpoch, () => Cut(offset, _truncation.CutBeforeBatchAt));
+    internal ErrorCode TruncateTo(long offset, int leaderEpoch) => _truncation.Cut(offset, atBatch: true, leaderEpoch);
 
     /// <summary>Like <see cref="TruncateFullyAndStartAt(long)"/>, but only while the log follows the leader of that epoch. Waits for no sync.</summary>
-    internal ErrorCode TruncateFullyAndStartAt(long offset, int leaderEpoch) => Truncate(leaderEpoch, () => _truncation.ResetTo(offset));
+    internal ErrorCode TruncateFullyAndStartAt(long offset, int leaderEpoch) => _truncation.Reset(offset, leaderEpoch);
 
     /// <summary>Closes the active segment and starts a new one at the log end offset. Does nothing if the active segment is empty.</summary>
     public ErrorCode Roll()
@@ -391,9 +372,12 @@ public sealed class PartitionLog
         ErrorCode error = _state.Phase == LogPhase.Changing ? _flusher.FlushUpTo(0) : ErrorCode.None;
         lock (_state.AppendLock)
         {
-            error = _state.Phase == LogPhase.Changing ? ErrorCode.KafkaStorageError
-                : error != ErrorCode.None || ActiveSegmentSize == 0 ? error
-                : _state.Change(() => _writer.RollAt(_state.LogEndOffset));
+            if (error != ErrorCode.None || _state.Phase == LogPhase.Changing)
+            {
+                return ErrorCode.KafkaStorageError;
+            }
+
+            error = ActiveSegmentSize == 0 ? error : _state.Change(() => _writer.RollAt(_state.LogEndOffset));
         }
 
         _writer.PostWork();
@@ -487,45 +471,6 @@ public sealed class PartitionLog
     /// <summary>Takes the log offline because its directory failed. Nothing is read or written after that. Takes no lock.</summary>
     internal void GoOffline() => _state.GoOffline();
 
-    /// <summary>Renames the directory of the log within the same parent. The caller syncs the parent.</summary>
+    /// <summary>Renames the directory of the log within the same parent. The next flush makes that durable.</summary>
     internal void MoveTo(string directory) => Relocation.MoveTo(directory, InUseRetry.Longest);
-
-    private void Cut(long offset, Action<long> cut)
-    {
-        if (offset < LogEndOffset)
-        {
-            cut(offset);
-        }
-        else
-        {
-            _truncation.DropEmptyEpochs();
-        }
-    }
-
-    /// <summary>Changes the log at once. A follower has the rest done in the background; any other caller waits for it.</summary>
-    private ErrorCode Truncate(int? leaderEpoch, Action change)
-    {
-        ErrorCode error;
-        int before;
-        lock (_state.AppendLock)
-        {
-            before = _state.Truncations;
-            error = leaderEpoch is { } epoch && _state.Role != new LogRole(IsLeader: false, epoch) ? ErrorCode.NotLeaderOrFollower
-                : _state.IsMoving ? ErrorCode.ReplicaNotAvailable
-                : _state.Change(change);
-        }
-
-        if (_state.Truncations == before && _state.Notes.Announcement is null)
-        {
-            return error;
-        }
-
-        if (leaderEpoch is null && error == ErrorCode.None)
-        {
-            return _flusher.FlushUpTo(0);
-        }
-
-        _flusher.Post();
-        return error;
-    }
 }

@@ -374,12 +374,12 @@ internal sealed class Node
     /// <summary>
     /// A partition that was moved away and back, or started empty by the operator, while its directory was offline has a second log when the directory returns.
     /// </summary>
-    private bool MayBeDoubled(string partition) => Disks.HasEverFailed && _ledger.HasLeft(partition, _id);
+    private bool MayBeDoubled(string partition) => Disks.Stranded.ContainsKey(partition) && _ledger.HasLeft(partition, _id);
 
     /// <summary>ZooKeeper does not record which log is the current one, so a broker with directories from that mode leaves the choice to its operator.</summary>
     private string? FindOutdatedLog(string refusal) =>
         _settings.Home != MetadataHome.KRaft && refusal.Split(" is in two log directories") is [var partition, _] && MayBeDoubled(partition)
-            ? Path.Combine(_settings.LogDirectories[^1], partition)
+            ? Path.Combine(Disks.Stranded[partition], partition)
             : null;
 
     private void OnFailure(Exception failure, bool isExcused)

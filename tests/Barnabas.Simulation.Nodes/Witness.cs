@@ -41,7 +41,7 @@ internal sealed class Witness(Process process, Ledger ledger, Settings settings,
                 .. from topic in ledger.Topics
                    from partition in broker.Partitions.FindTopic(topic.Name, Guid.Empty)?.Hosted ?? []
                    select Array.Find(_checks, check => check.Partition == partition)
-                       ?? new(partition, topic, ledger.HistoryOf(topic, partition.Id.Partition, partition.TopicId), process, clock, new(process, disk)),
+                       ?? new(partition, topic, ledger.HistoryOf(topic, partition.Id.Partition, partition.TopicId), process, clock, new CheckpointCheck(disk)),
             ];
         }
 

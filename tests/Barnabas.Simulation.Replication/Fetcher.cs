@@ -45,7 +45,7 @@ internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedClu
             return;
         }
 
-        if (_plan.Next(cluster.Events.Now) is { } request)
+        if (_plan.Next(cluster.Events.Now, isFlushing: followed => FollowerLog.FlushIfDue(_partitions[followed], followed)) is { } request)
         {
             _isAsking = true;
             var leader = Leader;

@@ -169,9 +169,10 @@ public sealed class DiskFailureTests
         var disk = new FaultyDisk();
         using var fixture = new LogFixture(disk: disk);
         fixture.Add(3, leaderEpoch: 1);
-        disk.Free = 0;
+        disk.Using = path => disk.Free = path.EndsWith("10.log", StringComparison.Ordinal) ? 0 : disk.Free;
 
         Assert.Equal(ErrorCode.KafkaStorageError, fixture.Log.TruncateFullyAndStartAt(10));
+        disk.Using = null;
 
         Assert.Equal((10, 10, -1), (fixture.Log.LogStartOffset, fixture.Log.LogEndOffset, fixture.Log.Epochs.LatestEpoch));
         Assert.Equal(ErrorCode.KafkaStorageError, fixture.Append(Batch.Of(1)).ErrorCode);

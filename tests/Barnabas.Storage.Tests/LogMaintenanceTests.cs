@@ -34,7 +34,7 @@ public sealed class LogMaintenanceTests : IDisposable
         Tick(manager, 1000);
 
         Assert.Equal((3L, 3L), (flushed.RecoveryPoint, trimmed.LogStartOffset));
-        Assert.Empty(Directory.GetFiles(trimmed.DirectoryPath, "*.deleted"));
+        Assert.Empty(Directory.GetFiles(trimmed.DirectoryPath, "*.log.deleted"));
         Assert.Empty(Directory.GetDirectories(_root.Path, "*-delete"));
         Assert.True(File.Exists(_root.Combine("recovery-point-offset-checkpoint")));
     }
@@ -92,9 +92,10 @@ public sealed class LogMaintenanceTests : IDisposable
 
         _background.Dequeue()();
         _disk.Using = null;
+        Tick(manager, 1000);
         _background.Dequeue()();
 
-        Assert.Contains(_lines.Texts, static line => line.StartsWith("Flushing a closed segment of t-0 failed", StringComparison.Ordinal));
+        Assert.Contains(_lines.Texts, static line => line.StartsWith("Flushing t-0 failed", StringComparison.Ordinal));
         Assert.Equal(2, log.RecoveryPoint);
     }
 
@@ -131,10 +132,10 @@ public sealed class LogMaintenanceTests : IDisposable
     }
 
     [Theory]
-    [InlineData(CleanupPolicy.Delete, true, 2)]
-    [InlineData(CleanupPolicy.Delete, false, 5)]
-    [InlineData(CleanupPolicy.Compact, true, 5)]
-    public void Gap_between_unflushed_segments_is_cut_off_when_the_topic_turns_out_not_to_be_compacted(CleanupPolicy policy, bool hasRecoveryPoint, long end)
+    [InlineData(CleanupPolicy.Delete, true)]
+    [InlineData(CleanupPolicy.Delete, false)]
+    [InlineData(CleanupPolicy.Compact, true)]
+    public void Gap_between_unflushed_segments_is_cut_off_whatever_the_policy(CleanupPolicy policy, bool hasRecoveryPoint)
     {
         using (LogManager first = Open())
         {
@@ -152,12 +153,9 @@ public sealed class LogMaintenanceTests : IDisposable
         using LogManager manager = Open();
         PartitionLog log = Fill(manager, 0, OneBatchPerSegment with { CleanupPolicy = policy }, batches: 0);
 
-        Assert.Equal(end, log.LogEndOffset);
-
-        // A gap that stays must not be judged again after the next crash, perhaps under another policy.
-        _background.ToList().ForEach(static work => work());
-        Assert.Equal(policy == CleanupPolicy.Compact, log.RecoveryPoint == 5);
-        Assert.Equal(end + 3, Fill(manager, 0, OneBatchPerSegment).LogEndOffset);
+        Assert.Equal(2, log.LogEndOffset);
+        Assert.Equal(2, Directory.GetFiles(Assert.Single(Directory.GetDirectories(_root.Path, "*-stray")), "*.log").Length);
+        Assert.Equal(5, Fill(manager, 0, OneBatchPerSegment).LogEndOffset);
     }
 
     [Theory]
@@ -177,10 +175,10 @@ public sealed class LogMaintenanceTests : IDisposable
     }
 
     [Fact]
-    public void Gap_in_a_log_without_a_recovery_point_stays_after_a_second_crash()
+    public void Gap_without_a_note_stays_after_a_second_crash()
     {
         LoseSecondOfThreeSegments();
-        File.Delete(_root.Combine("recovery-point-offset-checkpoint"));
+        Array.ForEach(Directory.GetFiles(_root.Combine("t-0"), "*.deleted"), File.Delete);
         Open().Dispose();
 
         using LogManager manager = Open();
@@ -211,7 +209,6 @@ public sealed class LogMaintenanceTests : IDisposable
         Assert.Equal(3, Fill(manager, 0, OneBatchPerSegment, batches: 0).LogEndOffset);
     }
 
-    /// <summary>One lock covers the checkpoints of all directories, so a disk that hangs would stop the appends on every other one.</summary>
     [Fact]
     public void First_roll_of_a_log_with_a_recovery_point_does_not_wait_for_a_checkpoint()
     {
@@ -237,20 +234,17 @@ public sealed class LogMaintenanceTests : IDisposable
         Assert.True(File.Exists(_root.Combine("t-0", "00000000000000000003.log")));
     }
 
-    [Fact]
-    public void First_rolls_of_many_logs_write_the_recovery_points_once()
+    [Theory]
+    [InlineData(CleanupPolicy.Delete)]
+    [InlineData(CleanupPolicy.Compact)]
+    public void Creating_writing_and_rolling_a_log_wait_for_no_sync(CleanupPolicy policy)
     {
         using LogManager manager = Open();
-        PartitionLog[] logs = [.. Enumerable.Range(0, 10).Select(partition => Fill(manager, partition, LogConfig.Default))];
-        int uses = 0;
-        _disk.Using = path => uses += path.Contains("recovery-point-offset-checkpoint", StringComparison.Ordinal) ? 1 : 0;
+        int before = _disk.Flushes;
 
-        logs[0].Roll();
-        int byFirst = uses;
-        Assert.All(logs[1..], static log => Assert.Equal(ErrorCode.None, log.Roll()));
+        PartitionLog log = Fill(manager, 0, OneBatchPerSegment with { CleanupPolicy = policy });
 
-        Assert.NotEqual(0, byFirst);
-        Assert.Equal(byFirst, uses);
+        Assert.Equal((3, before), (log.SegmentCount, _disk.Flushes));
     }
 
     /// <summary>Apache Kafka starts a follower's segment with the first batch that it gets, so a topic that was once compacted has gaps between segments.</summary>
@@ -404,7 +398,6 @@ public sealed class LogMaintenanceTests : IDisposable
         manager.Tick(_clock.Wall);
     }
 
-    /// <summary>Loads every log as one that may be compacted, as a broker does.</summary>
     private LogManager Open() => LogManager.Open(new LogManagerOptions
     {
         LogDirectories = [_root.Path],

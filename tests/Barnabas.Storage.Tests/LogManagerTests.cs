@@ -273,7 +273,7 @@ public sealed class LogManagerTests : IDisposable
         Fill(manager, partition, 4);
 
         manager.Tick(Now + 29_999);
-        Assert.Equal("0\n1\nt 0 0\n", File.ReadAllText(_root.Combine("a", "recovery-point-offset-checkpoint")));
+        Assert.False(File.Exists(_root.Combine("a", "recovery-point-offset-checkpoint")));
         manager.Tick(Now + 30_000);
         Assert.Equal("0\n1\nt 0 3\n", File.ReadAllText(_root.Combine("a", "recovery-point-offset-checkpoint")));
         log.DeleteRecords(1);
@@ -481,7 +481,7 @@ public sealed class LogManagerTests : IDisposable
     }
 
     [Fact]
-    public void Creating_and_deleting_many_logs_waits_for_few_fsyncs()
+    public void Creating_and_deleting_many_logs_waits_for_no_sync()
     {
         using LogManager manager = Open("a");
         int before = _disk.Flushes;
@@ -491,14 +491,13 @@ public sealed class LogManagerTests : IDisposable
             manager.GetOrCreate(new TopicPartition("t", i), TopicId, LogConfig.Default).BeginLeaderEpoch(3);
         }
 
-        Assert.InRange(_disk.Flushes - before, 0, 2);
         for (int i = 0; i < 100; i++)
         {
             manager.Delete(new TopicPartition("t", i));
         }
 
         manager.GetOrCreate(new TopicPartition("t", 0), Guid.NewGuid(), LogConfig.Default);
-        Assert.InRange(_disk.Flushes - before, 1, 4);
+        Assert.Equal(before, _disk.Flushes);
     }
 
     private static void Fill(LogManager manager, TopicPartition partition, int records)

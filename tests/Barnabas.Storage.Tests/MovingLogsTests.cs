@@ -83,23 +83,19 @@ public sealed class MovingLogsTests : IDisposable
 
         _disk.Syncing = null;
         using LogManager restarted = Open();
-        Assert.Equal((_root.Combine("a", "t.x-y-3"), 5), (restarted.Get(Partition)!.DirectoryPath, restarted.Get(Partition)!.LogEndOffset));
+        Assert.Equal((_root.Combine("b", "t.x-y-3"), 5), (restarted.Get(Partition)!.DirectoryPath, restarted.Get(Partition)!.LogEndOffset));
     }
 
     [Fact]
-    public void Removal_that_cannot_be_synced_holds_up_only_its_own_partition()
+    public void Removal_that_cannot_be_synced_takes_only_its_own_directory_offline()
     {
         using LogManager manager = Open();
         Fill(manager, 1);
         Assert.Equal(ErrorCode.None, manager.Delete(Partition));
         _disk.Syncing = path => RefuseIf(path == _root.Combine("a"));
 
-        manager.GetOrCreate(Partition with { Partition = 4 }, TopicId, Config, Other(manager));
-        Assert.True(Assert.Throws<IOException>(() => manager.GetOrCreate(Partition, TopicId, Config, Other(manager))).IsDiskFull());
-
-        _disk.Syncing = null;
         Assert.Equal(_root.Combine("b", "t.x-y-3"), manager.GetOrCreate(Partition, TopicId, Config, Other(manager)).DirectoryPath);
-        Assert.All(manager.Directories, static directory => Assert.True(directory.IsOnline));
+        Assert.Equal([false, true], manager.Directories.Select(static directory => directory.IsOnline));
     }
 
     [Fact]
@@ -259,9 +255,9 @@ public sealed class MovingLogsTests : IDisposable
     }
 
     [Fact]
-    public void Copy_with_a_gap_keeps_all_its_records_if_the_original_is_gone()
+    public void Copy_with_a_gap_between_sealed_segments_keeps_all_its_records_if_the_original_is_gone()
     {
-        LeaveCopyWithGap();
+        LeaveCopyWithGap(isSealed: true);
         Directory.Delete(_root.Combine("a"), recursive: true);
 
         using LogManager manager = Open();
@@ -328,10 +324,10 @@ public sealed class MovingLogsTests : IDisposable
     private static LogDirectory Other(LogManager manager) => manager.Directories[1];
 
     /// <summary>Kills the broker when the copy is complete, and empties its second segment, as compaction or a loss of power may.</summary>
-    private void LeaveCopyWithGap()
+    private void LeaveCopyWithGap(bool isSealed = false)
     {
         string path;
-        using (LogManager manager = Open())
+        using (LogManager manager = isSealed ? Open() : Open(background: static _ => { }))
         {
             PartitionLog original = Fill(manager, 20);
             PartitionLog copy = manager.Moving.Begin(original, Other(manager));
@@ -351,10 +347,12 @@ public sealed class MovingLogsTests : IDisposable
         }
     }
 
-    private LogManager Open() => LogManager.Open(new LogManagerOptions
+    private LogManager Open() => Open(background: static work => work());
+
+    private LogManager Open(Action<Action> background) => LogManager.Open(new LogManagerOptions
     {
         LogDirectories = [_root.Combine("a"), _root.Combine("b")],
         ConfigOf = static _ => Config,
-        Context = new StorageContext(_clock, new Random(7)) { Disk = _disk, Background = static work => work() },
+        Context = new StorageContext(_clock, new Random(7)) { Disk = _disk, Background = background },
     });
 }

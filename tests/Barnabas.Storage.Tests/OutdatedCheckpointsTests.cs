@@ -101,16 +101,13 @@ public sealed class OutdatedCheckpointsTests : IDisposable
     }
 
     [Fact]
-    public void Log_that_starts_over_below_its_old_start_takes_no_records_until_the_checkpoint_says_so()
+    public void Log_that_starts_over_below_its_old_start_keeps_its_records_although_the_checkpoint_cannot_be_written()
     {
         using (LogManager manager = Open())
         {
             PartitionLog log = FillAndDeleteMost(manager);
             _disk.Using = FaultyDisk.RefuseCheckpoints;
             log.TruncateFullyAndStartAt(0);
-            Assert.Equal(ErrorCode.KafkaStorageError, log.AppendAsFollower(Batch.Of()).ErrorCode);
-
-            _disk.Using = null;
             manager.Tick(Batch.Time);
             log.Fill(3);
         }
@@ -120,7 +117,7 @@ public sealed class OutdatedCheckpointsTests : IDisposable
     }
 
     [Fact]
-    public void Log_that_has_lost_committed_records_takes_no_others_until_the_checkpoint_says_so()
+    public void Log_that_has_lost_committed_records_does_not_commit_others_although_the_checkpoint_cannot_be_written()
     {
         using (LogManager manager = Open())
         {
@@ -132,9 +129,6 @@ public sealed class OutdatedCheckpointsTests : IDisposable
         _disk.Using = FaultyDisk.RefuseCheckpoints;
         using (LogManager recovered = Open())
         {
-            Assert.Equal(ErrorCode.KafkaStorageError, recovered.Get(Partition)!.AppendAsFollower(Batch.Of()).ErrorCode);
-
-            _disk.Using = null;
             recovered.Tick(Batch.Time);
             recovered.Get(Partition)!.Fill(5);
         }
@@ -148,7 +142,7 @@ public sealed class OutdatedCheckpointsTests : IDisposable
     [InlineData("cleaner-offset-checkpoint", false)]
     [InlineData("replication-offset-checkpoint", true)]
     [InlineData("recovery-point-offset-checkpoint", true)]
-    public void Entry_beyond_the_end_that_a_start_could_not_rewrite_is_gone_before_the_log_grows(string checkpoint, bool isClean)
+    public void Entry_beyond_the_end_is_void_until_it_can_be_rewritten(string checkpoint, bool isClean)
     {
         using (LogManager manager = Open())
         {
@@ -161,14 +155,21 @@ public sealed class OutdatedCheckpointsTests : IDisposable
 
         File.WriteAllText(_root.Combine("a", checkpoint), "0\n1\nt 0 5\n");
         _disk.Using = FaultyDisk.RefuseCheckpoints;
-        using LogManager again = Open();
-        Assert.Equal(ErrorCode.KafkaStorageError, again.Get(Partition)!.AppendAsLeader(Batch.Of(), 0).ErrorCode);
+        using (LogManager grown = Open())
+        {
+            Fill(grown, 7);
+            grown.Tick(Batch.Time);
+        }
 
         _disk.Using = null;
-        PartitionLog log = again.GetOrCreate(Partition, Guid.Empty, KeyedLog.Config);
+        using LogManager again = Open();
+        PartitionLog log = again.Get(Partition)!;
+        Assert.All([log.CleanedUpTo, log.RecoveryPoint, again.HighWatermarks.GetValueOrDefault(Partition)], static offset => Assert.InRange(offset, 0, 3));
+
+        again.Tick(Batch.Time);
 
         Assert.DoesNotContain("t 0 5", File.ReadAllText(_root.Combine("a", checkpoint)));
-        Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(), 0).ErrorCode);
+        Assert.Empty(Directory.GetFiles(log.DirectoryPath, "*.deleted"));
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class PowerCutTests
     }
 
     [Fact]
-    public void Late_flush_of_one_segment_does_not_vouch_for_the_indexes_of_the_next()
+    public void Flushed_segment_is_recovered_until_its_indexes_are_durable_too()
     {
         var background = new Queue<Action>();
         PartitionLog log = PartitionLog.Open(new PartitionLogOptions
@@ -57,7 +57,6 @@ public sealed class PowerCutTests
             Assert.Equal((ErrorCode.None, ErrorCode.None), (log.Flush(), log.Roll()));
         }
 
-        background.Dequeue()();
         Assert.Equal((4, 3), (log.RecoveryPoint, log.RecoveryStart));
         background.Dequeue()();
         Assert.Equal((4, 4), (log.RecoveryPoint, log.RecoveryStart));
@@ -189,9 +188,9 @@ public sealed class PowerCutTests
     }
 
     [Theory]
-    [InlineData(false, 2)]
-    [InlineData(true, 0)]
-    public void Segments_that_were_truncated_on_a_full_disk_do_not_return(bool startsOver, long end)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Truncation_without_room_for_its_note_changes_nothing(bool startsOver)
     {
         for (int seed = 0; seed < 20; seed++)
         {
@@ -209,7 +208,7 @@ public sealed class PowerCutTests
             disk.IsFull = true;
             Assert.Equal(ErrorCode.KafkaStorageError, startsOver ? log.TruncateFullyAndStartAt(20) : log.TruncateTo(2));
 
-            Assert.Equal(end, Open(disk.AfterPowerCut(new Random(seed))).LogEndOffset);
+            Assert.Equal((10, 10), (log.LogEndOffset, Open(disk.AfterPowerCut(new Random(seed))).LogEndOffset));
         }
     }
 

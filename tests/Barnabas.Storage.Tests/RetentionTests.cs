@@ -266,6 +266,6 @@ public sealed class RetentionTests
         Assert.Equal((100L, 100L, 1), (fixture.Log.LogStartOffset, fixture.Log.LogEndOffset, fixture.Log.SegmentCount));
         Assert.Empty(fixture.Log.Epochs.Entries);
         Assert.Equal(100, fixture.Add(1).BaseOffset);
-        Assert.Equal(["00000000000000000100.index", "00000000000000000100.log", "00000000000000000100.timeindex", "leader-epoch-checkpoint"], fixture.Files());
+        Assert.Equal(["00000000000000000100.index", "00000000000000000100.log", "00000000000000000100.timeindex"], fixture.Files());
     }
 }

@@ -63,8 +63,9 @@ public sealed class TruncatedTransactionsTests
         fixture.Append(Batch.Of(1, producerId: Producer, epoch: 0, sequence: 0), leaderEpoch: 1);
         fixture.Log.Flush();
 
-        disk.Free = long.MinValue / 2;
-        fixture.Log.TruncateTo(1);
+        // Enough for the empty file of the note, but not for the epochs.
+        disk.Free = 1;
+        Assert.Equal(ErrorCode.KafkaStorageError, fixture.Log.TruncateTo(1));
         disk.Free = long.MaxValue;
 
         Assert.Equal(1, fixture.Log.LogEndOffset);

@@ -26,6 +26,13 @@ public sealed partial class Partition
         },
         _replicas);
 
+    /// <summary>Appends the batches of one request, and waits for a flush that is due.</summary>
+    public AppendResult Append(Memory<byte> batches)
+    {
+        var result = AppendUnflushed(batches, LeaderEpoch, AppendOrigin.Client);
+        return result.IsFlushDue ? ConcludeFlushed(result, Log.Flush()) : Conclude(result, batches.Span);
+    }
+
     /// <summary>Called when the partition is deleted. Wakes all waiting requests.</summary>
     public void OnRemoved() => OnRemoved(isDeleted: true);
 

@@ -57,6 +57,9 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
             FollowerCachedBytes = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass) ? -1 : configuration.LogFollowerCacheBytes,
             Threads = new(diskThreads, "disk", () => current.Value.NumIoThreads),
             Background = diskThreads.Pool("disk background", () => current.Value.BackgroundThreads),
+            NewSyncThreads = _ => new SyncThreads(
+                new DiskThreads(options.Threads, "disk flush", () => current.Value.NumIoThreads),
+                options.Threads.Pool("disk sync", () => current.Value.BackgroundThreads)),
         };
         prepared ??= await new LogDirectoryPreparation(options, storage, new Random(random.Next()), logger).PrepareAsync(cancellation).ConfigureAwait(false);
         var node = new NodeContext(options, current, prepared.Identity, history, random) { DiskThreads = diskThreads };

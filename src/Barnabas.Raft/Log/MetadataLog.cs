@@ -50,7 +50,7 @@ public sealed class MetadataLog : IDisposable
             Context = options.Storage,
             LogStartOffset = 0,
             IsWithoutGaps = true,
-            RefusesDamage = true,
+            RefusesDamage = options.MayVote,
             Config = new LogConfig
             {
                 SegmentBytes = options.SegmentBytes,

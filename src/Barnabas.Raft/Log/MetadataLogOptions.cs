@@ -23,4 +23,7 @@ public sealed record MetadataLogOptions
 
     /// <summary>metadata.max.retention.ms, for snapshots and the log below them; no limit if zero or negative.</summary>
     public long RetentionMs { get; init; } = 7 * 24 * 3600_000L;
+
+    /// <summary>A voter must not forget what it has flushed, so its damaged log does not open. Any other node fetches the rest again.</summary>
+    internal bool MayVote { get; init; } = true;
 }

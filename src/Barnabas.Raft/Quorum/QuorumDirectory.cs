@@ -60,7 +60,7 @@ internal sealed record QuorumDirectory
     {
         string directory = MetadataLog.PathIn(logDirectory);
         disk.DeleteFile(new QuorumStateFile(disk, directory).FilePath);
-        disk.SyncDirectory(directory);
+        new LogSyncer(disk, directory).SyncDirectory(directory);
     }
 
     private static bool HoldsRecords(IDisk disk, string path) =>

@@ -34,13 +34,10 @@ internal sealed class SnapshotTransfer(IDisk disk, string directory)
             throw;
         }
 
-        using (IDiskFile file = disk.Open(Partial(id), create: false))
-        {
-            file.Flush();
-        }
-
+        var syncer = new LogSyncer(disk, directory);
+        syncer.Sync(Partial(id));
         disk.MoveFile(Partial(id), Final(id));
-        disk.SyncDirectory(directory);
+        syncer.SyncDirectory(directory);
         return snapshot;
     }
 

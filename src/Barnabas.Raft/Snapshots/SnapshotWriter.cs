@@ -62,10 +62,11 @@ internal sealed class SnapshotWriter : IDisposable
     {
         EndBatch();
         Write(ControlBatches.SnapshotFooter(_nextOffset, _id.Epoch, _now));
-        _file.Flush();
+        var syncer = new LogSyncer(_disk, _directory);
+        syncer.Sync(_file, _partial);
         _file.Dispose();
         _disk.MoveFile(_partial, _final);
-        _disk.SyncDirectory(_directory);
+        syncer.SyncDirectory(_directory);
         _frozen = true;
     }
 

@@ -42,7 +42,7 @@ internal sealed class VoterRelocation(IDisk disk, string logDirectory, IReadOnly
 
         if (changed.Count > 0)
         {
-            disk.SyncDirectory(directory);
+            new LogSyncer(disk, directory).SyncDirectory(directory);
         }
 
         return changed;
@@ -71,7 +71,7 @@ internal sealed class VoterRelocation(IDisk disk, string logDirectory, IReadOnly
                 written += batch.Length;
             }
 
-            to.Flush();
+            LogSyncer.Beside(disk, path).Sync(to, path);
         }
 
         if (!isChanged)

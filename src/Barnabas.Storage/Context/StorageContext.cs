@@ -57,6 +57,10 @@ public sealed record StorageContext
     /// <summary>Runs the parts of requests that wait for the disk, so that the network threads do not have to.</summary>
     internal DiskThreads Threads { get; init; } = new(Threading.Threads.System, "disk", static () => DefaultThreads);
 
+    /// <summary>Creates the threads of a log directory. By default they all share the two pools above.</summary>
+    internal Func<StorageContext, SyncThreads> NewSyncThreads { get; init; } =
+        static context => new SyncThreads(context.Threads, context.Background);
+
     /// <summary>Called once for each disk failure, except transient ones such as a full disk, with the log directory and the exception.</summary>
     public Action<string, IOException> OnDirectoryFailure { get; init; } = static (_, _) => { };
 
@@ -120,9 +124,6 @@ public sealed record StorageContext
             StorageLog.TaskFailed(Logger, failure, task);
         }
     }
-
-    /// <summary>Like <see cref="Try"/>, in the <see cref="Background"/>.</summary>
-    internal void Post(string task, Action work) => Background(() => Try(task, work));
 
     /// <summary>Hands appended bytes to the write-behind queue, one chunk at a time. Called under the append lock of the segment's log.</summary>
     internal void OnAppended(LogSegment segment, bool isFollower)

@@ -96,9 +96,20 @@ internal sealed class DirectoryCheckpoints(string directory, LogSyncer syncer, S
                 if (_entries.TryGetValue(name, out var entries)
                     && limits.Any(limit => entries.GetValueOrDefault(limit.Key) > limit.Value))
                 {
-                    Write(name, entries.Select(entry => KeyValuePair.Create(entry.Key, Math.Min(entry.Value, limits.GetValueOrDefault(entry.Key, long.MaxValue)))));
+                    Write(name, entries.Select(entry => KeyValuePair.Create(entry.Key, Lowered(name, entry.Key, entry.Value))));
                 }
             }
+        }
+
+        long Lowered(string name, TopicPartition partition, long offset)
+        {
+            if (!limits.TryGetValue(partition, out long limit) || offset <= limit)
+            {
+                return offset;
+            }
+
+            // Compacting again costs only time, but a record that wrongly counts as compacted can outlive its tombstone.
+            return name == LogDirectory.CleanerOffsetFile ? 0 : limit;
         }
     }
 

@@ -10,40 +10,61 @@ internal sealed class DirectorySpace(IDisk disk, string directory)
 {
     public const string ReserveFile = ".space-reserve";
 
-    private const long LargestReserve = 4 << 20;
+    private const long MaxReserve = 4 << 20;
 
-    /// <summary>The reserve stays well below the margin of <see cref="FreeSpace.HasRoomIn"/>, so that releasing it does not count as room.</summary>
-    private const int PartOfVolume = 64;
+    /// <summary>So that the margin of <see cref="FreeSpace.HasRoomIn"/> is enough to refill the reserve.</summary>
+    private const int PartOfVolume = 80;
 
     private readonly string _reserve = Path.Combine(directory, ReserveFile);
-    private volatile bool _isFull;
+    private readonly Lock _gate = new();
 
-    public bool IsFull => _isFull;
+    /// <summary>The free bytes that count as room, or 0 while the directory is not full.</summary>
+    private long _needed;
 
-    /// <summary>Called when the disk has refused a write for lack of space. Releases the reserve.</summary>
+    public bool IsFull => Volatile.Read(ref _needed) > 0;
+
+    /// <summary>Called when the disk has refused a write of this size for lack of space. Releases the reserve.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public void OnRefused()
+    public void OnRefused(int bytes)
     {
-        _isFull = true;
-        if (disk.FileExists(_reserve))
+        lock (_gate)
         {
-            disk.DeleteFile(_reserve);
+            long reserved = disk.FileExists(_reserve) ? disk.FileLength(_reserve) : 0;
+            Volatile.Write(ref _needed, Math.Max(_needed, bytes + (FreeSpace.ReserveFactor * reserved)));
+            if (reserved > 0)
+            {
+                disk.DeleteFile(_reserve);
+            }
         }
     }
 
-    /// <summary>Finds out whether there is room again, and keeps the reserve filled. Call it about once a second.</summary>
+    /// <summary>Whether there is room for more than the next few writes.</summary>
+    /// <exception cref="IOException">The disk has failed.</exception>
+    public bool HasLastingRoom()
+    {
+        lock (_gate)
+        {
+            return disk.HasRoomIn(directory);
+        }
+    }
+
+    /// <summary>Finds out whether there is room again, and keeps the reserve filled. Call it at least once a second.</summary>
     /// <exception cref="IOException">The disk has failed, or has filled up meanwhile.</exception>
     public void Check()
     {
-        if (_isFull && disk.HasRoomIn(directory))
+        lock (_gate)
         {
-            _isFull = false;
-        }
+            if (IsFull && !disk.HasRoomIn(directory, _needed))
+            {
+                return;
+            }
 
-        if (!_isFull && disk.ReserveToFill(directory, LargestReserve, PartOfVolume) is { } size)
-        {
-            using IDiskFile file = disk.Open(_reserve, create: true);
-            file.Fill(size);
+            Volatile.Write(ref _needed, 0);
+            if (disk.ReserveToFill(directory, MaxReserve, PartOfVolume) is { } size)
+            {
+                using IDiskFile file = disk.Open(_reserve, create: true);
+                file.Fill(size);
+            }
         }
     }
 }

@@ -35,6 +35,7 @@ public sealed class LogDirectory
         DirectoryPath = FullPath(path);
         _context = context;
         Syncer = new LogSyncer(context.Disk, DirectoryPath);
+        Threads = context.NewSyncThreads(context);
         Checkpoints = new DirectoryCheckpoints(DirectoryPath, Syncer, context);
         Room = new DirectorySpace(context.Disk, DirectoryPath);
     }
@@ -59,6 +60,8 @@ public sealed class LogDirectory
     internal bool IgnoresCase { get; private set; }
 
     internal LogSyncer Syncer { get; }
+
+    internal SyncThreads Threads { get; }
 
     internal DirectoryCheckpoints Checkpoints { get; }
 
@@ -99,10 +102,21 @@ public sealed class LogDirectory
         }
     }
 
+    /// <summary>
+    /// Syncs for a thread that serves other directories too, such as the metadata loop. If that takes long, it goes on in the
+    /// background, and the caller has to try again later.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed, or is too slow.</exception>
+    internal void SyncBriefly(Action sync) => _context.Watch.RunBriefly(DirectoryPath, sync);
+
     /// <summary>Called when the load has found flushed records missing. The controller must not take this broker for one that has all its records.</summary>
     internal void OnDamageFound() => (HadCleanShutdown, PreviousBrokerEpoch) = (false, -1);
 
-    internal void WriteCleanShutdown(long brokerEpoch) => CleanShutdownFile.Write(_context.Disk, DirectoryPath, brokerEpoch);
+    internal void WriteCleanShutdown(long brokerEpoch)
+    {
+        Syncer.ThrowIfFailed(DirectoryPath);
+        CleanShutdownFile.Write(_context.Disk, DirectoryPath, brokerEpoch);
+    }
 
     internal void CountLogs(int more) => Interlocked.Add(ref _logCount, more);
 

@@ -21,5 +21,6 @@ public static class DiskErrors
     internal static bool IsOutOfFiles(this IOException exception) => exception.HResult is TooManyFilesOfProcess or TooManyFilesOfSystem or WindowsTooManyFiles;
 
     /// <summary>Whether the failure is transient and the disk itself is fine.</summary>
-    internal static bool IsTransient(this IOException exception) => exception.IsDiskFull() || exception.IsOutOfFiles() || exception is FileInUseException;
+    internal static bool IsTransient(this IOException exception) =>
+        exception.IsDiskFull() || exception.IsOutOfFiles() || exception is FileInUseException or SlowDiskException;
 }

@@ -3,23 +3,26 @@ namespace Barnabas.Storage.Disk;
 /// <summary>Checks whether a disk has free space, and allocates space on it. Stateless.</summary>
 internal static class FreeSpace
 {
+    /// <summary>A reserve is filled only if so many times its size is free.</summary>
+    public const int ReserveFactor = 4;
+
     private const string ProbeFile = ".space-probe";
-    private const long LargestMargin = 64 << 20;
-    private const int LargestProbe = 1 << 20;
+    private const long MaxMargin = 64 << 20;
+    private const int MaxProbe = 1 << 20;
     private const int Chunk = 64 << 10;
 
     /// <summary>With more free space than this, creating a reserve can wait.</summary>
     private const long Plenty = 1 << 30;
 
     /// <summary>
-    /// Whether logs in a directory can be written for a while. It also tries a write, because the free space of the volume says nothing about quotas, inodes and
+    /// Whether logs in a directory can take so many bytes, by default enough for a while. It also tries a write, because the free space of the volume says nothing about quotas, inodes and
     /// file handles.
     /// </summary>
     /// <exception cref="IOException">The disk has failed.</exception>
-    public static bool HasRoomIn(this IDisk disk, string directory)
+    public static bool HasRoomIn(this IDisk disk, string directory, long needed = MaxMargin)
     {
         var (total, usable) = disk.SpaceOrPlenty(directory);
-        long margin = Math.Min(LargestMargin, total / 20);
+        long margin = Math.Min(Math.Min(needed, MaxMargin), total / 20);
         if (usable < margin)
         {
             return false;
@@ -29,7 +32,7 @@ internal static class FreeSpace
         try
         {
             using IDiskFile file = disk.Open(probe, create: true);
-            file.Fill(Math.Min(LargestProbe, margin / 2));
+            file.Fill(Math.Min(MaxProbe, margin));
             return true;
         }
         catch (IOException failure) when (failure.IsTransient())
@@ -43,11 +46,11 @@ internal static class FreeSpace
     }
 
     /// <summary>Returns the size of a reserve, if space is getting low but is not nearly exhausted. Otherwise returns null.</summary>
-    public static long? ReserveToFill(this IDisk disk, string directory, long largest, int partOfVolume)
+    public static long? ReserveToFill(this IDisk disk, string directory, long maxBytes, int partOfVolume)
     {
         var (total, usable) = disk.SpaceOrPlenty(directory);
-        long size = Math.Min(largest, total / partOfVolume);
-        return usable < Plenty && usable >= 4 * size ? size : null;
+        long size = Math.Min(maxBytes, total / partOfVolume);
+        return usable < Plenty && usable >= ReserveFactor * size ? size : null;
     }
 
     /// <summary>Like <see cref="IDisk.Space"/>, but a network share on Windows, whose size .NET cannot determine, counts as empty.</summary>

@@ -73,7 +73,20 @@ internal sealed class LogSyncer(IDisk disk, string directory)
     }
 
     /// <summary>Returns when every change of a name so far is durable.</summary>
-    public void SyncNames() => SyncNames(Volatile.Read(ref _changes));
+    public void SyncNames()
+    {
+        ThrowIfFailed(directory);
+        SyncNames(Volatile.Read(ref _changes));
+    }
+
+    /// <summary>Also reports a failure that no caller has seen, such as that of a log that was being deleted.</summary>
+    public void ThrowIfFailed(string path)
+    {
+        if (_failure is { } earlier)
+        {
+            throw new SyncFailedException(path, $"an earlier sync in {directory} has failed", earlier);
+        }
+    }
 
     /// <summary>A directory has to be opened first, which can fail without any loss.</summary>
     private static bool HasReachedDisk(IOException failure) =>
@@ -81,11 +94,7 @@ internal sealed class LogSyncer(IDisk disk, string directory)
 
     private void Run(string path, Action sync)
     {
-        if (_failure is { } earlier)
-        {
-            throw new SyncFailedException(path, $"an earlier sync in {directory} has failed", earlier);
-        }
-
+        ThrowIfFailed(path);
         try
         {
             sync();

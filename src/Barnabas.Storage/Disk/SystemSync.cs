@@ -69,7 +69,9 @@ internal static partial class SystemSync
     {
         try
         {
+#pragma warning disable RS0030 // It reports failures on Windows.
             RandomAccess.FlushToDisk(file);
+#pragma warning restore RS0030
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -166,7 +166,7 @@ internal sealed class LogLoader
         {
             RecoveryPoint = Math.Min(options.RecoveryPoint, limit),
             LogStartOffset = _notes.Announcement is { Kind: NoteKind.Reset } reset ? reset.Offset : Math.Min(options.LogStartOffset, limit),
-            CleanedUpTo = Math.Min(options.CleanedUpTo, limit),
+            CleanedUpTo = options.CleanedUpTo > limit ? 0 : options.CleanedUpTo,
             HadCleanShutdown = _isNew && options.HadCleanShutdown,
             CheckedEpochs = null,
         };
@@ -251,10 +251,15 @@ internal sealed class LogLoader
         return first;
     }
 
-    private string? WhyIndexesAreUnusable(LogSegment segment) =>
-        !_names.Contains(LogFileNames.Of(segment.BaseOffset, LogFileNames.Index)) ? "the offset index is missing"
-        : segment.TransactionIndex.File.Length % TransactionIndex.EntrySize != 0 ? "the transaction index is incomplete"
-        : null;
+    private string? WhyIndexesAreUnusable(LogSegment segment)
+    {
+        if (!_names.Contains(LogFileNames.Of(segment.BaseOffset, LogFileNames.Index)))
+        {
+            return "the offset index is missing";
+        }
+
+        return segment.TransactionIndex.File.Length % TransactionIndex.EntrySize != 0 ? "the transaction index is incomplete" : null;
+    }
 
     /// <summary>Returns the log end offset, and creates a segment to append to if there is none.</summary>
     private long SettleEnd()

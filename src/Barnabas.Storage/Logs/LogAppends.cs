@@ -25,11 +25,12 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// <summary>A log never leaves its log directory: a move replaces it with a copy.</summary>
     public DiskActivity Activity { get; } = state.Context.Watch.Of(state.Directory);
 
-    /// <summary>Appends, and flushes if that is due. With <paramref name="expectedEnd"/>, only if the log ends there.</summary>
+    /// <summary>Appends. The caller must do a flush that is due. With <paramref name="expectedEnd"/>, only if the log ends there.</summary>
     public AppendResult AsLeader(Memory<byte> batches, int leaderEpoch, AppendOrigin origin, long? expectedEnd = null)
     {
+        LookForRoom();
         TryAppend(batches, leaderEpoch, origin, mayWait: true, expectedEnd, out AppendResult result);
-        return Flushed(result);
+        return result;
     }
 
     /// <summary>
@@ -42,6 +43,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             && TryAppend(batches, leaderEpoch, origin, mayWait: false, expectedEnd: null, out result);
     }
 
+    /// <summary>Appends. The caller must do a flush that is due.</summary>
     /// <param name="batches">Batches of the leader, the last of which may be incomplete.</param>
     /// <param name="leaderEpoch">The epoch of that leader, or null if the log has no roles.</param>
     public AppendResult AsFollower(ReadOnlyMemory<byte> batches, int? leaderEpoch = null)
@@ -68,6 +70,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             flusher.FlushUpTo(0);
         }
 
+        LookForRoom();
         AppendResult result;
         bool isReset;
         lock (state.AppendLock)
@@ -91,14 +94,19 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         }
 
         writer.PostWork();
-        return Flushed(WithFlushDue(result));
+        return WithFlushDue(result);
     }
+
+    /// <summary>Does the flush that an append has made due.</summary>
+    public AppendResult Flushed(in AppendResult result) => result.IsFlushDue && flusher.Flush(result.LastOffset + 1) != ErrorCode.None
+        ? AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log of {state.TopicPartition} could not be flushed.")
+        : result;
 
     /// <summary>Reads something under the append lock. Returns null instead of waiting for a write that hangs.</summary>
     public T? UnlessStalled<T>(Func<T> read)
         where T : class
     {
-        if (!TryLockUnlessStalled(state.AppendLock))
+        if (!TryLockUnlessStalled())
         {
             return null;
         }
@@ -189,41 +197,49 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// <summary>Takes the append lock, when a cut or a move of the log is over. Returns false if the disk hangs and the caller can retry later.</summary>
     private bool TryWaitForLock(AppendOrigin origin)
     {
-        for (bool hasFailed = false; TryEnter(state.AppendLock, origin);)
+        // The threads of coordinators work for other disks too. The metadata log has to wait, and an error could reorder the batches of a client.
+        bool mustWait = origin is AppendOrigin.RaftLeader or AppendOrigin.Client;
+        bool mayFinishChange = true;
+        while (mustWait ? state.AppendLock.TryEnter(Timeout.Infinite) : TryLockUnlessStalled())
         {
-            if (state.Phase != LogPhase.Changing || hasFailed)
+            if (state.Phase != LogPhase.Changing || !mayFinishChange)
             {
                 return true;
             }
 
             state.AppendLock.Exit();
-            if (!TryEnter(state.SyncLock, origin))
-            {
-                return false;
-            }
+            mayFinishChange = TryFinishChange(mustWait: origin == AppendOrigin.RaftLeader);
+        }
 
-            try
+        return false;
+    }
+
+    /// <summary>Gives up when the disk is overdue, so that its logs do not catch the threads that all disks share.</summary>
+    private bool TryFinishChange(bool mustWait)
+    {
+        while (mustWait || !Activity.IsOverdue)
+        {
+            if (state.SyncLock.TryEnter(StallCheckMs))
             {
-                hasFailed = flusher.FlushUpTo(0) != ErrorCode.None;
-            }
-            finally
-            {
-                state.SyncLock.Exit();
+                try
+                {
+                    return flusher.FlushUpTo(0) == ErrorCode.None;
+                }
+                finally
+                {
+                    state.SyncLock.Exit();
+                }
             }
         }
 
         return false;
     }
 
-    /// <summary>The threads of coordinators work for other disks too. The metadata log has to wait, and an error could reorder the batches of a client.</summary>
-    private bool TryEnter(Lock wanted, AppendOrigin origin) =>
-        origin is AppendOrigin.RaftLeader or AppendOrigin.Client ? wanted.TryEnter(Timeout.Infinite) : TryLockUnlessStalled(wanted);
-
-    private bool TryLockUnlessStalled(Lock wanted)
+    private bool TryLockUnlessStalled()
     {
         while (!Activity.WritesHang)
         {
-            if (wanted.TryEnter(StallCheckMs))
+            if (state.AppendLock.TryEnter(StallCheckMs))
             {
                 return true;
             }
@@ -248,7 +264,12 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             : result;
     }
 
-    private AppendResult Flushed(in AppendResult result) => result.IsFlushDue && flusher.Flush(result.LastOffset + 1) != ErrorCode.None
-        ? AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log of {state.TopicPartition} could not be flushed.")
-        : result;
+    /// <summary>A retry succeeds as soon as there is room, without waiting for the periodic check.</summary>
+    private void LookForRoom()
+    {
+        if (state.Home is { Room.IsFull: true } && !Activity.WritesHang)
+        {
+            state.Guarded(state.Home.Room.Check);
+        }
+    }
 }

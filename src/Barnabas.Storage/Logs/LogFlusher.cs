@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Segments;
 
@@ -12,6 +13,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 {
     private const long Nothing = -1;
 
+    private readonly SyncThreads _threads = state.Home?.Threads ?? state.Context.NewSyncThreads(state.Context);
     private readonly Lock _sharing = new();
     private Task<ErrorCode>? _shared;
     private long _lastFlush = state.Context.Uptime;
@@ -52,7 +54,11 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     public void OnNamesChanged() => _haveNamesChanged = true;
 
     /// <summary>Called under the append lock after a cut or a reset.</summary>
-    public void OnTruncated() => (_closedEnd, _haveNamesChanged) = (Nothing, true);
+    public void OnTruncated()
+    {
+        _closedEnd = Nothing;
+        _haveNamesChanged = true;
+    }
 
     /// <summary>Called when the log is closed and all of it is on the disk.</summary>
     public void OnClosed() => _closedEnd = state.LogEndOffset;
@@ -65,7 +71,48 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     {
         if (Interlocked.Exchange(ref _isPosted, 1) == 0)
         {
-            state.Context.Post($"Flushing {state.TopicPartition}", CatchUp);
+            _threads.Background(() => state.Context.Try($"Flushing {state.TopicPartition}", CatchUp));
+        }
+    }
+
+    /// <summary>Repeats work that has failed, in the background.</summary>
+    public void PostIfBehind()
+    {
+        if (IsBehind)
+        {
+            Post();
+        }
+    }
+
+    /// <summary>
+    /// Called when no checkpoint has an entry above an offset. Removes the void notes that this makes obsolete, unless
+    /// another sync outlasts the timeout.
+    /// </summary>
+    public void OnCheckpointsLowered(long limit, TimeSpan timeout)
+    {
+        if (state.SyncLock.TryEnter(timeout))
+        {
+            try
+            {
+                FlushUpTo(0, limit);
+            }
+            finally
+            {
+                state.SyncLock.Exit();
+            }
+        }
+    }
+
+    /// <summary>Records how far a log without a checkpoint is flushed, so that a start can tell damage from a torn end.</summary>
+    public void NoteFlushed()
+    {
+        lock (state.AppendLock)
+        {
+            LogNote? noted = state.Notes.Find(static note => note.Kind == NoteKind.Flushed);
+            if (state.RecoveryPoint > (noted?.Offset ?? 0))
+            {
+                state.Change(() => state.Notes.Replace(noted, new LogNote(NoteKind.Flushed, state.RecoveryPoint)));
+            }
         }
     }
 
@@ -83,7 +130,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     {
         lock (_sharing)
         {
-            _shared ??= state.Context.Threads.Run(() =>
+            _shared ??= _threads.Flushes.Run(() =>
             {
                 lock (state.SyncLock)
                 {
@@ -95,7 +142,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
                     return FlushUpTo(state.LogEndOffset);
                 }
             });
-            return state.Context.Threads.Share(_shared);
+            return _threads.Flushes.Share(_shared);
         }
     }
 
@@ -113,21 +160,20 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 
             // Without a log directory, there are no shared checkpoints.
             long limit = state.Home is null ? 0 : checkpointLimit;
-            ErrorCode error = state.Guarded(() =>
+            ErrorCode error = ErrorCode.UnknownServerError;
+            try
             {
-                do
-                {
-                    FinishChanges();
-                }
-                while (!TrySync(offset, limit));
-            });
-            if (error != ErrorCode.None)
-            {
-                Volatile.Write(ref _owed, Math.Max(_owed, offset));
-                state.Context.OnTimedWork();
+                error = state.Guarded(() => state.WithReserve(() => Sync(offset, limit)));
+                return error;
             }
-
-            return error;
+            finally
+            {
+                if (error != ErrorCode.None)
+                {
+                    Volatile.Write(ref _owed, Math.Max(_owed, offset));
+                    state.Context.OnTimedWork();
+                }
+            }
         }
     }
 
@@ -168,6 +214,15 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         {
             OnCaughtUp?.Invoke();
         }
+    }
+
+    private void Sync(long offset, long checkpointLimit)
+    {
+        do
+        {
+            FinishChanges();
+        }
+        while (!TrySync(offset, checkpointLimit));
     }
 
     /// <summary>Does the part of a cut or a reset that needs syncs. Nothing is destroyed in place before its note is durable.</summary>
@@ -289,7 +344,8 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         bool haveChanged;
         lock (state.AppendLock)
         {
-            (haveChanged, _haveNamesChanged) = (_haveNamesChanged, false);
+            haveChanged = _haveNamesChanged;
+            _haveNamesChanged = false;
         }
 
         try
@@ -309,7 +365,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
             throw;
         }
 
-        state.Syncer.SyncNames(state.Creation);
+        state.Syncer.SyncNames(state.Naming);
     }
 
     /// <summary>Waits for a cut that has begun.</summary>

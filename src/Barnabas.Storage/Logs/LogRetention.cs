@@ -1,10 +1,11 @@
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
 
 /// <summary>Removes records from the start of a log, for retention and DeleteRecords. Never syncs, and frees space without needing any.</summary>
-internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher flusher)
+internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher flusher, LogTruncation truncation)
 {
     /// <summary>Called under the append lock.</summary>
     public void AdvanceLogStart(long offset)
@@ -47,8 +48,8 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
                 deleted = RemoveFirst(Math.Min(count, state.Segments.Count - 1));
                 if (deleted < count)
                 {
-                    state.WithReserve(() => writer.RollAt(state.LogEndOffset));
-                    deleted += RemoveFirst(1);
+                    RemoveActive();
+                    deleted++;
                 }
             });
             if (deleted > 0)
@@ -58,6 +59,23 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
 
             return deleted;
         }
+    }
+
+    private void RemoveActive()
+    {
+        try
+        {
+            state.WithReserve(() => writer.RollAt(state.LogEndOffset));
+        }
+        catch (IOException full) when (full.IsDiskFull())
+        {
+            // There is no reserve under a quota, or if another program has filled the disk at once.
+            AdvanceLogStart(state.LogEndOffset);
+            truncation.DropExpiredRecords();
+            return;
+        }
+
+        RemoveFirst(1);
     }
 
     private int RemoveFirst(int count)

@@ -44,7 +44,7 @@ internal sealed class LogState
         TopicPartition = options.TopicPartition;
         Home = options.Home;
         Syncer = loaded.Syncer;
-        Creation = loaded.Creation;
+        Naming = loaded.Creation;
         Notes = loaded.Notes;
         Identity = loaded.Identity;
         Epochs = loaded.Epochs;
@@ -70,8 +70,8 @@ internal sealed class LogState
 
     public LogSyncer Syncer { get; }
 
-    /// <inheritdoc cref="LoadedLog.Creation"/>
-    public long Creation { get; }
+    /// <summary>The change in the log directory that gave the log its name. Guarded by the sync lock.</summary>
+    public long Naming { get; set; }
 
     public LogNotes Notes { get; }
 
@@ -197,12 +197,14 @@ internal sealed class LogState
         set => _isMoving = value;
     }
 
-    public LogPhase Phase =>
-        _failed ? LogPhase.Failed
-        : _closed ? LogPhase.Closed
-        : _isMoving || Notes.BlockAppends ? LogPhase.Changing
-        : Home?.Room.IsFull == true ? LogPhase.Full
-        : LogPhase.Open;
+    public LogPhase Phase => this switch
+    {
+        { _failed: true } => LogPhase.Failed,
+        { _closed: true } => LogPhase.Closed,
+        { _isMoving: true } or { Notes.BlockAppends: true } => LogPhase.Changing,
+        { Home.Room.IsFull: true } => LogPhase.Full,
+        _ => LogPhase.Open,
+    };
 
     /// <summary>Whether segments may be rolled, compacted and deleted.</summary>
     public bool IsWritable => Phase is LogPhase.Open or LogPhase.Full;
@@ -215,7 +217,7 @@ internal sealed class LogState
         OnStartMovedOrFailed?.Invoke();
     }
 
-    /// <summary>Makes a write that frees space or is needed for that. If the disk is full, releases the directory's reserve and tries once more.</summary>
+    /// <summary>Makes a small write that a full disk must not prevent. If the disk is full, releases the directory's reserve and tries once more.</summary>
     public void WithReserve(Action write)
     {
         try
@@ -224,7 +226,7 @@ internal sealed class LogState
         }
         catch (IOException full) when (full.IsDiskFull() && Home is not null)
         {
-            Home.Room.OnRefused();
+            Home.Room.OnRefused(bytes: 1);
             write();
         }
     }

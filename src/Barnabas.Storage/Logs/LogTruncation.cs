@@ -1,19 +1,109 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
 
 /// <summary>
-/// Cuts a log at an offset, or resets it to an empty one. A note announces the change, and then only memory and names change, so nothing here syncs. The
-/// <see cref="LogFlusher"/> does the rest, or the next start. Called under the append lock.
+/// Cuts a log at an offset, or resets it to an empty one. A note announces the change, and then only memory and names change under the append lock. The
+/// <see cref="LogFlusher"/> does the rest, or the next start. The Drop methods are called under that lock, and the others take it.
 /// </summary>
 internal sealed class LogTruncation(LogState state, LogFlusher flusher)
 {
+    /// <summary>Drops the records at and above an offset.</summary>
+    /// <param name="offset">The new end of the log.</param>
+    /// <param name="atBatch">
+    /// Whether the log ends before the batch that holds the offset. The whole batch goes, and a replica must not claim offsets
+    /// that it has no records for.
+    /// </param>
+    /// <param name="leaderEpoch">The epoch that the log must be following, or null.</param>
+    public ErrorCode Cut(long offset, bool atBatch, int? leaderEpoch) => Run(leaderEpoch, () =>
+    {
+        if (offset >= state.LogEndOffset)
+        {
+            DropEmptyEpochs();
+            return;
+        }
+
+        CutAt(atBatch && offset >= state.Segments.First.BaseOffset ? StartOfBatchAt(offset) : offset);
+    });
+
+    /// <summary>Drops all records, and begins at an offset.</summary>
+    public ErrorCode Reset(long offset, int? leaderEpoch) => Run(leaderEpoch, () => ResetTo(offset));
+
+    /// <summary>
+    /// Removes the segments of a follower that has only deleted records and no epoch, before it appends. Nothing has compared those records with the leader's,
+    /// so after an unclean election they may be of another history. A crash would bring them back, because the log start offset is saved only now and then.
+    /// </summary>
+    /// <returns>Whether there were any.</returns>
+    public bool DropDeletedRecords(out ErrorCode error)
+    {
+        long end = state.LogEndOffset;
+        bool hasAny = state.LogStartOffset >= end && state.Segments.First.BaseOffset != end && state.Epochs.Entries.Count == 0 && state.IsWritable;
+        error = hasAny ? state.Change(() => Empty(end, () => state.Snapshots.Take(state.Producers))) : ErrorCode.None;
+        return hasAny;
+    }
+
+    /// <summary>Removes the segments of a log that has only deleted records, and needs no space for it. Epochs and producers stay.</summary>
+    public void DropExpiredRecords()
+    {
+        IReadOnlyList<EpochEntry> epochs = state.Epochs.Entries;
+        state.Notes.MakeOf(state.Segments.Active.TimeIndex.File, new LogNote(NoteKind.Reset, state.LogEndOffset));
+        try
+        {
+            Empty(state.LogEndOffset, () => state.Snapshots.Take(state.Producers));
+        }
+        finally
+        {
+            state.Epochs.Replace(epochs);
+        }
+    }
+
+    /// <summary>Drops an epoch in which this replica was the leader but wrote nothing. The next records may be of an earlier epoch.</summary>
+    public void DropEmptyEpochs() => state.Epochs.TruncateFromEnd(state.LogEndOffset);
+
+    /// <summary>The newest goes first, so that software that reads no notes finds a beginning of the log after a crash.</summary>
+    private static void DeleteFrom(SegmentSet segments, int first)
+    {
+        for (int i = segments.Count - 1; i >= first; i--)
+        {
+            segments[i].Delete();
+        }
+    }
+
+    /// <summary>Changes the log at once. A follower leaves the syncs to the background; any other caller waits for them.</summary>
+    private ErrorCode Run(int? leaderEpoch, Action change)
+    {
+        ErrorCode error;
+        lock (state.AppendLock)
+        {
+            if (leaderEpoch is { } epoch && state.Role != new LogRole(IsLeader: false, epoch))
+            {
+                return ErrorCode.NotLeaderOrFollower;
+            }
+
+            int before = state.Truncations;
+            error = state.IsMoving ? ErrorCode.ReplicaNotAvailable : state.Change(change);
+            if (state.Truncations == before && state.Notes.Announcement is null)
+            {
+                return error;
+            }
+        }
+
+        if (leaderEpoch is null && error == ErrorCode.None)
+        {
+            return flusher.FlushUpTo(0);
+        }
+
+        flusher.Post();
+        return error;
+    }
+
     /// <summary>Drops the records at and above an offset that is below the end. The log takes no records until the flusher has finished that.</summary>
-    public void CutAt(long offset)
+    private void CutAt(long offset)
     {
         SegmentSet segments = state.Segments;
         if (offset != segments.First.BaseOffset && offset <= state.LogStartOffset)
@@ -37,42 +127,11 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
         state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
     }
 
-    /// <summary>
-    /// Where two logs have diverged, the leader's offset may fall into one of this log's batches. The whole batch goes, so the log has to end before it.
-    /// Otherwise it would claim offsets that it has no records for.
-    /// </summary>
-    public void CutBeforeBatchAt(long offset) => CutAt(offset < state.Segments.First.BaseOffset ? offset : StartOfBatchAt(offset));
-
     /// <summary>Drops all records. The log takes new ones at once, because their file is created after the note.</summary>
-    public void ResetTo(long offset)
+    private void ResetTo(long offset)
     {
         Empty(offset, () => state.Producers.Clear(offset));
         state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
-    }
-
-    /// <summary>
-    /// Removes the segments of a follower that has only deleted records and no epoch, before it appends. Nothing has compared those records with the leader's,
-    /// so after an unclean election they may be of another history. A crash would bring them back, because the log start offset is saved only now and then.
-    /// </summary>
-    /// <returns>Whether there were any.</returns>
-    public bool DropDeletedRecords(out ErrorCode error)
-    {
-        long end = state.LogEndOffset;
-        bool hasAny = state.LogStartOffset >= end && state.Segments.First.BaseOffset != end && state.Epochs.Entries.Count == 0 && state.IsWritable;
-        error = hasAny ? state.Change(() => Empty(end, () => state.Snapshots.Take(state.Producers))) : ErrorCode.None;
-        return hasAny;
-    }
-
-    /// <summary>Drops an epoch in which this replica was the leader but wrote nothing. The next records may be of an earlier epoch.</summary>
-    public void DropEmptyEpochs() => state.Epochs.TruncateFromEnd(state.LogEndOffset);
-
-    /// <summary>The newest goes first, so that software that reads no notes finds a beginning of the log after a crash.</summary>
-    private static void DeleteFrom(SegmentSet segments, int first)
-    {
-        for (int i = segments.Count - 1; i >= first; i--)
-        {
-            segments[i].Delete();
-        }
     }
 
     private void Empty(long offset, Action settleProducers)

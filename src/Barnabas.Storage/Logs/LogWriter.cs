@@ -47,13 +47,14 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
     public bool WritesToMemory(int bytes, long lastOffset, long maxTimestamp)
     {
         LogSegment active = state.Segments.Active;
-        return active == _warm && state.Phase != LogPhase.Changing && !active.ShouldRoll(bytes, maxTimestamp, lastOffset, state.Context.Now, state.Config);
+        return active == _warm && state.Phase is not (LogPhase.Changing or LogPhase.Full)
+            && !active.ShouldRoll(bytes, maxTimestamp, lastOffset, state.Context.Now, state.Config);
     }
 
     /// <summary>Assigns offsets, stamps them into the batches with the leader epoch and the append time (-1 for none), and writes the batches.</summary>
     public AppendResult AppendWithNewOffsets(Memory<byte> batches, int leaderEpoch, AppendOrigin origin, long logAppendTime)
     {
-        if (!state.IsWritable)
+        if (state.Phase is LogPhase.Closed or LogPhase.Failed)
         {
             // Before anything is stamped, because the caller may have to append the same batches to another log.
             return NotWritable();
@@ -67,6 +68,12 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         long baseOffset = state.LogEndOffset;
         long lastOffset = Stamp(batches.Span, baseOffset, leaderEpoch, logAppendTime);
         result = WriteAsLeader(batches, baseOffset, lastOffset);
+        if (result.ErrorCode == ErrorCode.ReplicaNotAvailable)
+        {
+            // Not every client retries that error.
+            result = result with { ErrorCode = ErrorCode.KafkaStorageError };
+        }
+
         if (result.ErrorCode == ErrorCode.KafkaStorageError && origin == AppendOrigin.Client)
         {
             state.Producers.OnRefused(new RecordBatchHeader(batches.Span), state.Context.Now);
@@ -250,7 +257,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         {
             if (exception.IsDiskFull())
             {
-                state.Guarded(() => state.Home?.Room.OnRefused());
+                state.Guarded(() => state.Home?.Room.OnRefused(batches.Length));
             }
 
             return AppendResult.Failed(state.Fail(exception), exception.Message);

@@ -17,25 +17,21 @@ internal sealed class DeletedLogs
         }
     }
 
-    /// <summary>Returns the directories that are due. The caller closes their logs.</summary>
-    public Deletion[] TakeDue(long uptime)
+    /// <summary>Returns those in a log directory that are due. The caller closes their logs.</summary>
+    public List<Deletion> TakeDue(string directory, long uptime)
     {
         lock (_lock)
         {
-            Deletion[] due = [.. _waiting.Where(deletion => deletion.Due <= uptime)];
-            _waiting.RemoveAll(deletion => deletion.Due <= uptime);
+            List<Deletion> due = _waiting.FindAll(IsDue);
+            _waiting.RemoveAll(IsDue);
             return due;
         }
+
+        bool IsDue(Deletion deletion) => deletion.Due <= uptime && Path.GetDirectoryName(deletion.Path) == directory;
     }
 
-    /// <summary>Closes the logs that can still be read. Their directories are deleted after the next start.</summary>
-    public void Close()
-    {
-        lock (_lock)
-        {
-            _waiting.ForEach(static deletion => deletion.Log?.CloseHandles());
-        }
-    }
+    /// <summary>Closes the logs in a log directory that can still be read. They are deleted after the next start.</summary>
+    public void Close(string directory) => TakeDue(directory, long.MaxValue).ForEach(static deletion => deletion.Log?.CloseHandles());
 
     public readonly record struct Deletion(long Due, string Path, PartitionLog? Log);
 }

@@ -71,7 +71,12 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
             logs.Count,
             directory.DirectoryPath,
             context.Time.GetElapsedTime(started).TotalMilliseconds,
-            directory.HadCleanShutdown ? "clean stop before" : "no clean stop before");
+            directory.HadCleanShutdown switch
+            {
+                true => "clean stop before",
+                false when Partitions.Count == 0 => "new or empty directory",
+                false => "no clean stop before",
+            });
         return logs;
     }
 

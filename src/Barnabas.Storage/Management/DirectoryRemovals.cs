@@ -90,13 +90,16 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
     /// <summary>Called when the directory of a partition has been renamed or deleted.</summary>
     public void OnGone(LogDirectory directory, TopicPartition partition) => _renamed[(directory, partition)] = directory.Syncer.OnNameChanged();
 
-    /// <summary>Waits for the logs whose removal is deferred, and closes their files.</summary>
-    public void Close()
+    /// <summary>Waits for the logs in a directory whose removal is deferred, and closes their files.</summary>
+    public void Close(LogDirectory directory)
     {
+        List<Removal> deferred;
         lock (_lock)
         {
-            _pending.ForEach(static removal => TryClose(removal, Timeout.InfiniteTimeSpan));
+            deferred = _pending.FindAll(removal => removal.Directory == directory);
         }
+
+        deferred.ForEach(static removal => TryClose(removal, Timeout.InfiniteTimeSpan));
     }
 
     /// <summary>Whether a power loss could bring back a log of the partition that was removed from a log directory.</summary>
@@ -118,18 +121,28 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
             StringComparison comparison = directory.IgnoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
             if (_pending.Find(removal => removal.Directory == directory && name.Equals(Path.GetFileName(removal.Source), comparison)) is { } inTheWay)
             {
-                if (!TryClose(inTheWay, InUseRetry.Brief))
+                if (!TryClose(inTheWay, TimeSpan.Zero))
                 {
-                    throw new FileInUseException(inTheWay.Source, new TimeoutException("The deleted log is still being synced."));
+                    directory.SyncBriefly(() => TryClose(inTheWay, Timeout.InfiniteTimeSpan));
                 }
 
-                using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
-                Finish(inTheWay, moveFiles: true);
+                if (!TryWithin(TimeSpan.Zero, () => Finish(inTheWay, moveFiles: false)))
+                {
+                    using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
+                    Finish(inTheWay, moveFiles: true);
+                }
             }
 
             // Without its marker, a start would find the partition in two log directories.
             _pending.FindAll(removal => removal.Partition == partition && removal.Directory.IsOnline && Disk.DirectoryExists(removal.Source))
-                .ForEach((Action<Removal>)Mark + SyncMarker);
+                .ForEach(removal =>
+                {
+                    Mark(removal);
+                    if (removal.HasUnsyncedMarker)
+                    {
+                        removal.Directory.SyncBriefly(() => SyncMarker(removal));
+                    }
+                });
         }
     }
 

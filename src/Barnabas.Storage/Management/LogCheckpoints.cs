@@ -11,9 +11,11 @@ namespace Barnabas.Storage.Management;
 /// <param name="guarded">Runs an action on a directory and handles disk failures.</param>
 internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerable<PartitionLog>> logs, Action<LogDirectory, Action> guarded)
 {
-    public void Write(string name) => InEach(directory =>
+    public void Write(string name) => Array.ForEach(directories, directory => Write(directory, name));
+
+    public void Write(LogDirectory directory, string name) => IfOnline(directory, () =>
     {
-        SettleVoids(directory);
+        LowerVoided(directory, TimeSpan.Zero);
 
         // Outdated fingerprints do no harm, so an empty file is not worth a sync.
         if (name != LogDirectory.CheckedEpochsFile || OffsetsIn(directory, name).Any())
@@ -22,11 +24,13 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
         }
     });
 
-    public void SettleVoids() => InEach(SettleVoids);
+    /// <summary>
+    /// Lowers the entries that void notes correct, and then removes those notes. A log whose sync outlasts the timeout keeps
+    /// its notes until the next call.
+    /// </summary>
+    public void ClearVoids(LogDirectory directory, TimeSpan timeout) => IfOnline(directory, () => LowerVoided(directory, timeout));
 
-    /// <summary>Lowers the entries that void notes correct, and then removes those notes.</summary>
-    /// <exception cref="IOException">The disk failed or is full.</exception>
-    public void SettleVoids(LogDirectory directory)
+    private void LowerVoided(LogDirectory directory, TimeSpan timeout)
     {
         lock (directory.Checkpoints.Writing)
         {
@@ -42,7 +46,7 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
             // In a fixed order, for the simulations.
             voided.Sort(static (one, other) => string.CompareOrdinal(one.Log.DirectoryPath, other.Log.DirectoryPath));
             directory.Checkpoints.Lower(voided.ToDictionary(static entry => entry.Log.TopicPartition, static entry => entry.Limit));
-            voided.ForEach(static entry => entry.Log.OnCheckpointsLowered(entry.Limit));
+            voided.ForEach(entry => entry.Log.OnCheckpointsLowered(entry.Limit, timeout));
         }
     }
 
@@ -55,11 +59,11 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
         _ => log.StartToCheckpoint,
     };
 
-    private void InEach(Action<LogDirectory> work)
+    private void IfOnline(LogDirectory directory, Action work)
     {
-        foreach (LogDirectory directory in directories.Where(static directory => directory.IsOnline))
+        if (directory.IsOnline)
         {
-            guarded(directory, () => work(directory));
+            guarded(directory, work);
         }
     }
 

@@ -5,10 +5,11 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Storage.Management;
 
 /// <summary>
-/// The periodic work of a <see cref="LogManager"/>. Intervals run on the monotonic clock, and only the age of records and producers on the wall clock. A task
+/// The periodic work in one log directory. Intervals run on the monotonic clock, and only the age of records and producers on the wall clock. A task
 /// that fails is logged and does not hold up the others. For one loop.
 /// </summary>
-internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, LogManagerOptions options, StorageContext context)
+internal sealed class LogMaintenance(
+    LogManager manager, LogDirectory directory, DeletedLogs deleted, LogManagerOptions options, StorageContext context)
 {
     /// <summary>The delay before retrying the deletion of a directory with an open file.</summary>
     private const long InUseDelayMs = 10_000;
@@ -28,23 +29,24 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
     /// <param name="uptime">The same moment as <see cref="StorageContext.Uptime"/>.</param>
     public void Run(IEnumerable<PartitionLog> logs, long now, long uptime)
     {
+        // Some steps take locks that the metadata loop waits for.
+        if (!directory.IsOnline || context.Watch.Of(directory.DirectoryPath).IsStalled)
+        {
+            return;
+        }
+
         // All of this work is retried, so it does not wait long for a file that is in use.
         using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
         bool retention = IsDue(ref _nextRetention, options.RetentionCheckIntervalMs, uptime);
         bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime);
         bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || expiration;
-        foreach (LogDirectory directory in manager.Directories.Where(static directory => directory.IsOnline))
-        {
-            context.Try("Checking the free space", () => manager.GuardedUnlessStalled(directory, directory.Room.Check));
-        }
+        Try("Checking the free space", directory.Room.Check);
 
         bool hasVoids = false;
         foreach (PartitionLog log in mayHaveWork ? logs : [])
         {
-            if (log.Activity.IsStalled)
+            if (log.Home != directory)
             {
-                // This loop works for the other disks too.
-                OnTimedWork();
                 continue;
             }
 
@@ -68,30 +70,27 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
             }
         }
 
-        foreach (LogDirectory directory in manager.Directories.Where(static directory => directory.IsOnline))
-        {
-            context.Try("Renaming partition directories", () => manager.GuardedUnlessStalled(directory, () => manager.Removals.Retry(directory)));
-            context.Try("Syncing a log directory", () => manager.GuardedUnlessStalled(directory, directory.Syncer.SyncNames));
-        }
+        Try("Renaming partition directories", () => manager.Removals.Retry(directory));
+        Try("Syncing a log directory", directory.Syncer.SyncNames);
 
         if (hasVoids)
         {
-            context.Try("Lowering the checkpoints", manager.Checkpoints.SettleVoids);
+            Try("Lowering the checkpoints", () => manager.Checkpoints.ClearVoids(directory, TimeSpan.Zero));
         }
 
-        foreach (DeletedLogs.Deletion deletion in deleted.TakeDue(uptime))
+        foreach (DeletedLogs.Deletion deletion in deleted.TakeDue(directory.DirectoryPath, uptime))
         {
-            context.Try("Deleting a partition directory", () => Delete(deletion));
+            Try("Deleting a partition directory", () => Delete(deletion));
         }
 
         if (IsDue(ref _nextRecoveryCheckpoint, options.RecoveryCheckpointIntervalMs, uptime))
         {
-            context.Try("The checkpoint of recovery points", manager.CheckpointRecoveryPoints);
+            Try("The checkpoint of recovery points", () => manager.Checkpoints.Write(directory, LogDirectory.RecoveryPointFile));
         }
 
         if (IsDue(ref _nextStartCheckpoint, options.StartOffsetCheckpointIntervalMs, uptime))
         {
-            context.Try("The checkpoint of log start offsets", manager.CheckpointLogStartOffsets);
+            Try("The checkpoint of log start offsets", () => manager.Checkpoints.Write(directory, LogDirectory.LogStartOffsetFile));
         }
     }
 
@@ -119,30 +118,20 @@ internal sealed class LogMaintenance(LogManager manager, DeletedLogs deleted, Lo
         }
     }
 
+    private void Try(string task, Action work) => context.Try(task, () => manager.Guarded(directory, work));
+
     private void Delete(DeletedLogs.Deletion deletion)
     {
         deletion.Log?.CloseHandles();
-        if (context.Watch.Of(deletion.Path).IsStalled)
+        try
+        {
+            context.Disk.DeleteDirectory(deletion.Path);
+            StorageLog.DeletedDirectory(context.Logger, deletion.Path);
+        }
+        catch (FileInUseException)
         {
             deleted.Add(deletion.Path, context.UptimeAfter(InUseDelayMs));
-            return;
-        }
-
-        if (manager.Directories.FirstOrDefault(candidate => candidate.DirectoryPath == Path.GetDirectoryName(deletion.Path)) is { IsOnline: true } directory)
-        {
-            manager.Guarded(directory, () =>
-            {
-                try
-                {
-                    context.Disk.DeleteDirectory(deletion.Path);
-                    StorageLog.DeletedDirectory(context.Logger, deletion.Path);
-                }
-                catch (FileInUseException)
-                {
-                    deleted.Add(deletion.Path, context.UptimeAfter(InUseDelayMs));
-                    throw;
-                }
-            });
+            throw;
         }
     }
 }

@@ -26,7 +26,7 @@ public sealed class LogManager : IDisposable
     private readonly DeletedLogs _deleted = new();
     private readonly ConcurrentQueue<Action> _releases = new();
     private readonly Lock _creation = new();
-    private readonly LogMaintenance _upkeep;
+    private readonly LogMaintenance[] _upkeep;
     private bool _stopped;
 
     private LogManager(LogManagerOptions options)
@@ -35,14 +35,14 @@ public sealed class LogManager : IDisposable
         _context = options.Context with
         {
             OnDirectoryFailure = OnFailure,
-            OnTimedWork = () => _upkeep!.OnTimedWork(),
+            OnTimedWork = OnTimedWork,
         };
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
         Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
         Namesakes = new Namesakes(this, _logs, _creation);
         Checkpoints = new LogCheckpoints(_directories, () => AllLogs, GuardedUnlessStalled);
-        _upkeep = new LogMaintenance(this, _deleted, options, _context);
+        _upkeep = [.. _directories.Select(directory => new LogMaintenance(this, directory, _deleted, options, _context))];
     }
 
     public IReadOnlyList<LogDirectory> Directories => _directories;
@@ -70,7 +70,9 @@ public sealed class LogManager : IDisposable
     /// <summary>The broker epoch of the last run if it is the same in every directory, otherwise -1 (KIP-966).</summary>
     public long PreviousBrokerEpoch => _directories.Select(directory => directory.PreviousBrokerEpoch).Distinct().ToArray() is [var epoch] ? epoch : -1;
 
-    private IEnumerable<PartitionLog> AllLogs => Moving.IsEmpty && Namesakes.All.IsEmpty ? _logs.Values : _logs.Values.Concat(Moving.All).Concat(Namesakes.All);
+    /// <summary>A log that is taking over is in two of these collections for a moment.</summary>
+    private IEnumerable<PartitionLog> AllLogs =>
+        Moving.IsEmpty && Namesakes.All.IsEmpty ? _logs.Values : Moving.All.Union(Namesakes.All).Union(_logs.Values);
 
     /// <summary>Unlike <see cref="Logs"/>, this makes no copy, and may miss a log that is added meanwhile.</summary>
     private IEnumerable<PartitionLog> CurrentLogs => _logs.Select(static entry => entry.Value);
@@ -166,10 +168,22 @@ public sealed class LogManager : IDisposable
     /// Runs the tasks that are due: retention, flushing by time, delayed deletions, checkpoints, and the expiry of producers. Call it about once a second.
     /// </summary>
     /// <param name="now">The time in milliseconds since the epoch.</param>
-    public void Tick(long now) => Tick(now, _context.UptimeAt(now));
+    public void Tick(long now)
+    {
+        long uptime = _context.UptimeAt(now);
+        WatchDisks();
+        Array.ForEach(_directories, directory => Tick(directory, now, uptime));
+    }
 
-    /// <summary>Like <see cref="Tick(long)"/>, by the clocks of the storage context.</summary>
-    internal void Tick() => Tick(_context.Now, _context.Uptime);
+    /// <summary>The part of <see cref="Tick(long)"/> for one directory. Each may have a loop of its own.</summary>
+    internal void Tick(LogDirectory directory) => Tick(directory, _context.Now, _context.Uptime);
+
+    /// <summary>The rest of <see cref="Tick(long)"/>: finds disks that hang, and releases those that have failed.</summary>
+    internal void WatchDisks()
+    {
+        _context.Watch.Probe();
+        ReleaseFailed(_context.Background);
+    }
 
     /// <summary>
     /// Compacts the log that needs it most, which takes longer for a larger log. Returns false if no log needs compaction or none can be compacted at the
@@ -179,7 +193,7 @@ public sealed class LogManager : IDisposable
     {
         long now = _context.Now;
         IEnumerable<(PartitionLog Log, DirtyRange Dirty)> dirtiest = CurrentLogs
-            .Where(static log => log.Config.IsCompacted && !log.Activity.IsStalled)
+            .Where(static log => log.Config.IsCompacted && !log.Activity.IsOverdue)
             .Select(log => (Log: log, Dirty: log.Dirty(now)))
             .Where(static candidate => candidate.Dirty is not null)
             .Select(static candidate => (candidate.Log, candidate.Dirty!.Value))
@@ -191,8 +205,8 @@ public sealed class LogManager : IDisposable
             {
                 // Move the recovery points past the compacted records. If recovery began with an older producer snapshot, a transaction that was open in it
                 // might never end, because the next compaction may remove its marker.
-                CheckpointRecoveryPoints();
-                Checkpoints.Write(LogDirectory.CleanerOffsetFile);
+                Checkpoints.Write(DirectoryOf(log), LogDirectory.RecoveryPointFile);
+                Checkpoints.Write(DirectoryOf(log), LogDirectory.CleanerOffsetFile);
                 return true;
             }
         }
@@ -205,10 +219,12 @@ public sealed class LogManager : IDisposable
     public void CheckpointLogStartOffsets() => Checkpoints.Write(LogDirectory.LogStartOffsetFile);
 
     /// <summary>Writes the high watermarks that the broker has set on its logs (<c>replica.high.watermark.checkpoint.interval.ms</c>).</summary>
-    public void CheckpointHighWatermarks()
+    public void CheckpointHighWatermarks() => Array.ForEach(_directories, CheckpointHighWatermarks);
+
+    internal void CheckpointHighWatermarks(LogDirectory directory)
     {
         using InUseRetry.Scope scope = InUseRetry.Within(_stopped ? InUseRetry.Longest : InUseRetry.Brief);
-        Checkpoints.Write(LogDirectory.HighWatermarkFile);
+        Checkpoints.Write(directory, LogDirectory.HighWatermarkFile);
     }
 
     /// <summary>
@@ -222,6 +238,7 @@ public sealed class LogManager : IDisposable
         }
 
         _stopped = true;
+        Array.ForEach(_directories, directory => Checkpoints.ClearVoids(directory, Timeout.InfiniteTimeSpan));
         CheckpointHighWatermarks();
         CheckpointLogStartOffsets();
         foreach (IGrouping<LogDirectory, PartitionLog> logs in AllLogs.GroupBy(DirectoryOf).ToArray())
@@ -247,6 +264,9 @@ public sealed class LogManager : IDisposable
 
         foreach (LogDirectory directory in _directories.Where(static directory => directory.IsOnline))
         {
+            // Apache Kafka knows no marker of a deferred removal.
+            Removals.Close(directory);
+            Guarded(directory, () => Removals.Retry(directory));
             Guarded(directory, () => directory.WriteCleanShutdown(brokerEpoch));
         }
 
@@ -265,22 +285,21 @@ public sealed class LogManager : IDisposable
         }
 
         ReleaseFailed(static work => work());
-        Removals.Close();
-        _deleted.Close();
         _logs.Clear();
-        foreach (LogDirectory directory in _directories)
-        {
-            directory.Leave();
-        }
+        Array.ForEach(_directories, Release);
     }
 
-    private void Tick(long now, long uptime)
-    {
-        _context.Watch.Probe();
-        ReleaseFailed(_context.Background);
+    /// <summary>The logs are not copied, because the timed work of one that is created meanwhile would be overlooked.</summary>
+    private void Tick(LogDirectory directory, long now, long uptime) =>
+        _upkeep[Array.IndexOf(_directories, directory)].Run(Moving.IsEmpty ? CurrentLogs : CurrentLogs.Concat(Moving.All), now, uptime);
 
-        // Not a copy: a log that is created after the copy is made would have its timed work overlooked.
-        _upkeep.Run(Moving.IsEmpty ? CurrentLogs : CurrentLogs.Concat(Moving.All), now, uptime);
+    private void OnTimedWork() => Array.ForEach(_upkeep, static upkeep => upkeep.OnTimedWork());
+
+    private void Release(LogDirectory directory)
+    {
+        Removals.Close(directory);
+        _deleted.Close(directory.DirectoryPath);
+        directory.Leave();
     }
 
     private PartitionLog CreateAnywhere(TopicPartition partition, Guid topicId, LogConfig config)
@@ -345,7 +364,7 @@ public sealed class LogManager : IDisposable
         Moving.Unreported.Forget(partition);
         directory.CountLogs(1);
         _logs[partition] = log;
-        _upkeep.OnTimedWork();
+        OnTimedWork();
         return log;
     }
 
@@ -407,7 +426,7 @@ public sealed class LogManager : IDisposable
             try
             {
                 // Otherwise a power loss could bring back the earlier log there, and a start refuses to choose between the two.
-                other.Syncer.SyncNames();
+                other.SyncBriefly(other.Syncer.SyncNames);
             }
             catch (IOException exception) when (!exception.IsTransient())
             {
@@ -469,7 +488,7 @@ public sealed class LogManager : IDisposable
 
         Moving.OnFailure(path);
         Namesakes.OnFailure(path);
-        _releases.Enqueue(directory.Leave);
+        _releases.Enqueue(() => Release(directory));
         _options.OnDirectoryFailure(directory);
         _options.Context.OnDirectoryFailure(path, exception);
     }

@@ -60,6 +60,26 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
         Remember(note);
     }
 
+    /// <summary>Adds a note by renaming a file that the note makes obsolete, which works on a full disk. Closes the file.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void MakeOf(SegmentFile obsolete, LogNote note)
+    {
+        obsolete.BlockOpening();
+        try
+        {
+            if (obsolete.Exists)
+            {
+                disk.MoveFile(obsolete.Path, PathOf(note));
+                obsolete.Close();
+                Remember(note);
+            }
+        }
+        finally
+        {
+            obsolete.AllowOpening();
+        }
+    }
+
     /// <summary>Adds a note in place of another, in one step.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public void Replace(LogNote? old, LogNote note)

@@ -105,7 +105,9 @@ public sealed class TestDisk(IDisk disk) : IDisk
     public void SyncDirectory(string path)
     {
         _runs.Wait();
+#pragma warning disable RS0030 // Passes on what the syncer asks for.
         disk.SyncDirectory(path);
+#pragma warning restore RS0030
     }
 
     internal static IOException Full() => new("No space left on device: the test has filled the disk.", NoSpace);

@@ -20,7 +20,7 @@ public sealed class RollbackTests
         await JavaProgram.RequireAsync(Version);
         string program = Path.Combine(Repository.Root, "tests", "Barnabas.Apache.Tests", "Logs", "ApacheLogs.java");
 
-        await CheckAsync("java", await JavaCommand.DescribeAsync(Version, "512m", program), Samples.Where(static sample => !KnownFaults.StopsApacheKafka(sample)));
+        await CheckAsync("java", await JavaCommand.DescribeAsync(Version, "512m", program), Samples.Where(static sample => !ApacheLimits.StopsApacheKafka(sample)));
     }
 
     [Fact]

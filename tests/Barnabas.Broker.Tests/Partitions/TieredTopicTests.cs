@@ -94,7 +94,7 @@ public sealed class TieredTopicTests
         WithdrawnReplicas withdrawn = new();
         List<TopicPartition> reported = [];
         ReplicaHandover handover = new(
-            1, site[1].Partitions, new(logs, site.Disk), withdrawn, replicas => reported.AddRange(replicas.Select(static replica => replica.Id)), NullLogger.Instance);
+            1, site[1].Partitions, new(logs), withdrawn, replicas => reported.AddRange(replicas.Select(static replica => replica.Id)), NullLogger.Instance);
 
         withdrawn.AddTiered(new(Topic, 0));
         withdrawn.RemoveTiered(new(Topic, 0));

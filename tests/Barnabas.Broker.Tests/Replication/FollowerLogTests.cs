@@ -15,6 +15,7 @@ public sealed class FollowerLogTests : IDisposable
     private const int Epoch = 4;
 
     private readonly TestDisk _disk = new(new MemoryDisk(TimeProvider.System));
+    private readonly FetchPlan _plan = new(new FetchPlanOptions { BrokerId = 2, BrokerEpoch = static () => 1 });
     private readonly Partition _partition;
 
     public FollowerLogTests()
@@ -108,6 +109,7 @@ public sealed class FollowerLogTests : IDisposable
         FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
 
         FollowerLog.Take(_partition, followed, new() { HighWatermark = 5, LogStartOffset = 1, DivergingEpoch = new() { Epoch = Epoch - 1, EndOffset = 1 } });
+        _partition.Log.Flush();
         Proceed(followed);
         FollowerLog.Take(_partition, followed, new() { HighWatermark = 5, LogStartOffset = 1, Records = new(Batch(1, 4)) });
 
@@ -156,19 +158,24 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
-    public void Follower_whose_flush_has_failed_on_a_full_disk_goes_on_once_there_is_room()
+    public async Task Follower_whose_flush_has_failed_on_a_full_disk_goes_on_once_there_is_room()
     {
         _partition.Log.UpdateConfig(new() { FlushMessages = 1 });
         FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
-        ErrorCode TakeFirstBatch() => FollowerLog.Take(_partition, followed, new() { HighWatermark = 3, Records = new(Batch(0, 3)) });
+        _plan.Add(followed);
 
-        // The records fit, but not the checkpoint of their epoch. After an error, the fetcher asks for the same offset again.
+        // The records fit, but not the checkpoint of their epoch.
         _disk.Room = Batch(0, 3).Length;
-        Assert.Equal((ErrorCode.KafkaStorageError, 3), (TakeFirstBatch(), _partition.Log.LogEndOffset));
-        Assert.NotEqual(ErrorCode.None, TakeFirstBatch());
-        _disk.MakeRoom();
+        Take(followed, highWatermark: 0, Batch(0, 3));
+        Assert.Null(NextFetchOffset(nowMs: 0));
+        await followed.Flush;
+        Assert.True(_partition.HasRefusedRecords);
 
-        Assert.Equal((ErrorCode.None, 3, 3, 3), (TakeFirstBatch(), _partition.Log.LogEndOffset, _partition.Log.RecoveryPoint, _partition.HighWatermark));
+        _disk.MakeRoom();
+        Assert.Null(NextFetchOffset(nowMs: 1000));
+        await followed.Flush;
+
+        Assert.Equal((3, 3), (NextFetchOffset(nowMs: 2000), _partition.Log.RecoveryPoint));
     }
 
     [Fact]
@@ -177,7 +184,10 @@ public sealed class FollowerLogTests : IDisposable
         FollowedPartition followed = BeginWithOldMessages();
         Assert.Equal((2, -1), (followed.Offset, followed.LastEpoch));
 
-        Take(followed, highWatermark: 7, [.. Old(2, 1), .. Batch(3, 4)]);
+        byte[] records = [.. Old(2, 1), .. Batch(3, 4)];
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, FollowerLog.Take(_partition, followed, new() { HighWatermark = 7, Records = new(records) }));
+        _partition.Log.Flush();
+        Take(followed, highWatermark: 7, records);
 
         Assert.Equal((7, 7), (followed.Offset, _partition.HighWatermark));
         Assert.Equal([.. Old(0, 3), .. Batch(3, 4)], Bytes());
@@ -260,57 +270,29 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
-    public void Follower_reports_records_to_a_new_leader_only_after_their_flush()
-    {
-        AppendWithoutDueFlush();
-
-        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
-        Assert.Equal(0, followed.Offset);
-        Take(followed, highWatermark: 3, Batch(0, 3));
-
-        // The leader has not compared the epochs of these records yet.
-        Assert.Equal((3, 3, 0), (followed.Offset, _partition.Log.RecoveryPoint, _partition.HighWatermark));
-    }
-
-    [Fact]
-    public void Follower_opens_a_new_session_to_get_the_high_watermark_that_it_could_not_use()
+    public async Task Follower_reports_records_to_a_new_leader_only_after_their_flush()
     {
         AppendWithoutDueFlush();
         FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
-        var plan = new FetchPlan(new() { BrokerId = 2, BrokerEpoch = static () => 1 });
-        plan.Add(followed);
-        plan.Next(nowMs: 0);
-        plan.OnAnswer(new() { SessionId = 7 });
-
-        FollowerLog.Take(_partition, followed, new() { HighWatermark = 3, Records = new(Batch(0, 3)) });
-        FollowerLog.Proceed(plan, _partition, followed);
-
-        var next = plan.Next(nowMs: 0)!;
-        Assert.Equal((0, 3), (next.SessionEpoch, next.Topics[0].Partitions[0].FetchOffset));
-    }
-
-    [Fact]
-    public void New_fetcher_does_not_report_records_whose_flush_has_failed()
-    {
-        AppendWithoutDueFlush();
-        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
-
-        // A fetcher does this before its first request.
+        _plan.Add(followed);
         Proceed(followed);
 
-        Assert.Equal((0, -1), (followed.Offset, followed.LastEpoch));
+        Assert.Null(NextFetchOffset(nowMs: 0));
+        await followed.Flush;
+
+        Assert.Equal((3, 3, 0), (NextFetchOffset(nowMs: 1000), _partition.Log.RecoveryPoint, _partition.HighWatermark));
     }
 
     [Fact]
-    public void Follower_flushes_before_it_moves_past_the_start_of_the_leaders_log()
+    public void Other_partitions_are_fetched_during_a_flush_but_not_waited_for()
     {
-        AppendWithoutDueFlush();
-        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        FollowedPartition flushing = FollowerLog.Begin(_partition, Epoch);
+        _plan.Add(flushing);
+        _plan.Add(new FollowedPartition(flushing.TopicId, index: 1, Epoch));
 
-        Assert.Equal(ErrorCode.None, FollowerLog.AlignStart(_partition, followed, leaderStart: 2));
-        Proceed(followed);
+        var request = _plan.Next(nowMs: 0, isFlushing: partition => partition == flushing)!;
 
-        Assert.Equal((3, 3), (followed.Offset, _partition.Log.RecoveryPoint));
+        Assert.Equal((1, 5), (request.Topics.Single().Partitions.Single().Partition, request.MaxWaitMs));
     }
 
     [Fact]
@@ -368,7 +350,10 @@ public sealed class FollowerLogTests : IDisposable
         Proceed(followed);
     }
 
-    private void Proceed(FollowedPartition followed) => FollowerLog.Proceed(new(new() { BrokerId = 2, BrokerEpoch = static () => 1 }), _partition, followed);
+    private void Proceed(FollowedPartition followed) => FollowerLog.Proceed(_plan, _partition, followed);
+
+    private long? NextFetchOffset(long nowMs) =>
+        _plan.Next(nowMs, isFlushing: followed => FollowerLog.FlushIfDue(_partition, followed))?.Topics[0].Partitions[0].FetchOffset;
 
     private byte[] Bytes()
     {

@@ -33,12 +33,12 @@ internal sealed class DiskFaults(Action<string> log)
             {
                 log(value is null ? $"has {field} repaired" : $"cannot write to {value}");
                 field = value;
-                HasEverFailed = true;
             }
         }
     }
 
-    public bool HasEverFailed { get; private set; }
+    /// <summary>For each partition, the directory that held a log of it, or a removed one, when a process last saw that directory fail.</summary>
+    public Dictionary<string, string> Stranded { get; } = [];
 
     /// <summary>The directory in which each sync takes long, if any.</summary>
     public string? SlowDirectory
@@ -55,15 +55,7 @@ internal sealed class DiskFaults(Action<string> log)
     }
 
     /// <summary>The directory in which the next sync fails, if any. Only that one fails, so a retry would seem to succeed.</summary>
-    public string? FailsNextSync
-    {
-        get;
-        set
-        {
-            field = value;
-            HasEverFailed |= value is not null;
-        }
-    }
+    public string? FailsNextSync { get; set; }
 
     public static bool Covers(string? directory, string path) =>
         directory is not null && path.StartsWith(Path.GetFullPath(directory), StringComparison.Ordinal);

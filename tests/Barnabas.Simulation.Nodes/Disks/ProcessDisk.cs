@@ -31,8 +31,6 @@ internal sealed class ProcessDisk(IDisk disk, Process process, DiskFaults faults
     /// <summary>Whether the process has got an error from a failed disk.</summary>
     public bool HasFailed { get; private set; }
 
-    public bool HasRefusedAny => _refusing.Count > 0;
-
     private long Room => faults.Room ?? 0;
 
     /// <summary>Whether the process has been refused space in a directory.</summary>
@@ -116,6 +114,7 @@ internal sealed class ProcessDisk(IDisk disk, Process process, DiskFaults faults
             UnsyncedDirectory = faults.FailsNextSync!;
             faults.FailsNextSync = null;
             _unsynced.Add(path);
+            Strand(UnsyncedDirectory);
             onFailedSync(UnsyncedDirectory, path);
             IOException cause = process.Random.Next(2) == 0 ? new("No space left on device", NoSpace) : new("Input/output error", IoError);
             throw new SyncFailedException(path, cause.Message, cause);
@@ -132,10 +131,19 @@ internal sealed class ProcessDisk(IDisk disk, Process process, DiskFaults faults
         if (Has(faults.FailedDirectory, path))
         {
             HasFailed = true;
+            Strand(faults.FailedDirectory!);
             throw new IOException("Input/output error", IoError);
         }
 
         return path;
+    }
+
+    private void Strand(string directory)
+    {
+        foreach (string name in disk.DirectoryExists(directory) ? disk.Directories(directory) : [])
+        {
+            faults.Stranded[name.Split('.')[0]] = directory;
+        }
     }
 
     private IOException Refuse()

@@ -340,7 +340,8 @@ public sealed class CompactionTests
             Assert.Equal(4, next.Get(new TopicPartition("more", 0))!.CleanedUpTo);
             next.Delete(new TopicPartition("more", 0));
             Assert.Equal(0, next.GetOrCreate(new TopicPartition("more", 0), Guid.Empty, KeyedLog.Config).CleanedUpTo);
-            Assert.DoesNotContain("more", File.ReadAllText(directory.Combine("cleaner-offset-checkpoint")));
+            next.Tick(fixture.Now);
+            Assert.DoesNotContain("more 0 4", File.ReadAllText(directory.Combine("cleaner-offset-checkpoint")));
         }
     }
 

@@ -120,10 +120,13 @@ internal sealed class Machine
             Operation.Roll => () => Require(Log.Roll()),
             Operation.FollowAndRoll => (Action)Follow + (() => Require(Log.Roll())),
             Operation.Flush => Flush,
-            Operation.CutLast when batches.Length > 0 => () => Cut(batches[^1].First),
-            Operation.CutToFirst when batches.Length > 1 => () => Cut(batches[0].Last + 1),
-            Operation.StartOverAhead => () => StartOver(Log.LogEndOffset + 10, Log.TruncateFullyAndStartAt),
-            Operation.StartOverBehind => () => StartOver(1, Log.TruncateFullyAndStartAt),
+            Operation.CutLast when batches.Length > 0 => () => Cut(batches[^1].First, waits: true),
+            Operation.CutToFirst when batches.Length > 1 => () => Cut(batches[0].Last + 1, waits: true),
+            Operation.StartOverAhead => () => StartOver(Log.LogEndOffset + 10, waits: true),
+            Operation.StartOverBehind => () => StartOver(1, waits: true),
+            Operation.BeginCut when batches.Length > 0 => () => Cut(batches[^1].First, waits: false),
+            Operation.BeginStartOverAhead => () => StartOver(Log.LogEndOffset + 10, waits: false),
+            Operation.BeginStartOverBehind => () => StartOver(1, waits: false),
             Operation.DeleteRecords when batches.Length > 0 => () => DeleteRecords(batches[^1].Last),
             Operation.ExpireFirst => () => Expire(keptBytes: Log.ActiveSegmentSize + 1),
             Operation.ExpireAll => () => Expire(keptBytes: 0),
@@ -211,27 +214,34 @@ internal sealed class Machine
         Settle();
     }
 
-    private void Cut(long end)
+    private void Cut(long end, bool waits)
     {
-        if (end <= Log.LogStartOffset)
-        {
-            StartOver(end, Log.TruncateTo);
-            return;
-        }
-
-        _epoch++;
-        History next = Current.CutAt(end);
-        Ledger = Ledger.WithEach(history => history.BeingCutAt(end)).Becoming(next);
-        Require(Log.TruncateTo(end));
-        Settle();
+        Ledger = end <= Log.LogStartOffset ? EmptiedAt(end) : Ledger.WithEach(history => history.BeingCutAt(end)).Becoming(Current.CutAt(end));
+        Truncate(waits, () => waits ? Log.TruncateTo(end) : Log.TruncateTo(end, _epoch));
     }
 
-    private void StartOver(long offset, Func<long, ErrorCode> empty)
+    private void StartOver(long offset, bool waits)
+    {
+        Ledger = EmptiedAt(offset);
+        Truncate(waits, () => waits ? Log.TruncateFullyAndStartAt(offset) : Log.TruncateFullyAndStartAt(offset, _epoch));
+    }
+
+    private Ledger EmptiedAt(long offset) =>
+        Ledger.WithEach(static history => history with { Durable = 0, DurableStart = 0 }).Becoming(History.EmptyAt(offset));
+
+    private void Truncate(bool waits, Func<ErrorCode> truncate)
     {
         _epoch++;
-        Ledger = Ledger.WithEach(static history => history with { Durable = 0, DurableStart = 0 }).Becoming(History.EmptyAt(offset));
-        Require(empty(offset));
-        Settle();
+        if (!waits)
+        {
+            Log.Follow(_epoch);
+        }
+
+        Require(truncate());
+        if (waits)
+        {
+            Settle();
+        }
     }
 
     /// <summary>A killed process has reported no success, whatever the operation returned.</summary>

@@ -25,6 +25,13 @@ internal enum Operation
     StartOverAhead,
     StartOverBehind,
 
+    /// <summary>Like <see cref="CutLast"/>, but as a fetcher does it: the syncs are left to the background.</summary>
+    BeginCut,
+
+    BeginStartOverAhead,
+
+    BeginStartOverBehind,
+
     /// <summary>Moves the start into the last batch.</summary>
     DeleteRecords,
 

@@ -10,7 +10,8 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
 {
     private static readonly LogConfig Deleting = new() { IndexIntervalBytes = 1, RetentionMs = -1, FileDeleteDelayMs = 0, MinCleanableDirtyRatio = 0 };
 
-    private static readonly Operation[] OfOneDirectory = [.. Enum.GetValues<Operation>().Except([Compact, Copy, Move, CancelMove])];
+    private static readonly Operation[] OfOneDirectory =
+        [.. Enum.GetValues<Operation>().Except([Compact, Copy, Move, CancelMove, BeginCut, BeginStartOverAhead, BeginStartOverBehind])];
 
     public static Scenario[] All { get; } =
     [
@@ -18,6 +19,10 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
         new("unflushed", [Transact, Flush, Checkpoint, FollowAndRoll], OfOneDirectory),
         new("flushed", [Append, Transact, Roll, Follow, Transact, Roll, Append, Flush, Background, Checkpoint], OfOneDirectory),
         new("uncommitted", [Follow, Follow, Follow, Flush, Checkpoint], [Follow, FollowAndRoll, Flush, CutToFirst, Checkpoint, Background, Restart, Kill, LosePages]),
+        new(
+            "following",
+            [Append, Append, Roll, Append, Flush, Background, Checkpoint],
+            [Follow, Flush, BeginCut, BeginStartOverAhead, BeginStartOverBehind, Checkpoint, Background, Restart, Kill, LosePages]),
         new(
             "compacted",
             [Transact, FollowAndRoll, Transact, FollowAndRoll, Background],

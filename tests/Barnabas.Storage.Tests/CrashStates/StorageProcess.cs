@@ -25,8 +25,8 @@ internal sealed class StorageProcess
     {
         _scenario = scenario;
 
-        // A broker learns the settings of a topic only after the load.
-        LogConfig atLoad = scenario.Config with { CleanupPolicy = CleanupPolicy.Compact | CleanupPolicy.Delete };
+        // A broker learns the cleanup policy of a topic only after the load.
+        LogConfig atLoad = scenario.Config with { CleanupPolicy = CleanupPolicy.Delete };
         Manager = LogManager.Open(new LogManagerOptions
         {
             LogDirectories = scenario.Directories,

@@ -136,6 +136,7 @@ public sealed class DirectoryRemovalsTests : IDisposable
         _windows.Disk.Hold(FirstSegmentOf(copy));
 
         manager.Moving.Cancel(Orders);
+        _windows.Tick(TimeSpan.Zero);
         _windows.Crash();
         _windows.Tick(Later);
 

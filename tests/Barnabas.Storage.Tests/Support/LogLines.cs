@@ -7,10 +7,18 @@ internal sealed class LogLines : ILogger
 {
     public List<string> Texts { get; } = [];
 
+    public List<Exception> Exceptions { get; } = [];
+
     public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
 
     public bool IsEnabled(LogLevel logLevel) => true;
 
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        Texts.Add(formatter(state, exception));
+    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        lock (Texts)
+        {
+            Texts.Add(formatter(state, exception));
+            Exceptions.AddRange(exception is null ? [] : [exception]);
+        }
+    }
 }

@@ -57,6 +57,7 @@ internal sealed class QuorumMetadata : INodeMetadata
         {
             LogDirectory = LogDirectory.FullPath(configuration.MetadataLogDir),
             Storage = storage,
+            MayVote = configuration.IsController,
             SegmentBytes = configuration.MetadataLogSegmentBytes,
             SegmentMs = configuration.MetadataLogSegmentMs,
             RetentionBytes = configuration.MetadataMaxRetentionBytes,

@@ -130,18 +130,20 @@ public sealed partial class Partition
 
     /// <summary>
     /// Appends the batches of one request, writing offsets and epochs into them in place, and ends the long polls that now have enough to read.
+    /// The call waits for the write, but only the resulting task for a flush.
     /// </summary>
-    public AppendResult Append(Memory<byte> batches) => Append(batches, LeaderEpoch, AppendOrigin.Client);
+    internal ValueTask<AppendResult> AppendAsync(Memory<byte> batches) =>
+        ConcludeAsync(AppendUnflushed(batches, LeaderEpoch, AppendOrigin.Client), batches.Span);
 
     /// <summary>
-    /// Like <see cref="Append(Memory{byte})"/>, but for a thread that must not wait for the disk. Returns false, with nothing changed, if the append would have
+    /// Like <see cref="AppendAsync"/>, but for a thread that must not wait for the disk. Returns false, with nothing changed, if the append would have
     /// to wait. If a flush is due, the resulting task waits for it.
     /// </summary>
     internal bool TryAppend(Memory<byte> batches, out ValueTask<AppendResult> result)
     {
         var log = Log;
         bool appended = log.TryAppendAsLeader(batches, LeaderEpoch, AppendOrigin.Client, out var appending) && !IsReplaced(log, appending);
-        result = !appended ? default : appending.IsFlushDue ? new(ConcludeFlushedAsync(appending)) : new(Conclude(appending, batches.Span));
+        result = appended ? ConcludeAsync(appending, batches.Span) : default;
         return appended;
     }
 
@@ -166,7 +168,7 @@ public sealed partial class Partition
         var log = Log;
         if (!log.TryAppendAsLeader(batch, leaderEpoch, origin, out var result) || IsReplaced(log, result))
         {
-            return Append(batch, leaderEpoch, origin);
+            result = AppendUnflushed(batch, leaderEpoch, origin);
         }
 
         if (result.IsFlushDue)
@@ -299,6 +301,16 @@ public sealed partial class Partition
         return ErrorCode.None;
     }
 
+    /// <summary>Flushes in the background. A failure counts as a refusal of records; the task itself never fails.</summary>
+    internal Task FlushAsFollowerAsync() => _context.Tasks.RunAsync("flushing a follower's log", async () =>
+    {
+        if (await Log.FlushAsync().ConfigureAwait(false) != ErrorCode.None)
+        {
+            _hasRefusedRecords = true;
+            _context.OnRefused(Log);
+        }
+    });
+
     /// <summary>Drops records that the leader of an epoch does not have.</summary>
     internal ErrorCode TruncateAsFollower(long offset, int leaderEpoch)
     {
@@ -379,11 +391,11 @@ public sealed partial class Partition
         }
     }
 
-    private AppendResult Append(Memory<byte> batches, int leaderEpoch, AppendOrigin origin)
+    private AppendResult AppendUnflushed(Memory<byte> batches, int leaderEpoch, AppendOrigin origin)
     {
         var log = Log;
-        var result = log.AppendAsLeader(batches, leaderEpoch, origin);
-        return IsReplaced(log, result) ? Append(batches, leaderEpoch, origin) : Conclude(result, batches.Span);
+        var result = log.AppendUnflushed(batches, leaderEpoch, origin);
+        return IsReplaced(log, result) ? AppendUnflushed(batches, leaderEpoch, origin) : result;
     }
 
     /// <summary>Whether an append came too late, because the log was replaced in the meantime.</summary>
@@ -393,10 +405,14 @@ public sealed partial class Partition
     private void StartFlush(AppendResult appended) =>
         _context.Tasks.Start("flushing a coordinator's records", () => ConcludeFlushedAsync(appended));
 
+    private ValueTask<AppendResult> ConcludeAsync(in AppendResult appended, ReadOnlySpan<byte> batches) =>
+        appended.IsFlushDue ? new(ConcludeFlushedAsync(appended)) : new(Conclude(appended, batches));
+
     private async Task<AppendResult> ConcludeFlushedAsync(AppendResult appended) =>
-        await Log.FlushAsync().ConfigureAwait(false) == ErrorCode.None
-            ? Conclude(appended, [])
-            : Conclude(AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log of {Id} could not be flushed."), []);
+        ConcludeFlushed(appended, await Log.FlushAsync().ConfigureAwait(false));
+
+    private AppendResult ConcludeFlushed(in AppendResult appended, ErrorCode flush) => Conclude(
+        flush == ErrorCode.None ? appended : AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log of {Id} could not be flushed."), []);
 
     /// <summary>Called when the records are as durable as configured. Without followers they are committed, so that consumers can read them.</summary>
     private AppendResult Conclude(in AppendResult result, ReadOnlySpan<byte> batches)

@@ -19,6 +19,8 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     /// <summary>The limit may change in the meantime.</summary>
     private const long LongestRestMs = 500;
 
+    private const long MinFlushCheckMs = 5;
+
     private readonly Dictionary<(Guid TopicId, int Index), FollowedPartition> _partitions = [];
     private readonly PriorityQueue<FollowedPartition, long> _paused = new();
     private readonly List<FollowedPartition> _changed = [];
@@ -27,6 +29,9 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     private int _sessionId = NoSession;
     private int _sessionEpoch = FirstEpoch;
     private long _moves;
+
+    /// <summary>When the last of the partitions that wait for a flush is checked again.</summary>
+    private long _lastFlushCheckMs = long.MinValue;
 
     public int Count => _partitions.Count;
 
@@ -88,8 +93,9 @@ internal sealed class FetchPlan(FetchPlanOptions options)
 
     /// <summary>
     /// Returns the next request, or null if there is nothing to fetch. <paramref name="restMsOf"/> returns how much longer a suspended partition has to wait.
+    /// A fetch tells the leader that the records below its offset are stored, so it leaves out the partitions for which <paramref name="isFlushing"/> is true.
     /// </summary>
-    public FetchRequest? Next(long nowMs, Func<FollowedPartition, long>? restMsOf = null)
+    public FetchRequest? Next(long nowMs, Func<FollowedPartition, long>? restMsOf = null, Func<FollowedPartition, bool>? isFlushing = null)
     {
         while (_paused.TryPeek(out var waiting, out long due) && due <= nowMs)
         {
@@ -102,6 +108,14 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             {
                 waiting.IsResting = false;
                 Change(waiting);
+            }
+        }
+
+        foreach (var partition in _changed)
+        {
+            if (partition.IsChanged && IsFollowed(partition) && isFlushing?.Invoke(partition) == true)
+            {
+                WaitForFlush(partition, nowMs);
             }
         }
 
@@ -122,7 +136,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         var request = new FetchRequest
         {
             ReplicaState = new() { ReplicaId = options.BrokerId, ReplicaEpoch = options.BrokerEpoch() },
-            MaxWaitMs = options.MaxWaitMs,
+            MaxWaitMs = _lastFlushCheckMs > nowMs && NextDueMs is { } next ? (int)Math.Min(options.MaxWaitMs, next - nowMs) : options.MaxWaitMs,
             MinBytes = options.MinBytes,
             MaxBytes = options.MaxBytes,
             SessionId = _sessionId,
@@ -138,6 +152,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         foreach (var partition in named)
         {
             partition.IsChanged = false;
+            partition.FlushingSinceMs = null;
             _inSession += partition.IsInSession ? 0 : 1;
             partition.IsInSession = partition.WasAsked = true;
         }
@@ -171,10 +186,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     /// <summary>
     /// Called when a request got no response. It is unknown whether the leader applied it to the session, so the next request closes that and opens another.
     /// </summary>
-    public void OnFailure() => Reopen();
-
-    /// <summary>Makes the next request open a new session, whose first response has the high watermark of every partition.</summary>
-    public void Reopen()
+    public void OnFailure()
     {
         _sessionEpoch = FirstEpoch;
         ForgetSession();
@@ -183,6 +195,16 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     private static int NextEpoch(int epoch) => epoch == int.MaxValue ? 1 : epoch + 1;
 
     private bool IsFollowed(FollowedPartition partition) => _partitions.GetValueOrDefault((partition.TopicId, partition.Index)) == partition;
+
+    /// <summary>The checks get rarer, so that they add a quarter to a flush, and a disk that hangs costs little.</summary>
+    private void WaitForFlush(FollowedPartition partition, long nowMs)
+    {
+        LeaveSession(partition);
+        long since = partition.FlushingSinceMs ??= nowMs;
+        long due = nowMs + Math.Clamp((nowMs - since) / 4, MinFlushCheckMs, LongestRestMs);
+        _paused.Enqueue(partition, due);
+        _lastFlushCheckMs = Math.Max(_lastFlushCheckMs, due);
+    }
 
     private void ForgetSession()
     {

@@ -27,14 +27,11 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>The number of consecutive errors that the leader returned for it.</summary>
     public int Failures { get; set; }
 
-    /// <summary>Whether the log has records above <see cref="Offset"/> that the next fetch must not confirm yet, because their flush has failed.</summary>
-    public bool NeedsFlush { get; set; }
+    /// <summary>The latest flush of its log that the fetcher has started.</summary>
+    public Task Flush { get; set; } = Task.CompletedTask;
 
-    /// <summary>Whether the records that need a flush are from before this leader epoch, so that the leader may have others.</summary>
-    public bool HasInheritedUnflushed { get; set; }
-
-    /// <summary>Whether it could not use the leader's last high watermark, which a fetch session does not send again.</summary>
-    public bool NeedsHighWatermark { get; set; }
+    /// <summary>Since when it is left out of the requests because a flush is due, or null.</summary>
+    public long? FlushingSinceMs { get; set; }
 
     /// <summary>Whether it is suspended because it is throttled or the replica is withdrawn.</summary>
     public bool IsResting { get; set; }

@@ -6,22 +6,18 @@ using Barnabas.Storage.Logs;
 
 namespace Barnabas.Broker.Replication;
 
-/// <summary>Applies a leader's response to a follower's log: appends, truncates or starts over. Does no I/O except on the log. Stateless.</summary>
+/// <summary>Applies a leader's response to a follower's log: appends, truncates or starts over. Never waits for a sync. Stateless.</summary>
 internal static class FollowerLog
 {
     /// <summary>Returns the first fetch position for the leader of an epoch.</summary>
     public static FollowedPartition Begin(Partition partition, int leaderEpoch)
     {
         long? unconfirmed = UnconfirmedIn(partition, from: 0);
-        long durable = Durability.EndOf(partition);
-        bool needsFlush = durable < partition.Log.LogEndOffset;
         return new(partition.TopicId, partition.Id.Partition, leaderEpoch)
         {
-            Offset = unconfirmed ?? durable,
+            Offset = unconfirmed ?? partition.Log.LogEndOffset,
             UnconfirmedFrom = unconfirmed,
-            NeedsFlush = needsFlush,
-            HasInheritedUnflushed = needsFlush,
-            LastEpoch = partition.Log.Epochs.EpochOf(durable - 1),
+            LastEpoch = OwnOf(partition).LastEpoch,
             LogStart = partition.Log.LogStartOffset,
         };
     }
@@ -34,28 +30,10 @@ internal static class FollowerLog
             return data.ErrorCode;
         }
 
-        if (followed.NeedsFlush)
-        {
-            // The response repeats records that the log has already. Its high watermark counts, because a session sends that only once.
-            // Above the fetch offset it says nothing about inherited records, because the leader has not compared their epochs yet.
-            long committed = followed.HasInheritedUnflushed && data.HighWatermark > followed.Offset ? partition.HighWatermark : data.HighWatermark;
-            followed.NeedsHighWatermark = committed < data.HighWatermark;
-            var flushed = RepeatFlush(partition, followed);
-            return followed.NeedsFlush || data.DivergingEpoch.EndOffset >= 0
-                ? flushed
-                : partition.AppendAsFollower(default, followed.LeaderEpoch, committed, data.LogStartOffset);
-        }
-
         if (data.DivergingEpoch.EndOffset >= 0)
         {
-            var own = partition.Log.OffsetForLeaderEpoch(data.DivergingEpoch.Epoch);
-            long shared = Math.Min(own.Epoch >= 0 ? own.EndOffset : partition.Log.LogEndOffset, data.DivergingEpoch.EndOffset);
-
-            // The logs may have diverged even earlier, among the records that the leader has deleted: see EndIfUnverifiable. That is not the case if only the
-            // uncommitted records differ, as after an ordinary election.
-            var truncated = shared <= data.LogStartOffset && shared > partition.Log.LogStartOffset && shared != partition.HighWatermark
-                ? partition.StartOverAsFollower(shared, followed.LeaderEpoch)
-                : partition.TruncateAsFollower(shared, followed.LeaderEpoch);
+            long divergence = Alignment.DivergenceOf(partition.Log, data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
+            var truncated = Align(partition, new Alignment.Other(data.LogStartOffset, followed.LeaderEpoch) { Divergence = divergence });
             followed.UnconfirmedFrom = truncated == ErrorCode.None ? UnconfirmedIn(partition, from: 0) : null;
             return truncated;
         }
@@ -75,7 +53,7 @@ internal static class FollowerLog
     /// returns null: the leader's log then starts later, see <see cref="AlignStart"/>.
     /// </summary>
     public static ErrorCode? AlignEnd(Partition partition, FollowedPartition followed, long leaderEnd) =>
-        leaderEnd < partition.Log.LogEndOffset ? partition.TruncateAsFollower(leaderEnd, followed.LeaderEpoch) : null;
+        leaderEnd < partition.Log.LogEndOffset ? Align(partition, new Alignment.Other(Start: -1, followed.LeaderEpoch) { End = leaderEnd }) : null;
 
     /// <summary>Starts over at the leader's log start offset, if the records before that were deleted while this follower was away.</summary>
     public static ErrorCode AlignStart(Partition partition, FollowedPartition followed, long leaderStart)
@@ -86,40 +64,43 @@ internal static class FollowerLog
             followed.UnconfirmedFrom = leaderStart;
         }
 
-        // Without its flush, the follower would ask for the deleted offset again.
-        return leaderStart > partition.Log.LogEndOffset ? partition.StartOverAsFollower(leaderStart, followed.LeaderEpoch)
-            : followed.NeedsFlush ? RepeatFlush(partition, followed)
-            : ErrorCode.None;
+        return Align(partition, new Alignment.Other(leaderStart, followed.LeaderEpoch));
     }
 
     /// <summary>Moves the fetch position after the log has changed.</summary>
     public static void Proceed(FetchPlan plan, Partition partition, FollowedPartition followed)
     {
         followed.UnconfirmedFrom = followed.UnconfirmedFrom is { } from ? UnconfirmedIn(partition, from) : null;
-        long end = followed.NeedsFlush ? Durability.EndOf(partition) : partition.Log.LogEndOffset;
-        plan.Move(followed, followed.UnconfirmedFrom ?? end, partition.Log.Epochs.EpochOf(end - 1), partition.Log.LogStartOffset);
-        if (followed.NeedsHighWatermark)
-        {
-            followed.NeedsHighWatermark = false;
-            plan.Reopen();
-        }
+        var own = OwnOf(partition);
+        plan.Move(followed, followed.UnconfirmedFrom ?? own.End, own.LastEpoch, own.Start);
     }
 
-    private static ErrorCode RepeatFlush(Partition partition, FollowedPartition followed)
+    /// <summary>Starts a flush in the background if one is due and none is running. Returns whether one is due.</summary>
+    public static bool FlushIfDue(Partition partition, FollowedPartition followed)
     {
-        var error = partition.Log.Flush();
-        followed.NeedsFlush = error != ErrorCode.None;
-        followed.HasInheritedUnflushed &= followed.NeedsFlush;
-        return error;
+        bool isDue = partition.Log.IsFlushDue;
+        if (isDue && followed.Flush.IsCompleted)
+        {
+            followed.Flush = partition.FlushAsFollowerAsync();
+        }
+
+        return isDue;
     }
+
+    private static ErrorCode Align(Partition partition, in Alignment.Other leader) => Alignment.Decide(OwnOf(partition), leader) switch
+    {
+        (Alignment.Steps.Cut, long offset) => partition.TruncateAsFollower(offset, leader.Epoch),
+        (Alignment.Steps.Reset, long offset) => partition.StartOverAsFollower(offset, leader.Epoch),
+        _ => ErrorCode.None,
+    };
 
     private static ErrorCode Append(Partition partition, FollowedPartition followed, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data)
     {
-        long? start = FirstOffsetBefore(partition, records, data.LogStartOffset) ?? EndIfUnverifiable(partition, followed, data.LogStartOffset);
-        var error = start is null ? ErrorCode.None : partition.StartOverAsFollower(start.Value, followed.LeaderEpoch);
-        error = error != ErrorCode.None ? error : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
-        followed.NeedsFlush = error == ErrorCode.KafkaStorageError && partition.Log.LogEndOffset > followed.Offset;
-        return error;
+        // While the epochs agree, only deleted records can be in the way. Any other overlap is refused, and destroys nothing.
+        bool areAllDeleted = Math.Max(partition.Log.LogStartOffset, data.LogStartOffset) >= partition.Log.LogEndOffset;
+        var leader = new Alignment.Other(Math.Min(data.LogStartOffset, partition.Log.LogEndOffset), followed.LeaderEpoch);
+        var error = areAllDeleted ? Align(partition, leader with { NextBatch = FetchedBatches.OffsetsOfFirst(records) }) : ErrorCode.None;
+        return error != ErrorCode.None ? error : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
     }
 
     /// <summary>
@@ -128,8 +109,8 @@ internal static class FollowerLog
     /// </summary>
     private static long? UnconfirmedIn(Partition partition, long from)
     {
-        from = Math.Max(from, Math.Max(partition.HighWatermark, partition.Log.LogStartOffset));
-        return from < partition.Log.LogEndOffset && LastEpochIn(partition) < 0 ? from : null;
+        var own = Alignment.Own.Of(partition.Log, Math.Max(from, partition.HighWatermark));
+        return Alignment.Decide(own, new Alignment.Other(Start: -1, Epoch: -1)) is (Alignment.Steps.Compare, long offset) ? offset : null;
     }
 
     /// <summary>
@@ -148,6 +129,8 @@ internal static class FollowerLog
         if (FetchedBatches.HasBatch(records.Span[shared..]) || (records.IsEmpty && data.HighWatermark <= from))
         {
             error = partition.TruncateAsFollower(end, followed.LeaderEpoch);
+
+            // A log that was really cut refuses these until the cut is durable.
             error = error != ErrorCode.None ? error : Append(partition, followed, records[shared..], data);
             end = partition.Log.LogEndOffset;
         }
@@ -161,28 +144,5 @@ internal static class FollowerLog
         return error;
     }
 
-    /// <summary>
-    /// DeleteRecords can leave the start of the leader's log within a batch. A follower whose log ends there gets the whole batch, so its log has to begin with
-    /// the batch. Returns the batch's base offset, or null if the log and the records fit together.
-    /// </summary>
-    private static long? FirstOffsetBefore(Partition partition, ReadOnlyMemory<byte> records, long leaderStart)
-    {
-        long end = partition.Log.LogEndOffset;
-        return Math.Max(partition.Log.LogStartOffset, leaderStart) >= end && FetchedBatches.OffsetsOfFirst(records) is var (first, last) && first < end && last >= end
-            ? first
-            : null;
-    }
-
-    /// <summary>
-    /// A leader that has deleted every offset in this log cannot tell where the two diverged. The records are dropped either way, but the sequences and open
-    /// transactions of those that were never committed must not remain. Returns the end of the log if it may have such records, otherwise null.
-    /// </summary>
-    private static long? EndIfUnverifiable(Partition partition, FollowedPartition followed, long leaderStart)
-    {
-        long end = partition.Log.LogEndOffset;
-        return leaderStart >= end && Math.Max(partition.HighWatermark, partition.Log.LogStartOffset) < end && LastEpochIn(partition) != followed.LeaderEpoch ? end : null;
-    }
-
-    /// <summary>An epoch that began without records does not count: the leader need not know it.</summary>
-    private static int LastEpochIn(Partition partition) => partition.Log.Epochs.EpochOf(partition.Log.LogEndOffset - 1);
+    private static Alignment.Own OwnOf(Partition partition) => Alignment.Own.Of(partition.Log, partition.HighWatermark);
 }

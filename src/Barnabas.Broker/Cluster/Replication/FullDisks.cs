@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Barnabas.Storage;
-using Barnabas.Storage.Disk;
 
 namespace Barnabas.Broker.Replication;
 
@@ -8,7 +7,7 @@ namespace Barnabas.Broker.Replication;
 /// Tracks which log directories are full: from the first append that fails in one until it has room again. <see cref="OnRefused"/> is thread-safe; the rest
 /// belongs to the storage loop.
 /// </summary>
-internal sealed class FullDisks(LogManager logs, IDisk disk)
+internal sealed class FullDisks(LogManager logs)
 {
     private readonly ConcurrentDictionary<string, bool> _refusing = new(StringComparer.Ordinal);
     private HashSet<string> _withoutRoom = [];
@@ -28,7 +27,7 @@ internal sealed class FullDisks(LogManager logs, IDisk disk)
             string path = directory.DirectoryPath;
             if ((_refusing.TryRemove(path, out _) || before.Contains(path)) && directory.IsOnline)
             {
-                logs.GuardedUnlessStalled(directory, () => _withoutRoom.UnionWith(disk.HasRoomIn(path) ? [] : [path]));
+                logs.GuardedUnlessStalled(directory, () => _withoutRoom.UnionWith(directory.Room.HasLastingRoom() ? [] : [path]));
             }
         }
 

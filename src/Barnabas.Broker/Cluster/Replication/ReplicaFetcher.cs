@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// Replicates partitions from one leader: fetches the next records and appends them on the connection's thread, which may wait for the disk. Runs until
+/// Replicates partitions from one leader: fetches the next records and appends them on the connection's thread, which may wait for a write. Runs until
 /// disposed. The methods are thread-safe.
 /// </summary>
 internal sealed partial class ReplicaFetcher : IAsyncDisposable
@@ -38,6 +38,9 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     /// <summary>Keeps a repeated unexpected failure from flooding the log.</summary>
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
+
+    /// <summary>A healthy disk flushes within this time, so that its partitions miss no request.</summary>
+    private static readonly TimeSpan MaxFlushWait = TimeSpan.FromMilliseconds(20);
 
     private readonly BrokerLink _link;
     private readonly FetchPlan _plan;
@@ -138,6 +141,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         await _threads.Share(predecessors).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         bool hasBegun = false;
         Func<FollowedPartition, long> restMsOf = RestMsOf;
+        Func<FollowedPartition, bool> isFlushing = followed => FollowerLog.FlushIfDue(_partitions[followed], followed);
         while (!_stopping.IsCancellationRequested)
         {
             try
@@ -151,7 +155,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 FetchRequest? request;
                 lock (_gate)
                 {
-                    request = _plan.Next(_time.MonotonicMs, restMsOf);
+                    request = _plan.Next(_time.MonotonicMs, restMsOf, isFlushing);
                     _work = _work.Task.IsCompleted && !_stopping.IsCancellationRequested ? new(_threads) : _work;
                 }
 
@@ -273,6 +277,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             }
         }
 
+        List<Task>? flushes = null;
         foreach (var topic in response.Responses)
         {
             foreach (var data in topic.Partitions)
@@ -301,7 +306,17 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 {
                     Throttle(_throttle, partition, followed, data);
                 }
+
+                if (followed.Flush.IsCompleted && FollowerLog.FlushIfDue(partition, followed))
+                {
+                    (flushes ??= []).Add(followed.Flush);
+                }
             }
+        }
+
+        if (flushes is not null)
+        {
+            await Task.WhenAny(Task.WhenAll(flushes), _threads.Delay(MaxFlushWait, _time, _stopping.Token)).ConfigureAwait(false);
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Followers = new(ActiveEpochOf);
         _reminders = new(Followers.Hurry, node.Time);
         Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, source.ActiveController, Tasks, _logger);
-        var disks = new FullDisks(logs, node.Options.Disk);
+        var disks = new FullDisks(logs);
         Handover = new(
             node.Id,
             Partitions,

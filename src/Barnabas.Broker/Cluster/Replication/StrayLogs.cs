@@ -21,7 +21,11 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
     {
         var id = new TopicPartition(replica.Topic, replica.Partition);
         bool isRefilled = replica.New.Leader >= 0 && !DoubledLogs.IsReliedOn(replica.New, context.BrokerId);
-        bool isGivenUp = replica.New.Leader == context.BrokerId && replica.New.LeaderRecoveryState == PartitionRegistration.Recovering;
+
+        // An only replica is elected that way after every unclean stop, without anybody's decision.
+        bool isGivenUp = replica.New.Replicas.Length > 1
+            && replica.New.Leader == context.BrokerId
+            && replica.New.LeaderRecoveryState == PartitionRegistration.Recovering;
         if (!isRefilled && !isGivenUp && WithRecordsOf(id, replica.TopicId) is [_, ..] paths)
         {
             throw new IOException(

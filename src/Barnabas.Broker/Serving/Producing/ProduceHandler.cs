@@ -297,7 +297,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     {
         if (mayWait)
         {
-            return partition.Log.Activity.WritesHang ? new(_aside.AppendAsync(context, partition, batches, timeoutMs)) : new(partition.Append(batches));
+            return partition.Log.Activity.WritesHang ? new(_aside.AppendAsync(context, partition, batches, timeoutMs)) : partition.AppendAsync(batches);
         }
 
         if (partition.TryAppend(batches, out var appended))

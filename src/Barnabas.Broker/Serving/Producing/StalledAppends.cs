@@ -36,7 +36,7 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
             // Checked on the disk's thread too, because the work may have been queued behind the threads that got stuck.
             if (!partition.Log.Activity.WritesHang && await context.RunUnordered(AppendUnlessStalled).ConfigureAwait(false) is { } result)
             {
-                return result;
+                return await result.ConfigureAwait(false);
             }
 
             var disk = partition.Log.Activity;
@@ -67,7 +67,7 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
             }
         }
 
-        AppendResult? AppendUnlessStalled() => partition.Log.Activity.WritesHang ? null : partition.Append(batches);
+        Task<AppendResult>? AppendUnlessStalled() => partition.Log.Activity.WritesHang ? null : partition.AppendAsync(batches).AsTask();
     }
 
     private async Task WaitForAsync(DiskActivity disk, TimeSpan timeout)

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Barnabas.Threading;
 
 namespace Barnabas.Storage.Disk.Watching;
@@ -60,6 +61,32 @@ internal sealed class DiskWatch
             if (!activity.IsStalled && !_threads.RunWithin(ProbeTimeout, () => Probe(activity)))
             {
                 activity.GiveUpOn(DiskCall.Probe);
+            }
+        }
+    }
+
+    /// <summary>Runs work on a directory's disk, and waits for it no longer than for a probe.</summary>
+    /// <exception cref="SlowDiskException">The work has not begun, or goes on in the background.</exception>
+    public void RunBriefly(string directory, Action work)
+    {
+        ExceptionDispatchInfo? failure = null;
+        if (Of(directory).IsOverdue || !_threads.RunWithin(ProbeTimeout, Run))
+        {
+            throw new SlowDiskException(directory);
+        }
+
+        failure?.Throw();
+
+        void Run()
+        {
+            try
+            {
+                work();
+            }
+            catch (Exception exception)
+            {
+                // If the caller is gone, its retry meets the failure again.
+                failure = ExceptionDispatchInfo.Capture(exception);
             }
         }
     }

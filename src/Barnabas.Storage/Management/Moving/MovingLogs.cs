@@ -163,7 +163,6 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
         manager.ClaimName(partition, topicId, directory);
         copy.MoveTo(Path.Combine(directory.DirectoryPath, partition.ToString()));
-        directory.Syncer.SyncDirectory(directory.DirectoryPath);
         _copies.TryRemove(partition, out _);
         return logs[partition] = copy;
     }
@@ -267,7 +266,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                 return source.IsOnline ? ErrorCode.UnknownTopicOrPartition : ErrorCode.KafkaStorageError;
             }
 
-            source.Syncer.SyncDirectory(source.DirectoryPath);
+            source.Syncer.SyncNames();
         }
         catch (FileInUseException)
         {
@@ -314,12 +313,12 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     {
         if (original.VoidAbove is not null)
         {
-            manager.Checkpoints.SettleVoids();
+            manager.Checkpoints.ClearVoids(manager.DirectoryOf(original), TimeSpan.Zero);
         }
 
         if (copy.LogStartOffset > copy.FirstSegmentBaseOffset)
         {
-            manager.CheckpointLogStartOffsets();
+            manager.Checkpoints.Write(manager.DirectoryOf(copy), LogDirectory.LogStartOffsetFile);
         }
     }
 
@@ -333,7 +332,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             isRenamed = TryWhileCurrent(original, copy, () => copy.MoveTo(Path.Combine(target.DirectoryPath, copy.TopicPartition.ToString())));
             if (isRenamed)
             {
-                target.Syncer.SyncDirectory(target.DirectoryPath);
+                target.Syncer.SyncNames();
                 return ErrorCode.None;
             }
 
@@ -376,7 +375,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                 original.MoveTo(path);
             }
 
-            source.Syncer.SyncDirectory(source.DirectoryPath);
+            source.Syncer.SyncNames();
             Unreported.OnPresent(original.TopicPartition, source);
         }
         catch (IOException failure)

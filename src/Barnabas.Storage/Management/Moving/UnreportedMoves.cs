@@ -84,24 +84,18 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
     private static bool HasLeft(ImmutableList<Move> moves, TopicPartition partition, Guid directoryId) =>
         moves.Exists(move => move.Partition == partition && move.Source.Meta?.DirectoryId == directoryId);
 
+    /// <summary>Runs on the metadata loop, so it leaves the sync to the next tick, or to the partition's next log or move.</summary>
     private void Remove(TopicPartition partition, Func<Move, bool> isMeant)
     {
-        ImmutableList<Move> removed;
         lock (_lock)
         {
-            removed = _moves.FindAll(move => move.Partition == partition && isMeant(move));
+            ImmutableList<Move> removed = _moves.FindAll(move => move.Partition == partition && isMeant(move));
             _moves = _moves.RemoveRange(removed);
-            InOnlineSources(removed, move => disk.DeleteFile(move.FilePath));
-        }
-
-        InOnlineSources(removed, static move => move.Source.Syncer.SyncDirectory(move.Source.DirectoryPath));
-    }
-
-    private void InOnlineSources(ImmutableList<Move> moves, Action<Move> work)
-    {
-        foreach (Move move in moves.Where(static move => move.Source.IsOnline))
-        {
-            manager.Guarded(move.Source, () => work(move));
+            foreach (Move move in removed.Where(static move => move.Source.IsOnline))
+            {
+                manager.Guarded(move.Source, () => disk.DeleteFile(move.FilePath));
+                manager.Removals.OnGone(move.Source, partition);
+            }
         }
     }
 

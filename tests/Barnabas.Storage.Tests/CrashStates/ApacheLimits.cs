@@ -1,7 +1,7 @@
 namespace Barnabas.Storage.Tests.CrashStates;
 
 /// <summary>The crash states that we recover, and Apache Kafka does not.</summary>
-internal static class KnownFaults
+internal static class ApacheLimits
 {
     public static bool StopsApacheKafka(CrashSample sample) => HasTornTopicId(sample.Disk.Files()) || RebuildsAfterTornSegment(sample.Disk.Files());
 

@@ -1,0 +1,183 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Barnabas.Storage.Tests.Directories;
+
+/// <summary>A log directory whose syncs hang, that is full, or whose files are damaged.</summary>
+public sealed class FaultyDirectoryTests : IDisposable
+{
+    private static readonly TopicPartition Partition = new("t", 0);
+    private static readonly Guid TopicId = Guid.NewGuid();
+    private static readonly LogConfig TwoBatches = new() { SegmentBytes = 2 * Batch.Of().Length, FileDeleteDelayMs = 0 };
+
+    private readonly TempDirectory _root = new();
+    private readonly FaultyDisk _disk = new() { KeepsPower = true };
+    private readonly Queue<Action> _background = new();
+
+    public void Dispose() => _root.Dispose();
+
+    [Fact]
+    public void Log_is_written_cut_read_and_deleted_while_its_sync_hangs()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Create(manager, TwoBatches, records: 3);
+
+        DuringSyncOf(() => log.Flush(), () =>
+        {
+            log.Fill(4);
+            log.Follow(1);
+            Assert.Equal(ErrorCode.None, log.TruncateTo(2, leaderEpoch: 1));
+            Assert.Equal(2, LogFixture.ReadAll(log).Count);
+            Assert.Equal(ErrorCode.ReplicaNotAvailable, log.AppendAsFollower(Batch.Of(baseOffset: 2, leaderEpoch: 1), 1).ErrorCode);
+            Assert.Equal(ErrorCode.None, manager.Delete(Partition));
+        });
+
+        manager.Tick(Batch.Time);
+        Assert.Empty(Directory.GetDirectories(_root.Combine("a")));
+        Assert.True(manager.Directories[0].IsOnline);
+    }
+
+    [Fact]
+    public void Checkpoint_that_hangs_does_not_hold_up_another_directory()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Create(manager, TwoBatches with { RetentionBytes = 0 }, records: 3);
+
+        DuringSyncOf(() => manager.Tick(manager.Directories[1]), () => manager.Tick(manager.Directories[0]));
+
+        Assert.Equal(3, log.LogStartOffset);
+        Assert.Equal("0\n1\nt 0 3\n", File.ReadAllText(_root.Combine("a", LogDirectory.LogStartOffsetFile)));
+    }
+
+    [Fact]
+    public void Retention_frees_a_disk_without_any_room_and_keeps_the_offsets()
+    {
+        using (LogManager manager = Open())
+        {
+            PartitionLog log = Create(manager, TwoBatches with { RetentionBytes = 0 }, records: 5);
+            _disk.Free = 0;
+
+            manager.Tick(Batch.Time);
+
+            Assert.Equal((5, 5, 0), (log.LogStartOffset, log.LogEndOffset, log.Epochs.LatestEpoch));
+            Assert.Empty(Directory.GetFiles(log.DirectoryPath, "*.log*"));
+        }
+
+        _disk.Free = long.MaxValue;
+        using LogManager again = Open();
+        Assert.Equal(5, again.Get(Partition)!.Add(Batch.Of()).BaseOffset);
+    }
+
+    [Fact]
+    public void Full_directory_releases_its_reserve_and_takes_no_records_until_it_can_refill_it()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Create(manager, LogConfig.Default, records: 1);
+        string reserve = _root.Combine("a", DirectorySpace.ReserveFile);
+        _disk.Usable = 100 << 20;
+        manager.Tick(manager.Directories[0]);
+        _disk.Usable = new FileInfo(reserve).Length;
+
+        _disk.Free = 0;
+        Assert.Equal(ErrorCode.KafkaStorageError, log.AppendAsLeader(Batch.Of(), 0).ErrorCode);
+        Assert.False(File.Exists(reserve));
+        _disk.Free = long.MaxValue;
+        Assert.Equal(ErrorCode.KafkaStorageError, log.AppendAsLeader(Batch.Of(), 0).ErrorCode);
+
+        _disk.Usable = 100 << 20;
+        Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(), 0).ErrorCode);
+        Assert.True(File.Exists(reserve));
+    }
+
+    [Fact]
+    public void Second_batch_of_a_new_producer_does_not_overtake_its_refused_first()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Create(manager, LogConfig.Default, records: 0);
+        _disk.Free = 0;
+        Assert.Equal(ErrorCode.KafkaStorageError, Send(0));
+        _disk.Free = long.MaxValue;
+
+        Assert.Equal([ErrorCode.OutOfOrderSequenceNumber, ErrorCode.None, ErrorCode.None], [Send(1), Send(0), Send(1)]);
+
+        ErrorCode Send(int sequence) => log.AppendAsLeader(Batch.Of(producerId: 7, epoch: 0, sequence: sequence), 0).ErrorCode;
+    }
+
+    [Fact]
+    public void Flush_that_found_no_room_is_repeated_without_another_append()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Create(manager, new LogConfig { FlushMessages = 1 }, records: 0);
+        long flushed = 0;
+        log.OnFlushRepeated = () => flushed = log.RecoveryPoint;
+        _disk.Free = Batch.Of().Length;
+        Assert.Equal(ErrorCode.KafkaStorageError, log.AppendAsLeader(Batch.Of(), 0).ErrorCode);
+        _background.Dequeue()();
+
+        _disk.Free = long.MaxValue;
+        manager.Tick(Batch.Time);
+        _background.Dequeue()();
+
+        Assert.Equal(1, flushed);
+    }
+
+    [Fact]
+    public void Torn_end_after_a_clean_stop_is_kept_in_a_stray_and_makes_the_stop_unclean()
+    {
+        using (LogManager first = Open())
+        {
+            Create(first, LogConfig.Default, records: 3);
+            first.Shutdown(brokerEpoch: 9);
+        }
+
+        string segment = _root.Combine("a", "t-0", "00000000000000000000.log");
+        byte[] torn = File.ReadAllBytes(segment)[..^5];
+        File.WriteAllBytes(segment, torn);
+
+        using (LogManager manager = Open())
+        {
+            Assert.Equal((2, -1), (manager.Get(Partition)!.LogEndOffset, manager.PreviousBrokerEpoch));
+        }
+
+        string kept = Assert.Single(Directory.GetFiles(Assert.Single(Directory.GetDirectories(_root.Combine("a"), "*-stray"))));
+        Assert.Equal(torn, File.ReadAllBytes(segment).Concat(File.ReadAllBytes(kept)));
+    }
+
+    private static PartitionLog Create(LogManager manager, LogConfig config, int records)
+    {
+        PartitionLog log = manager.GetOrCreate(Partition, TopicId, config, manager.Directories[0]);
+        log.Fill(records);
+        return log;
+    }
+
+    /// <summary>Holds up the first sync of an operation until another thread has done its work.</summary>
+    private void DuringSyncOf(Action operation, Action work)
+    {
+        Task? other = null;
+        bool hasEnded = false;
+        _disk.Flushing = () =>
+        {
+            _disk.Flushing = null;
+            other = Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            hasEnded = Task.WaitAny([other], TimeSpan.FromSeconds(30)) == 0;
+        };
+
+        operation();
+
+        Assert.True(hasEnded, "The work has waited for the sync.");
+        other!.GetAwaiter().GetResult();
+    }
+
+    private LogManager Open()
+    {
+        var clock = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
+        return LogManager.Open(new LogManagerOptions
+        {
+            LogDirectories = [_root.Combine("a"), _root.Combine("b")],
+            Context = new StorageContext(clock, new Random(7)) { Disk = _disk, Background = _background.Enqueue },
+            InitialTaskDelayMs = 0,
+        });
+    }
+}
