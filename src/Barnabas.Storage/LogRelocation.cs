@@ -17,6 +17,7 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogRetenti
     {
         lock (state.SyncLock)
         {
+            using Lock.Scope deleting = state.Deletions.Running.EnterScope();
             SetMoving(true);
             try
             {

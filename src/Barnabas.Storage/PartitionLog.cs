@@ -134,7 +134,7 @@ public sealed class PartitionLog
     /// <summary>Whether a flush has to come next, to finish a cut or because <c>flush.messages</c> requires it.</summary>
     internal bool IsFlushDue => _state.Notes.BlockAppends || LogEndOffset - RecoveryPoint >= Math.Max(Config.FlushMessages, 1);
 
-    internal bool HasTimedWork => Config.FlushMs != long.MaxValue || !_state.Deletions.IsEmpty || _flusher.IsBehind || VoidAbove is not null;
+    internal bool HasTimedWork => Config.FlushMs != long.MaxValue || !_state.Deletions.IsEmpty || _flusher.HasWork || VoidAbove is not null;
 
     /// <inheritdoc cref="LogFlusher.OnCaughtUp"/>
     internal Action? OnFlushRepeated
@@ -311,10 +311,10 @@ public sealed class PartitionLog
     public void UpdateConfig(LogConfig config) => _state.Config = config;
 
     /// <inheritdoc cref="LogFlusher.OnCheckpointsLowered"/>
-    internal void OnCheckpointsLowered(long limit, TimeSpan timeout) => _flusher.OnCheckpointsLowered(limit, timeout);
+    internal void OnCheckpointsLowered(TimeSpan timeout) => _flusher.OnCheckpointsLowered(timeout);
 
-    /// <inheritdoc cref="LogFlusher.PostIfBehind"/>
-    internal void CatchUp() => _flusher.PostIfBehind();
+    /// <inheritdoc cref="LogFlusher.PostIfNeeded"/>
+    internal void CatchUp() => _flusher.PostIfNeeded();
 
     /// <inheritdoc cref="LogFlusher.NoteFlushed"/>
     internal void NoteFlushed() => _flusher.NoteFlushed();

@@ -38,8 +38,14 @@ internal static class LogEvent
 
     public sealed record Damaged(TopicPartition Partition, long Offset, string Fault, string? KeptIn) : ReplicaEvent(Partition, LogLevel.Error)
     {
+        /// <summary>Where the intact records continue, or null if the log ends at the damage.</summary>
+        public long? ResumesAt { get; init; }
+
         protected override string Predicate =>
-            $"has lost flushed records from offset {Offset} on: {Fault}. It now ends there, and copies the rest again if another replica has it. "
+            $"has lost flushed records from offset {Offset} on: {Fault}. "
+            + (ResumesAt is null
+                ? "It now ends there, and copies the rest again if another replica has it. "
+                : $"It has a hole up to offset {ResumesAt}. If another replica is in sync, stop the broker and remove this one's directory. ")
             + (KeptIn is null ? "Check the disk" : $"What was cut off is kept in {KeptIn}. Check the disk");
     }
 

@@ -47,7 +47,7 @@ internal sealed class LogRecovery(
         RestoreProducersAt(first);
         for (int i = first; i < segments.Count; i++)
         {
-            Recover(i);
+            Recover(i, keepsLater: false);
         }
 
         // Replace any snapshot at the end of the log with the state that recovery has read from the records.
@@ -59,7 +59,9 @@ internal sealed class LogRecovery(
     {
         LogSegment segment = segments[index];
         RestoreProducersAt(index);
-        Recover(index);
+
+        // No crash explains a fault here, and this may be the only copy of the later segments.
+        Recover(index, keepsLater: !options.IsWithoutGaps);
         if (!options.UnlessDiskFull(() => Save(segment)))
         {
             segment.KeepIndexesInMemory();
@@ -114,7 +116,7 @@ internal sealed class LogRecovery(
 
     private void RestoreProducersAt(int segment) => RestoreProducers(segments[segment].BaseOffset);
 
-    private void Recover(int index)
+    private void Recover(int index, bool keepsLater)
     {
         LogSegment segment = segments[index];
         long size = segment.Log.Length;
@@ -123,7 +125,7 @@ internal sealed class LogRecovery(
         _scannedBytes += scanned.ValidBytes;
         if (FaultOf(index, scanned) is { } fault)
         {
-            Cut(index, scanned, fault);
+            Cut(index, scanned, fault, later: keepsLater ? 0 : segments.Count - index - 1);
         }
 
         segment.EndRebuild(scanned.ValidBytes);
@@ -146,20 +148,25 @@ internal sealed class LogRecovery(
     private string? FaultOf(int index, in SegmentScan.Result scanned)
     {
         long? next = index + 1 < segments.Count ? segments[index + 1].BaseOffset : null;
-        if (next is { } baseOffset && notes.BytesBefore(baseOffset) is { } written)
+
+        // Without gaps, the offsets tell as much as a note. They also stay true when a tool rewrites the voters in a segment.
+        if (!options.IsWithoutGaps && next is { } baseOffset && notes.BytesBefore(baseOffset) is { } written)
         {
             return written == scanned.ValidBytes ? null : scanned.Fault ?? $"the segment had {written} bytes when the next one began";
         }
 
         // Only the last segment with records can have unused space.
         bool isUnused = scanned.EndsInZeros && scanned.NextOffset >= _flushed && segments.Skip(index + 1).All(static later => later.Size == 0);
-        return scanned.Fault is not null && !isUnused ? scanned.Fault
-            : options.IsWithoutGaps && next > scanned.NextOffset ? $"the next segment starts at offset {next}"
-            : null;
+        if (scanned.Fault is not null && !isUnused)
+        {
+            return scanned.Fault;
+        }
+
+        return options.IsWithoutGaps && next > scanned.NextOffset ? $"the next segment starts at offset {next}" : null;
     }
 
-    /// <summary>Removes the later segments. The fault itself goes last, so that a start after another crash finds it again.</summary>
-    private void Cut(int index, SegmentScan.Result scanned, string fault)
+    /// <summary>Removes so many later segments. The fault itself goes last, so that a start after another crash finds it again.</summary>
+    private void Cut(int index, SegmentScan.Result scanned, string fault, int later)
     {
         LogSegment segment = segments[index];
         bool isDamage = options.HadCleanShutdown || scanned.NextOffset < _flushed;
@@ -170,12 +177,11 @@ internal sealed class LogRecovery(
 
         var salvage = new Salvage(options, syncer);
         long bytes = segment.Log.Length - scanned.ValidBytes;
-        if (bytes > 0 && !scanned.EndsInZeros)
+        if (bytes > 0 && (isDamage || !scanned.EndsInZeros))
         {
             Keep(() => salvage.CopyEnd(segment, scanned.ValidBytes), isDamage);
         }
 
-        int later = segments.Count - index - 1;
         for (int i = index + later; i > index; i--)
         {
             bytes += segments[i].Size;
@@ -189,14 +195,15 @@ internal sealed class LogRecovery(
             segments.RemoveAt(i);
         }
 
-        notes.Remove(note => note.Kind == NoteKind.After && note.Offset > segment.BaseOffset);
+        notes.Remove(note => note.Kind == NoteKind.After && note.Offset > segments[^1].BaseOffset);
         salvage.Sync();
         syncer.SyncDirectory(options.Directory);
         _truncations.Add(new RecoveryTruncation(segment.Log.Path, scanned.ValidBytes, scanned.NextOffset, bytes, later, fault));
         StorageLog.Truncated(_context.Logger, segment.Log.Path, scanned.ValidBytes, scanned.NextOffset - 1, fault, bytes, later);
         if (isDamage)
         {
-            _context.Report(new LogEvent.Damaged(options.TopicPartition, scanned.NextOffset, fault, salvage.Directory));
+            long? next = segments.ElementAtOrDefault(index + 1)?.BaseOffset;
+            _context.Report(new LogEvent.Damaged(options.TopicPartition, scanned.NextOffset, fault, salvage.Directory) { ResumesAt = next });
         }
         else if (salvage.Directory is { } kept)
         {

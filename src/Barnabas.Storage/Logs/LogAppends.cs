@@ -217,7 +217,9 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// <summary>Gives up when the disk is overdue, so that its logs do not catch the threads that all disks share.</summary>
     private bool TryFinishChange(bool mustWait)
     {
-        while (mustWait || !Activity.IsOverdue)
+        // A move also waits for its target.
+        IReadOnlyList<DiskActivity> disks = state.IsMoving ? state.Context.Watch.Directories : [Activity];
+        while (mustWait || !disks.Any(static disk => disk.IsOverdue))
         {
             if (state.SyncLock.TryEnter(StallCheckMs))
             {

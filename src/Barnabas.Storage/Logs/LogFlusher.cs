@@ -38,6 +38,8 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// <summary>Whether some work has failed, or was left by the load. <see cref="Post"/> makes up for it.</summary>
     public bool IsBehind => Volatile.Read(ref _owed) != Nothing;
 
+    public bool HasWork => IsBehind || !state.Identity.IsDurable;
+
     /// <summary>Whether every file is durable. False after any append, because the indexes of the active segment are synced only when the log is closed.</summary>
     public bool IsAsClosed => Volatile.Read(ref _closedEnd) == state.LogEndOffset && state.Sealed >= state.Segments.Active.BaseOffset;
 
@@ -75,26 +77,23 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         }
     }
 
-    /// <summary>Repeats work that has failed, in the background.</summary>
-    public void PostIfBehind()
+    /// <summary>Repeats work that has failed, and syncs the topic id of a new log, in the background.</summary>
+    public void PostIfNeeded()
     {
-        if (IsBehind)
+        if (HasWork)
         {
             Post();
         }
     }
 
-    /// <summary>
-    /// Called when no checkpoint has an entry above an offset. Removes the void notes that this makes obsolete, unless
-    /// another sync outlasts the timeout.
-    /// </summary>
-    public void OnCheckpointsLowered(long limit, TimeSpan timeout)
+    /// <summary>Removes the void notes that are obsolete now, unless another sync outlasts the timeout.</summary>
+    public void OnCheckpointsLowered(TimeSpan timeout)
     {
         if (state.SyncLock.TryEnter(timeout))
         {
             try
             {
-                FlushUpTo(0, limit);
+                FlushUpTo(0);
             }
             finally
             {
@@ -148,8 +147,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 
     /// <summary>Finishes all changes, seals all closed segments, and flushes the records below an offset.</summary>
     /// <param name="offset">0 for no records of the active segment.</param>
-    /// <param name="checkpointLimit">An offset that no entry of the shared checkpoints exceeds. The void notes from there on are no longer needed.</param>
-    public ErrorCode FlushUpTo(long offset, long checkpointLimit = long.MaxValue)
+    public ErrorCode FlushUpTo(long offset)
     {
         lock (state.SyncLock)
         {
@@ -158,12 +156,10 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
                 return state.IsFailed ? ErrorCode.KafkaStorageError : ErrorCode.None;
             }
 
-            // Without a log directory, there are no shared checkpoints.
-            long limit = state.Home is null ? 0 : checkpointLimit;
             ErrorCode error = ErrorCode.UnknownServerError;
             try
             {
-                error = state.Guarded(() => state.WithReserve(() => Sync(offset, limit)));
+                error = state.Guarded(() => state.WithReserve(() => Sync(offset)));
                 return error;
             }
             finally
@@ -216,13 +212,13 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         }
     }
 
-    private void Sync(long offset, long checkpointLimit)
+    private void Sync(long offset)
     {
         do
         {
             FinishChanges();
         }
-        while (!TrySync(offset, checkpointLimit));
+        while (!TrySync(offset));
     }
 
     /// <summary>Does the part of a cut or a reset that needs syncs. Nothing is destroyed in place before its note is durable.</summary>
@@ -259,17 +255,12 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     }
 
     /// <summary>Returns false if the log was cut meanwhile, so that some of this was in vain.</summary>
-    private bool TrySync(long offset, long checkpointLimit)
+    private bool TrySync(long offset)
     {
         SegmentSet segments;
         EpochEntry[]? epochs;
         int truncations = _truncations.Finished;
-        Func<LogNote, bool> isObsoleteVoid = note => note.Kind == NoteKind.Void && note.Offset >= checkpointLimit;
-        if (state.LogEndOffset > 0)
-        {
-            state.Identity.Sync(state.Syncer);
-        }
-
+        state.Identity.Sync(state.Syncer);
         lock (state.AppendLock)
         {
             if (state.Truncations != truncations)
@@ -280,7 +271,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
             segments = state.Segments;
             offset = Math.Min(Math.Max(offset, state.Sealed < segments.Active.BaseOffset ? segments.Active.BaseOffset : 0), state.LogEndOffset);
             if (offset <= state.RecoveryPoint && state.Sealed >= segments.Active.BaseOffset && _truncations.Saved == truncations
-                && state.Notes.Find(isObsoleteVoid) is null)
+                && state.Notes.Find(IsObsoleteVoid) is null)
             {
                 return true;
             }
@@ -289,7 +280,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         }
 
         if (!TrySyncFiles(segments, offset, truncations) || !TrySave(epochs, truncations)
-            || !TryUnlessTruncated(truncations, () => _haveNamesChanged |= state.Notes.Remove(isObsoleteVoid)))
+            || !TryUnlessTruncated(truncations, () => _haveNamesChanged |= state.Notes.Remove(IsObsoleteVoid)))
         {
             return false;
         }
@@ -298,12 +289,17 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         Volatile.Write(ref _lastFlush, state.Context.Uptime);
         return TryUnlessTruncated(truncations, () =>
         {
+            // First, because it can fail, and compaction may change the size of a sealed segment.
+            state.Notes.Remove(note => note.Kind == NoteKind.After && note.Offset <= segments.Active.BaseOffset);
             _truncations.Saved = truncations;
             state.RecoveryPoint = Math.Max(state.RecoveryPoint, offset);
             state.Sealed = segments.Active.BaseOffset;
-            state.Notes.Remove(note => note.Kind == NoteKind.After && note.Offset <= state.Sealed);
         });
     }
+
+    /// <summary>No entry rises while a log has a void note, so an obsolete one stays obsolete.</summary>
+    private bool IsObsoleteVoid(LogNote note) =>
+        note.Kind == NoteKind.Void && state.Home?.Checkpoints.HasEntryAbove(state.TopicPartition, note.Offset) != true;
 
     /// <summary>The indexes of the active segment need no sync, because a start after a crash rebuilds them.</summary>
     private bool TrySyncFiles(SegmentSet segments, long offset, int truncations)

@@ -121,7 +121,12 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
             segments[last].EndAt(size, state.Context.Now);
             Lower(offset, Math.Min(state.LogStartOffset, offset));
             DeleteFrom(segments, last + 1);
-            state.Notes.Remove(note => note.Kind is NoteKind.After or NoteKind.Flushed && note.Offset > offset);
+            state.Notes.Remove(note => note.Kind == NoteKind.After && note.Offset > offset);
+            if (state.Notes.Find(note => note.Kind == NoteKind.Flushed && note.Offset > offset) is { } flushed)
+            {
+                state.Notes.Replace(flushed, flushed with { Offset = offset });
+            }
+
             RestoreProducers(offset);
         });
         state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
@@ -100,6 +101,15 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
         }
 
         deferred.ForEach(static removal => TryClose(removal, Timeout.InfiniteTimeSpan));
+    }
+
+    /// <summary>Returns where the directory that <see cref="Remove"/> has given this path is at the moment.</summary>
+    public string CurrentPathOf(string target)
+    {
+        lock (_lock)
+        {
+            return _pending.Find(removal => removal.Target == target)?.Source ?? target;
+        }
     }
 
     /// <summary>Whether a power loss could bring back a log of the partition that was removed from a log directory.</summary>
@@ -252,7 +262,11 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
         if (removal.IsStray)
         {
             // Write atomically, because an empty marker would cause the files to be deleted.
-            Disk.ReplaceFile(marker, Path.GetFileName(removal.Target));
+            string prepared = "";
+            byte[] name = Encoding.UTF8.GetBytes(Path.GetFileName(removal.Target));
+            removal.Directory.SyncBriefly(() => prepared = removal.Directory.Syncer.Prepare(marker, name));
+            Disk.MoveFile(prepared, marker);
+            removal.HasUnsyncedMarker = true;
             return;
         }
 

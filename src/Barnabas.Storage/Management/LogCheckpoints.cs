@@ -46,7 +46,7 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
             // In a fixed order, for the simulations.
             voided.Sort(static (one, other) => string.CompareOrdinal(one.Log.DirectoryPath, other.Log.DirectoryPath));
             directory.Checkpoints.Lower(voided.ToDictionary(static entry => entry.Log.TopicPartition, static entry => entry.Limit));
-            voided.ForEach(entry => entry.Log.OnCheckpointsLowered(entry.Limit, timeout));
+            voided.ForEach(entry => entry.Log.OnCheckpointsLowered(timeout));
         }
     }
 

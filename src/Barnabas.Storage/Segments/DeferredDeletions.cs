@@ -28,7 +28,22 @@ internal sealed class DeferredDeletions(IDisk disk, Action onAdded)
     /// <summary>Deletes the files that are due, in the order in which they were added, even if the delay has been changed in the meantime.</summary>
     public void Run(long uptime)
     {
-        using Lock.Scope running = Running.EnterScope();
+        // During a move, they stay due.
+        if (Running.TryEnter())
+        {
+            try
+            {
+                DeleteDue(uptime);
+            }
+            finally
+            {
+                Running.Exit();
+            }
+        }
+    }
+
+    private void DeleteDue(long uptime)
+    {
         while (true)
         {
             LogSegment? segment;

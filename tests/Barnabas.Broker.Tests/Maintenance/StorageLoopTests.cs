@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Tests.Background;
 using Barnabas.Storage;
+using Barnabas.Storage.Disk;
 using Barnabas.Testing.Disks;
 using Barnabas.Testing.Time;
 
@@ -28,7 +29,7 @@ public sealed class StorageLoopTests
         time.ShiftClock(TimeSpan.FromHours(-1));
         await RoundAsync();
 
-        Assert.True(disk.FileExists(Checkpoint));
+        Assert.Contains("t 1 0", disk.ReadText(Checkpoint));
 
         Task EndRound()
         {
@@ -36,10 +37,11 @@ public sealed class StorageLoopTests
             throw new InvalidOperationException("Unexpected.");
         }
 
-        Task RoundAsync()
+        async Task RoundAsync()
         {
             time.AdvanceMs(1000);
-            return rounds.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+            await rounds.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+            await Poll.UntilAsync("the checkpoint", TimeSpan.FromSeconds(30), () => disk.FileExists(Checkpoint));
         }
     }
 }

@@ -35,7 +35,9 @@ internal sealed class FullDiskRemedy(Client client, Machines machines)
         node.Disks.FillForGood(node.DirectoryOf(Topic.Name, 0)!);
 
         Step = $"the full disk of {node.Name} does not refuse records";
-        await UntilAsync(async () => await WriteAsync(BallastBytes) == ErrorCode.KafkaStorageError);
+
+        // A full directory takes records again when the refused ones would fit.
+        await UntilAsync(async () => await WriteAsync(BallastBytes / 4) == ErrorCode.KafkaStorageError);
 
         Step = $"a shorter retention does not free the full disk of {node.Name}";
         var change = new IncrementalAlterConfigsRequest

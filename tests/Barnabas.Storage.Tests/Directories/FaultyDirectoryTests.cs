@@ -145,6 +145,58 @@ public sealed class FaultyDirectoryTests : IDisposable
         Assert.Equal(torn, File.ReadAllBytes(segment).Concat(File.ReadAllBytes(kept)));
     }
 
+    [Fact]
+    public void Damage_in_an_old_segment_without_its_index_leaves_the_later_segments()
+    {
+        using (LogManager first = Open())
+        {
+            Create(first, TwoBatches, records: 6);
+            first.Shutdown(brokerEpoch: 9);
+        }
+
+        string segment = _root.Combine("a", "t-0", "00000000000000000000.log");
+        File.WriteAllBytes(segment, File.ReadAllBytes(segment)[..^5]);
+        File.Delete(Path.ChangeExtension(segment, "index"));
+
+        using LogManager manager = Open();
+
+        Assert.Equal([0, 2, 3, 4, 5], LogFixture.ReadAll(manager.Get(Partition)!).Select(static record => record.Offset));
+        Assert.Single(Directory.GetDirectories(_root.Combine("a"), "*-stray"));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public void Clean_stop_leaves_no_notes(int records)
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Create(manager, TwoBatches, records);
+        manager.CheckpointHighWatermarks();
+        log.Follow(1);
+        log.TruncateTo(3, leaderEpoch: 1);
+
+        manager.Shutdown(brokerEpoch: 9);
+
+        Assert.Empty(Directory.GetFiles(log.DirectoryPath, "*.deleted"));
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public void Move_whose_rename_finds_no_room_is_tried_again(string full)
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Create(manager, TwoBatches, records: 1);
+        PartitionLog copy = manager.Moving.Begin(log, manager.Directories[1]);
+        string refused = full == "a" ? log.DirectoryPath : copy.DirectoryPath;
+        _disk.Using = path => _ = path == refused ? throw FaultyDisk.Full() : 0;
+
+        Assert.Throws<IOException>(() => manager.Moving.TryFinish(log, copy, static () => { }));
+
+        _disk.Using = null;
+        Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(log, copy, static () => { }));
+    }
+
     private static PartitionLog Create(LogManager manager, LogConfig config, int records)
     {
         PartitionLog log = manager.GetOrCreate(Partition, TopicId, config, manager.Directories[0]);

@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Maintenance;
 
 /// <summary>
 /// Background work of the storage. Once a second, by the broker's clock, it runs retention, flushes, deletions and checkpoints
-/// that are due, and looks after replicas that are offline. Several log directories get a thread each, so that a disk that
+/// that are due, and looks after replicas that are offline. Each log directory has its own thread, so that a disk that
 /// hangs holds up no other. Runs from <see cref="Start"/> until its part stops.
 /// </summary>
 internal sealed class StorageLoop(LogManager logs, Func<Task> tryAgain, long highWatermarkIntervalMs, NodeTasks tasks)
@@ -15,11 +15,9 @@ internal sealed class StorageLoop(LogManager logs, Func<Task> tryAgain, long hig
 
     private readonly long?[] _lastHighWatermarks = new long?[logs.Directories.Count];
 
-    private bool HasOneDirectory => logs.Directories.Count == 1;
-
     public void Start()
     {
-        foreach (int index in HasOneDirectory ? [] : Enumerable.Range(0, logs.Directories.Count))
+        foreach (int index in Enumerable.Range(0, logs.Directories.Count))
         {
             tasks.EveryOnThread($"maintaining {logs.Directories[index].DirectoryPath}", "storage", Period, () =>
             {
@@ -34,11 +32,6 @@ internal sealed class StorageLoop(LogManager logs, Func<Task> tryAgain, long hig
     private Task TickAsync()
     {
         tasks.Try("watching the disks", logs.WatchDisks);
-        if (HasOneDirectory)
-        {
-            Maintain(0);
-        }
-
         return tryAgain();
     }
 

@@ -157,13 +157,14 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
     /// <exception cref="InvalidDataException">The topic id of one cannot be read.</exception>
     private string[] WithRecordsOf(TopicPartition partition, Guid topicId) =>
         _paths.TryGetValue(KeyOf(PartitionDirectoryName.Of(partition, Guid.Empty, PartitionDirectoryName.Stray)), out var paths)
-            ? [.. paths.Where(path => IsOnline(path) && PartitionMetadataFile.Read(disk, path) == topicId && HasRecords(path)).Order(StringComparer.Ordinal)]
+            ? [.. paths.Where(path => IsOnline(path) && (HasRecords(logs.Removals.CurrentPathOf(path), topicId) || HasRecords(path, topicId))).Order(StringComparer.Ordinal)]
             : [];
 
     private static string KeyOf(string name) => name[..name.LastIndexOf('.')];
 
     private bool IsOnline(string path) => logs.Directories.Any(directory => directory.IsOnline && directory.DirectoryPath == Path.GetDirectoryName(path));
 
-    private bool HasRecords(string path) => disk.DirectoryExists(path)
+    private bool HasRecords(string path, Guid topicId) => disk.DirectoryExists(path)
+        && PartitionMetadataFile.Read(disk, path) == topicId
         && disk.Files(path).Any(name => name.EndsWith(LogFileNames.Log, StringComparison.Ordinal) && disk.FileLength(Path.Combine(path, name)) > 0);
 }

@@ -162,6 +162,9 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
 
         manager.ClaimName(partition, topicId, directory);
+
+        // The rename waits for any sync of the copy.
+        directory.SyncBriefly(() => copy.Flush());
         copy.MoveTo(Path.Combine(directory.DirectoryPath, partition.ToString()));
         _copies.TryRemove(partition, out _);
         return logs[partition] = copy;
@@ -172,7 +175,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     /// again. <paramref name="onReplaced"/> is called once the copy is the partition's log, before appends resume.
     /// </summary>
     /// <returns>Whether the copy has taken over, or why that is not possible.</returns>
-    /// <exception cref="IOException">A file is in use, or another topic has taken the name in the copy's log directory. Nothing has changed.</exception>
+    /// <exception cref="IOException">A file is in use, a disk is full, or another topic has taken the name in the copy's log directory. Nothing has changed.</exception>
     public (ErrorCode Error, bool IsDone) TryFinish(PartitionLog original, PartitionLog copy, Action onReplaced) => original.Relocation.WhileMoving(() =>
     {
         if (!TryWhileCurrent(original, copy, () => manager.ClaimName(copy.TopicPartition, copy.TopicId, manager.DirectoryOf(copy))))
@@ -268,7 +271,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
             source.Syncer.SyncNames();
         }
-        catch (FileInUseException)
+        catch (IOException failure) when (failure.IsTransient() && original.DirectoryPath == path)
         {
             Unreported.OnPresent(partition, source);
             throw;
@@ -339,7 +342,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             moveBack();
             return ErrorCode.UnknownTopicOrPartition;
         }
-        catch (FileInUseException) when (!isRenamed)
+        catch (IOException failure) when (failure.IsTransient() && !isRenamed)
         {
             moveBack();
             throw;
