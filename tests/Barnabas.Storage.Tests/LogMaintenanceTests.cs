@@ -343,6 +343,8 @@ public sealed class LogMaintenanceTests : IDisposable
         long AllocatedByTick()
         {
             Tick(manager, 1000);
+            _background.ToList().ForEach(static work => work());
+            Tick(manager, 1000);
             manager.CompactNext(CompactionOptions.Default, TestContext.Current.CancellationToken);
             long before = GC.GetAllocatedBytesForCurrentThread();
             Tick(manager, 1000);

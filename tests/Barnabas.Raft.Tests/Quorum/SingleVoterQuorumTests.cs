@@ -165,8 +165,10 @@ public sealed class SingleVoterQuorumTests : IDisposable
         Assert.Equal(2, second.Leader.Epoch);
     }
 
-    [Fact]
-    public void Torn_last_batch_is_cut_off()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Torn_last_batch_is_cut_off_unless_a_voter_has_noted_its_flush(bool mayVote)
     {
         using (SingleVoterQuorum first = Open())
         {
@@ -182,7 +184,15 @@ public sealed class SingleVoterQuorumTests : IDisposable
             stream.SetLength(stream.Length - 3);
         }
 
-        using SingleVoterQuorum second = Open();
+        if (mayVote)
+        {
+            string note = Assert.Single(Directory.GetFiles(MetadataLog.PathIn(_directory.Path), "*.flushed.deleted"));
+            Assert.Contains(Path.GetFileName(note), Assert.ThrowsAny<IOException>(() => Open()).Message);
+            File.Delete(note);
+        }
+
+        using SingleVoterQuorum second = Open(mayVote: mayVote);
+        Assert.Single(Directory.GetDirectories(_directory.Path, "*-stray"));
         var listener = new Listener();
         second.Start(listener);
         Assert.Equal(["1:a"], listener.Batches);
@@ -276,7 +286,7 @@ public sealed class SingleVoterQuorumTests : IDisposable
         Assert.Equal(values.Length + 1, Directory.GetFiles(MetadataLog.PathIn(_directory.Path), "*.log").Length);
     }
 
-    private SingleVoterQuorum Open(long retentionBytes = 0)
+    private SingleVoterQuorum Open(long retentionBytes = 0, bool mayVote = true)
     {
         var options = new MetadataLogOptions
         {
@@ -284,6 +294,7 @@ public sealed class SingleVoterQuorumTests : IDisposable
             Storage = new StorageContext(_time, new Random(1)),
             RetentionBytes = retentionBytes,
             RetentionMs = 0,
+            MayVote = mayVote,
         };
         return new SingleVoterQuorum(1, Guid.Empty, MetadataLog.Open(options), options);
     }
