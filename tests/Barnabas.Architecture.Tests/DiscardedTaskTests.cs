@@ -6,42 +6,59 @@ namespace Barnabas.Architecture.Tests;
 /// <summary>A task that nobody keeps hides its failure and outlives its part. A broker's parts give theirs to <c>NodeTasks</c>.</summary>
 public sealed class DiscardedTaskTests
 {
-    private static readonly string[] Assemblies = ["Protocol", "Network", "Raft", "Metadata", "Coordination", "ZooKeeper", "Broker", "Monitoring"];
+    private static readonly string[] Assemblies =
+    [
+        "Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination", "ZooKeeper", "Schemas", "Broker",
+        "Monitoring", "Console",
+    ];
 
-    /// <summary>The types that may discard a task, by what ends their work instead.</summary>
+    /// <summary>The calls whose task may be discarded, with where a failure goes and why no owner keeps the task.</summary>
     private static readonly string[] Excepted =
     [
         // The owner itself, which counts what runs.
-        "Barnabas.Broker.Background.NodeTasks",
+        "NodeTasks calls RunAsync",
+        "NodeTasks calls IgnoreAsync",
 
-        // The work of one connection or request, which ends when the connection closes.
-        "Barnabas.Broker.Requests.RequestDispatcher",
-        "Barnabas.Network.Brokers.BrokerLink",
-        "Barnabas.Network.Brokers.DirectAnswer",
-        "Barnabas.Network.Brokers.SessionRenewal",
-        "Barnabas.Network.Brokers.Turn",
-        "Barnabas.Network.Connecting.AddressRace",
-        "Barnabas.Network.Connecting.KafkaConnection",
-        "Barnabas.Network.Serving.ResponseQueue",
-        "Barnabas.Network.Serving.ServerConnection",
-        "Barnabas.Network.Serving.SocketServer",
-        "Barnabas.ZooKeeper.Serving.Listener",
-        "Barnabas.ZooKeeper.Wire.FrameChannel",
+        // Started for each request or write, so an owner's lock would be on the hot path. A failure closes the connection
+        // with its cause, and closing the connection ends the work.
+        "RequestDispatcher calls CompleteLaterAsync",
+        "ResponseQueue calls SendAsync",
+        "KafkaConnection calls SendUnsentAsync",
+        "FrameChannel calls Run",
 
-        // Waits that only pass their outcome on to a loop or a completion, which its owner awaits.
-        "Barnabas.Coordination.Runtime.ShardLoop`1",
-        "Barnabas.Raft.Quorum.ReplicatedQuorum",
-        "Barnabas.ZooKeeper.Ensemble.Replica",
-        "Barnabas.ZooKeeper.Sessions.ZooKeeperClient",
+        // The receive loops, which close their connection after a failure. They begin on another thread, so a stop awaits
+        // the completion that they set at their end.
+        "SocketServer calls RunAsync",
+        "KafkaConnection calls ReceiveAsync",
+        "KafkaConnection calls Run",
+
+        // They release what arrives after its caller has given up. Waiting for that would undo the cancellation.
+        "AddressRace calls AbandonAsync",
+        "DirectAnswer calls DropAsync",
+        "KafkaConnection calls DropAsync",
+        "Turn calls PassWhenReachedAsync",
+
+        // They log their failure. Each may close its own connection, which therefore cannot wait for it.
+        "ServerConnection calls CancelRequestsAsync",
+        "SessionRenewal calls Run",
+
+        // They wait for another node or part, and only post the outcome, or the failure, to a loop that ignores it once it
+        // has stopped. A change of leader must not wait for them.
+        "ShardLoop`1 calls AwaitAsync",
+        "Replica calls ForwardAsync",
+
+        // A connection to a ZooKeeper server, which logs its failure and is closed with the listener. Its last request may
+        // wait for a loop that has stopped, so the listener cannot wait for it.
+        "Listener calls Run",
     ];
 
     [Fact]
     public void Servers_discard_no_task()
     {
-        string[] found = [.. Assemblies.SelectMany(static name => DiscardingTypes($"Barnabas.{name}.dll"))];
+        string[] found = [.. Assemblies.SelectMany(static name => DiscardedCalls($"Barnabas.{name}.dll"))];
         string[] unexpected = [.. found.Except(Excepted)];
 
-        Assert.True(unexpected.Length == 0, $"These types discard a task. Await it, or give it to NodeTasks:\n{string.Join('\n', unexpected)}");
+        Assert.True(unexpected.Length == 0, $"These calls discard a task. Await it, or give it to NodeTasks:\n{string.Join('\n', unexpected)}");
         Assert.Empty(Excepted.Except(found));
     }
 
@@ -53,19 +70,28 @@ public sealed class DiscardedTaskTests
 
         Assert.Equal(
             [nameof(Samples.Assigned), nameof(Samples.Conditional), nameof(Samples.Statement), nameof(Samples.AsyncVoid)],
-            samples.Methods.Where(Discards).Select(static method => method.Name));
+            samples.Methods.Where(static method => DiscardedIn(method).Any()).Select(static method => method.Name));
     }
 
-    private static string[] DiscardingTypes(string file)
+    private static string[] DiscardedCalls(string file)
     {
         using ModuleDefinition module = ModuleDefinition.ReadModule(Path.Combine(AppContext.BaseDirectory, file));
-        return [.. module.Types.Where(Discards).Select(static type => type.FullName)];
+        return [.. module.Types.SelectMany(DiscardedBy, static (type, called) => $"{type.Name} calls {called}")];
     }
 
-    private static bool Discards(TypeDefinition type) => type.Methods.Any(Discards) || type.NestedTypes.Any(Discards);
+    private static IEnumerable<string> DiscardedBy(TypeDefinition type) =>
+        type.Methods.SelectMany(DiscardedIn).Concat(type.NestedTypes.SelectMany(DiscardedBy));
 
-    private static bool Discards(MethodDefinition method) =>
-        IsAsyncVoid(method) || (method.HasBody && method.Body.Instructions.Any(static call => ReturnsTask(call) && IsPopped(call)));
+    private static IEnumerable<string> DiscardedIn(MethodDefinition method)
+    {
+        if (IsAsyncVoid(method))
+        {
+            return [method.Name];
+        }
+
+        IEnumerable<Instruction> instructions = method.HasBody ? method.Body.Instructions : [];
+        return instructions.Where(ReturnsTask).Where(IsPopped).Select(static call => ((MethodReference)call.Operand).Name);
+    }
 
     private static bool IsAsyncVoid(MethodDefinition method) =>
         method.ReturnType.MetadataType == MetadataType.Void

@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
@@ -19,14 +20,12 @@ internal sealed partial class HttpConnections(TimeProvider time, ILogger logger)
     /// <summary>Includes the TLS handshake.</summary>
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
-
     private readonly Lock _gate = new();
 
     /// <summary>Ordered by the end of the last request, or by arrival before the first one.</summary>
     private readonly List<Entry> _open = [];
 
-    private long? _lastWarning;
+    private readonly OnceAMinute _warnings = new(time);
 
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
@@ -87,9 +86,8 @@ internal sealed partial class HttpConnections(TimeProvider time, ILogger logger)
                 return null;
             }
 
-            if (_lastWarning is not { } last || time.GetElapsedTime(last) >= WarningInterval)
+            if (_warnings.TryPass())
             {
-                _lastWarning = time.GetTimestamp();
                 LogFull(entry.Address, isAddressFull ? $"{MaxPerAddress} connections per address" : $"{MaxConnections} connections");
             }
 

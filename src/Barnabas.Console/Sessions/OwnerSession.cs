@@ -49,7 +49,7 @@ internal sealed class OwnerSession(Session session, bool hasHistory, string? tok
             : throw new Refusal("This console holds credentials. Open the address that it has printed, with its token.", HttpStatusCode.Forbidden);
     }
 
-    public override void Prefetch(HttpContext http) => _ = session.Surveys.CurrentAsync();
+    public override void Prefetch(HttpContext http) => session.Surveys.Prefetch();
 
     public override Task<SessionStatus> ServeAsync(HttpContext http) =>
         Task.FromResult(new SessionStatus { Cluster = session.Options.BootstrapServers, HasRegistry = session.Registry is not null, HasHistory = hasHistory });

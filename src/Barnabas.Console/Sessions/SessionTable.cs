@@ -27,13 +27,15 @@ internal sealed partial class SessionTable : IAsyncDisposable
     private readonly CookieOptions _cookie;
     private readonly Func<KafkaBroker?> _node;
     private readonly TimeProvider _time;
-    private readonly ITimer _sweeper;
+    private readonly PeriodicTimer _sweeps;
+    private readonly Task _sweeping;
 
     public SessionTable(bool hasTls, Func<KafkaBroker?> node, TimeProvider time, ILogger logger)
     {
         (_node, _time) = (node, time);
         _cookie = new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = hasTls };
-        _sweeper = time.CreateTimer(state => _ = SweepAsync(logger), null, SweepInterval, SweepInterval);
+        _sweeps = new PeriodicTimer(SweepInterval, time);
+        _sweeping = KeepSweepingAsync(logger);
     }
 
     /// <summary>POST signs in and DELETE signs out. Every method returns the current session, if any.</summary>
@@ -52,11 +54,12 @@ internal sealed partial class SessionTable : IAsyncDisposable
     public Session Require(HttpContext http, ConsoleListener listener) =>
         Find(http, listener) ?? throw new Refusal("Sign in first.", HttpStatusCode.Unauthorized);
 
-    public void Prefetch(HttpContext http, ConsoleListener listener) => _ = Find(http, listener)?.Surveys.CurrentAsync();
+    public void Prefetch(HttpContext http, ConsoleListener listener) => Find(http, listener)?.Surveys.Prefetch();
 
     public async ValueTask DisposeAsync()
     {
-        await _sweeper.DisposeAsync();
+        _sweeps.Dispose();
+        await _sweeping;
         await CloseAsync(static _ => true);
     }
 
@@ -110,7 +113,7 @@ internal sealed partial class SessionTable : IAsyncDisposable
         await CloseAsync(other => other == evicted);
         http.Response.Cookies.Append(CookieOf(http, listener), token, _cookie);
         // The page that follows needs it.
-        _ = session.Surveys.CurrentAsync();
+        session.Surveys.Prefetch();
         return session;
     }
 
@@ -144,6 +147,14 @@ internal sealed partial class SessionTable : IAsyncDisposable
         finally
         {
             _logins.Release();
+        }
+    }
+
+    private async Task KeepSweepingAsync(ILogger logger)
+    {
+        while (await _sweeps.WaitForNextTickAsync())
+        {
+            await SweepAsync(logger);
         }
     }
 

@@ -23,9 +23,22 @@ internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
     {
         lock (_gate)
         {
+            Prefetch();
+            return _latest!;
+        }
+    }
+
+    /// <summary>Starts a survey, unless the latest is still good. <see cref="CurrentAsync"/> repeats one that has failed.</summary>
+    public void Prefetch()
+    {
+        lock (_gate)
+        {
             bool isUsable = _latest is { IsCompleted: false } || (_latest is { IsCompletedSuccessfully: true } && Now < _expires && _taken > _settled);
             var previous = _latest is { IsCompletedSuccessfully: true } ? _latest.Result : null;
-            return isUsable ? _latest! : _latest = Task.Run(() => UpdateAsync(previous ?? new(calls)));
+            if (!isUsable)
+            {
+                _latest = Task.Run(() => UpdateAsync(previous ?? new Survey(calls)));
+            }
         }
     }
 

@@ -35,6 +35,9 @@ internal sealed class BrokerLink : IAsyncDisposable
     private long _lastUsedMs;
     private bool _closed;
 
+    /// <summary>Completes when all connections so far have ended.</summary>
+    private Task _ending = Task.CompletedTask;
+
     private int _inFlight;
     private int _held;
 
@@ -209,6 +212,8 @@ internal sealed class BrokerLink : IAsyncDisposable
                 await connecting.Result.Connection.DisposeAsync().ConfigureAwait(false);
             }
         }
+
+        await Volatile.Read(ref _ending).ConfigureAwait(false);
     }
 
     private async Task<BrokerAnswer<TResponse>> ExchangeAsync<TResponse>(
@@ -330,7 +335,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             }
 
             _options.Connected?.Invoke();
-            _ = ForgetWhenEndedAsync(session.Connection);
+            AwaitAtDisposal(ForgetWhenEndedAsync(session.Connection));
             return session;
         }
         catch (Exception e)
@@ -367,7 +372,15 @@ internal sealed class BrokerLink : IAsyncDisposable
         {
             _connecting = null;
             _connection = null;
-            _ = idle.DisposeAsync().AsTask();
+            AwaitAtDisposal(idle.DisposeAsync().AsTask());
+        }
+    }
+
+    private void AwaitAtDisposal(Task ending)
+    {
+        lock (_gate)
+        {
+            _ending = Task.WhenAll(_ending, ending);
         }
     }
 

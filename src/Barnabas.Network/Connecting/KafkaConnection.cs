@@ -309,7 +309,17 @@ public sealed class KafkaConnection : IAsyncDisposable
         }
     }
 
-    private void StartReceiving() => _ = _transport.BlocksWhileReceiving ? _options.Threads.Run("Kafka connection", () => _ = ReceiveAsync()) : ReceiveAsync();
+    private void StartReceiving()
+    {
+        if (_transport.BlocksWhileReceiving)
+        {
+            _ = _options.Threads.Run("Kafka connection", () => _ = ReceiveAsync());
+        }
+        else
+        {
+            _ = ReceiveAsync();
+        }
+    }
 
     private async Task ReceiveAsync()
     {

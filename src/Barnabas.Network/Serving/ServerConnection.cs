@@ -148,8 +148,7 @@ internal sealed class ServerConnection
         Attempt(Responses.Abort);
         Attempt(() => _server.Closed(this, cause));
         Log(cause, reason, exception);
-        // Cancels asynchronously, because the processor's callbacks could do anything on this thread.
-        _ = _threads.CancelAsync(_closed);
+        _ = CancelRequestsAsync(cause);
 
         void Attempt(Action step)
         {
@@ -281,6 +280,19 @@ internal sealed class ServerConnection
                 BeforeWait();
                 await _threads.Yield().ConfigureAwait(false);
             }
+        }
+    }
+
+    /// <summary>Cancels asynchronously, because the processor's callbacks could do anything on this thread.</summary>
+    private async Task CancelRequestsAsync(CloseCause cause)
+    {
+        try
+        {
+            await _threads.CancelAsync(_closed).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            _logger.ConnectionFailed(failure, Context.Id, Context.Listener.Name, cause, failure.Message);
         }
     }
 

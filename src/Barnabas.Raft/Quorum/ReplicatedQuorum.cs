@@ -196,17 +196,21 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     /// <summary>
     /// Resigns if this node is the leader, so that the others need not wait for a timeout. Completes when they have been notified. Thread-safe.
     /// </summary>
-    public Task ResignAsync()
+    public async Task ResignAsync()
     {
-        var known = new Completion(_options.Threads);
+        var sent = new Completion<List<Task>>(_options.Threads);
         _post(() =>
         {
             _resignations = [];
             Drive(static (machine, now) => machine.Resign(now));
-            _ = CompleteAfterAsync(_resignations, known);
+            sent.Complete(_resignations);
             _resignations = null;
         });
-        return known.Task;
+        List<Task> resignations = await sent.Task.ConfigureAwait(false);
+        await Task.WhenAll(resignations).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // The caller may close the connection whose thread has received the last response.
+        await _options.Threads.Yield().ConfigureAwait(false);
     }
 
     public void Dispose()
@@ -214,12 +218,6 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _timer.Dispose();
         _builder.Dispose();
         _log.Dispose();
-    }
-
-    private static async Task CompleteAfterAsync(List<Task> resignations, Completion known)
-    {
-        await Task.WhenAll(resignations).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        known.Complete();
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
 using Barnabas.Schemas.Rest;
+using Barnabas.Threading;
 
 namespace Barnabas.Schemas.Remote;
 
@@ -55,7 +56,7 @@ internal sealed class HttpRegistry : IDisposable
             return Failure(400, "The path of a call to the schema registry must begin with a slash, and be percent-encoded.");
         }
 
-        var backoff = _settings.RetryBackoff;
+        var maxBackoff = _settings.RetryBackoff > _maxBackoff ? _settings.RetryBackoff : _maxBackoff;
         var first = _current;
         for (var attempt = 1L; ; attempt++)
         {
@@ -76,8 +77,8 @@ internal sealed class HttpRegistry : IDisposable
 
             if (attempt % _servers.Length == 0)
             {
+                var backoff = ExponentialBackoff.After((int)(attempt / _servers.Length), _settings.RetryBackoff, maxBackoff);
                 await Task.Delay(backoff, _time, cancellation).ConfigureAwait(false);
-                backoff = backoff < _maxBackoff ? backoff * 2 : backoff;
             }
         }
     }

@@ -34,6 +34,7 @@ internal sealed class Replica
     private KeeperMachine? _machine;
 
     private Proposal? _inFlight;
+    private Task _resigning = Task.CompletedTask;
     private bool _reachesLeader;
     private bool _isHeartbeatDue;
     private bool _isStopped;
@@ -86,7 +87,7 @@ internal sealed class Replica
     }
 
     /// <summary>Hands over the leadership and stops the loop.</summary>
-    public void Stop() => _loop.Post(() => _ = ResignAsync());
+    public void Stop() => _loop.Post(() => _resigning = ResignAsync());
 
     public Task ExpireAsync(long sessionId)
     {
@@ -138,6 +139,7 @@ internal sealed class Replica
         }
 
         yield return log.Snapshotting;
+        yield return _resigning;
     }
 
     /// <summary>Everything that arrived during the last flush shares the next one.</summary>
@@ -345,11 +347,16 @@ internal sealed class Replica
 
     private async Task ResignAsync()
     {
-        if (!_options.Ensemble.IsAlone)
+        try
         {
-            await _log.Quorum.ResignAsync().ConfigureAwait(false);
+            if (!_options.Ensemble.IsAlone)
+            {
+                await _log.Quorum.ResignAsync().ConfigureAwait(false);
+            }
         }
-
-        _loop.Post(() => _isStopped = true);
+        finally
+        {
+            _loop.Post(() => _isStopped = true);
+        }
     }
 }

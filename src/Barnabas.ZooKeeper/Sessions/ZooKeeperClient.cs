@@ -18,6 +18,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
     private readonly CancellationTokenSource _stopped = new();
     private readonly Completion<bool> _connected;
     private readonly Completion<KeeperState> _ended;
+    private readonly Task _running;
 
     // Owned by the loop.
     private readonly ClientWatches _watches = new();
@@ -40,7 +41,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
         _connected = new(options.Threads);
         _ended = new(options.Threads);
         Session = options.Resume;
-        _ = options.Threads.Run(RunAsync);
+        _running = options.Threads.Run(RunAsync);
     }
 
     /// <summary>Its id is 0 until the first connection.</summary>
@@ -97,6 +98,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
     public async Task AbandonAsync()
     {
         await _options.Threads.CancelAsync(_stopped).ConfigureAwait(false);
+        await _options.Threads.Share(_running).ConfigureAwait(false);
         await Ended.ConfigureAwait(false);
     }
 

@@ -2,6 +2,7 @@ using Barnabas.Broker.Background;
 using Barnabas.Broker.ShareState.Apis;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
@@ -32,10 +33,8 @@ internal sealed partial class ShareStateStore(
 
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
-    private readonly Lock _gate = new();
-    private long? _warned;
+    private readonly OnceAMinute _warnings = new(tasks.Time);
     private int _pending;
 
     public Task<ShareStateResult> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) =>
@@ -126,17 +125,10 @@ internal sealed partial class ShareStateStore(
 
     private void Warn(ShareStateOperation operation, string cause, Exception? failure = null)
     {
-        lock (_gate)
+        if (_warnings.TryPass())
         {
-            if (_warned is { } warned && tasks.Time.GetElapsedTime(warned) < WarningInterval)
-            {
-                return;
-            }
-
-            _warned = tasks.Time.GetTimestamp();
+            LogFailed(logger, failure, operation.Key, cause);
         }
-
-        LogFailed(logger, failure, operation.Key, cause);
     }
 
     [LoggerMessage(

@@ -1,6 +1,6 @@
 using System.Net;
-using Barnabas.Network.Brokers;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Registry;
 using Barnabas.Schemas.Rest;
@@ -22,12 +22,13 @@ internal sealed class NodeRegistry
     private readonly RegistryDecider _decider;
     private readonly RegistryWriter _writer;
     private readonly SharedRounds<string?> _creation;
+    private readonly OnceAMinute _warnings;
     private readonly Lock _gate = new();
     private (int Calls, long Bytes) _waiting;
-    private long _warnedAtMs = long.MinValue;
 
     public NodeRegistry(RegistryContext context)
     {
+        _warnings = new OnceAMinute(context.Node.Time);
         _context = context;
         Follower = new(context);
         _decider = new(context);
@@ -223,9 +224,7 @@ internal sealed class NodeRegistry
     /// <summary>Logs why a call failed, at most once a minute, and returns the reason.</summary>
     private string Warn(string reason)
     {
-        long nowMs = _context.Node.Time.MonotonicMs;
-        long lastMs = Interlocked.Read(ref _warnedAtMs);
-        if (nowMs - TimeSpan.MillisecondsPerMinute >= lastMs && Interlocked.CompareExchange(ref _warnedAtMs, nowMs, lastMs) == lastMs)
+        if (_warnings.TryPass())
         {
             RegistryLog.Unavailable(_context.Logger, reason);
         }

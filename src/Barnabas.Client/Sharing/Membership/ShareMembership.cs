@@ -3,6 +3,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Sharing.Sessions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Threading;
 
 namespace Barnabas.Client.Sharing.Membership;
 
@@ -102,7 +103,7 @@ internal sealed class ShareMembership(string group, string memberId, string rack
         {
             long interval = Math.Max(response.HeartbeatIntervalMs, ShortestIntervalMs);
             bool awaitsTopic = Assignment.DistinctBy(static partition => partition.TopicId).Count() < _topics.Length || _sinceChange == 0;
-            _dueMs = nowMs + (awaitsTopic ? Math.Min(interval, (long)FirstIntervalMs << _sinceChange) : interval);
+            _dueMs = nowMs + (awaitsTopic ? ExponentialBackoff.After(_sinceChange + 1, FirstIntervalMs, interval) : interval);
             _sinceChange = Math.Min(_sinceChange + 1, MaxDoublings);
         }
 

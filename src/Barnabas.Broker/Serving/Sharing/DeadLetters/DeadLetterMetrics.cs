@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Barnabas.Broker.Metrics;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Sharing.DeadLetters;
@@ -9,8 +10,6 @@ namespace Barnabas.Broker.Sharing.DeadLetters;
 internal sealed partial class DeadLetterMetrics(Func<MetadataImage> image, TimeProvider time, ILogger logger)
 {
     private const string Prefix = "kafka.server.sharegroupmetrics.deadletterqueue";
-
-    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Counts> _groups = new(StringComparer.Ordinal);
@@ -38,13 +37,10 @@ internal sealed partial class DeadLetterMetrics(Func<MetadataImage> image, TimeP
     {
         lock (_gate)
         {
-            var counts = Of(groupId);
-            if (counts.Warned is { } warned && time.GetElapsedTime(warned) < WarningInterval)
+            if (!Of(groupId).Warnings.TryPass())
             {
                 return;
             }
-
-            counts.Warned = time.GetTimestamp();
         }
 
         LogFailed(logger, fault, groupId, cause);
@@ -55,7 +51,7 @@ internal sealed partial class DeadLetterMetrics(Func<MetadataImage> image, TimeP
         if (!_groups.TryGetValue(groupId, out var counts))
         {
             ForgetDisabled();
-            _groups.Add(groupId, counts = new());
+            _groups.Add(groupId, counts = new Counts(time));
         }
 
         return counts;
@@ -82,7 +78,7 @@ internal sealed partial class DeadLetterMetrics(Func<MetadataImage> image, TimeP
     [LoggerMessage(Level = LogLevel.Warning, Message = "Share group {GroupId} keeps its dead letters, and will retry: {Cause}")]
     private static partial void LogFailed(ILogger logger, Exception? fault, string groupId, string cause);
 
-    private sealed class Counts
+    private sealed class Counts(TimeProvider time)
     {
         public long Records { get; set; }
 
@@ -90,6 +86,6 @@ internal sealed partial class DeadLetterMetrics(Func<MetadataImage> image, TimeP
 
         public long Failures { get; set; }
 
-        public long? Warned { get; set; }
+        public OnceAMinute Warnings { get; } = new(time);
     }
 }
