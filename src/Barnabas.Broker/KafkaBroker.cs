@@ -66,9 +66,9 @@ public sealed class KafkaBroker : IAsyncDisposable
     /// <summary>The schema registry.</summary>
     internal SchemasPart Schemas => _parts.Schemas;
 
-    internal IShareStateStore ShareState => _parts.ShareState.Store;
+    internal IShareStateStore ShareState => _parts.ShareState;
 
-    internal IDeadLetterWriter DeadLetters => _parts.DeadLetters.Writer;
+    internal IDeadLetterWriter DeadLetters => _parts.List.Parts.OfType<DeadLettersPart>().Single().Writer;
 
     /// <summary>The schema registry for clients over HTTP, who have yet to be authenticated.</summary>
     internal RegistryEndpoint RegistryEndpoint => _parts.RegistryEndpoint.Value;

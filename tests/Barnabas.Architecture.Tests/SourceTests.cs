@@ -26,6 +26,16 @@ public sealed partial class SourceTests
     public void The_product_forces_no_garbage_collection() => Assert.DoesNotContain(
         Sources.HandWrittenFiles("src"), path => Repository.Read(path).Contains("GC.Collect(", StringComparison.Ordinal));
 
+    /// <summary><c>BrokerParts</c> leaves out the parts that a mode lacks, so no part has to ask.</summary>
+    [Fact]
+    public void Only_the_setup_of_a_node_asks_for_ZooKeeper_mode()
+    {
+        string[] setup = ["/Node/Configuration/", "/Cluster/LogDirs/", "/Lifecycle/"];
+        Assert.DoesNotContain(
+            Sources.HandWrittenFiles("src/Barnabas.Broker").Where(path => !setup.Any(path.Contains)),
+            path => Repository.Read(path).Contains("IsMode", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void No_catch_is_empty() => Assert.Empty(Containing(EmptyCatch(), "src", "tools"));
 

@@ -41,7 +41,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Lifecycle;
 
-/// <summary>The list of a node's parts. To add a feature, add its <see cref="NodePart"/> after the parts that it uses.</summary>
+/// <summary>
+/// The list of a node's parts, without those that its mode lacks. To add a feature, add its <see cref="NodePart"/> after the
+/// parts that it uses.
+/// </summary>
 internal sealed class BrokerParts
 {
     private readonly ListenersPart _controllers;
@@ -49,10 +52,16 @@ internal sealed class BrokerParts
 
     private BrokerParts(NodeSetup setup, PartList parts)
     {
-        var (node, tls, links, disk, context, _) = setup;
+        var (node, tls, links, _, context, _) = setup;
+        bool isKRaft = !node.Configuration.ZooKeeper.IsMode;
+        bool isBroker = node.Configuration.IsBroker;
         var storage = parts.Add(new StoragePart(node, context));
         var stalls = parts.Add(new StalledDisks(node, context.Watch, storage.Logs));
-        parts.Add(new MetadataDirectoryPart(node.Configuration, storage));
+        if (node.Configuration.ZooKeeper.HasMetadataLog)
+        {
+            parts.Add(new MetadataDirectoryPart(node.Configuration, storage));
+        }
+
         var metadata = parts.Add(OpenMetadata(setup, storage));
         parts.Add(new ConfigsPart(node, metadata.Image));
         var authentication = parts.Add(new AuthenticationPart(node, metadata.Image));
@@ -66,31 +75,55 @@ internal sealed class BrokerParts
         _controllers = parts.Add(new ListenersPart(node, isOfController: true, tls, authentication.Sasl, () => Dispatcher(Handlers!.Controller, null)));
         var following = parts.Add(new FollowingPart(node, metadata));
         _clients = parts.Add(new ListenersPart(node, isOfController: false, tls, authentication.Sasl, () => Dispatcher(Handlers!.Broker, quotas.Clients)));
-        ShareState = parts.Add(new ShareStatePart(node, links, metadata, replication.Partitions, topics.Creation));
-        var groups = parts.Add(new GroupsPart(node, metadata, replication.Partitions, cluster.Peers, ShareState.Store));
-        parts.Add(new ShareGroupsPart(node, metadata, groups, ShareState.Store));
-        parts.Add(new StreamsGroupsPart(node, metadata, groups.Coordinator));
+
+        // Declared in both modes, so that the same dashboards fit.
+        var shareMetrics = new ShareStateMetrics(node.Instruments);
+        ShareStatePart? shares = isKRaft
+            ? parts.Add(new ShareStatePart(node, links, metadata, replication.Partitions, topics.Creation, shareMetrics))
+            : null;
+        ShareState = shares?.Store ?? new NoShareState();
+        var groups = parts.Add(new GroupsPart(node, metadata, replication.Partitions, cluster.Peers, ShareState));
+        if (isKRaft)
+        {
+            parts.Add(new ShareGroupsPart(metadata, groups));
+            parts.Add(new StreamsGroupsPart(node, metadata, groups.Coordinator));
+        }
+
         var transactions = parts.Add(new TransactionsPart(node, links, metadata, replication.Partitions, groups.Coordinator));
-        parts.Add(new CoordinatorLookupPart(node, metadata, topics, groups, transactions, ShareState));
+        parts.Add(new CoordinatorLookupPart(node, metadata, topics, groups, transactions, shares?.Coordinator));
         Schemas = parts.Add(new SchemasPart(node, links, metadata, context, replication.Partitions, groups.Coordinator, authorization.Authorizer));
         RegistryEndpoint = new(() => new(node, tls, authentication.Sasl, Schemas, metadata.Image));
         var producing = parts.Add(new ProducingPart(node, metadata, replication.Partitions, transactions, Schemas));
-        DeadLetters = parts.Add(new DeadLettersPart(node, links, metadata, replication.Partitions, producing, context.Threads));
         parts.Add(new FetchingPart(node, metadata, replication));
-        parts.Add(new SharingPart(node, metadata, replication.Partitions, context.Threads, ShareState, DeadLetters.Writer));
+        if (shares is not null && isBroker)
+        {
+            var letters = parts.Add(new DeadLettersPart(node, links, metadata, replication.Partitions, producing, context.Threads));
+            parts.Add(new SharingPart(node, metadata, replication.Partitions, context.Threads, shares, letters.Writer));
+        }
+
         parts.Add(new MembershipPart(node, metadata, following, storage, replication, _clients));
-        parts.Add(new MaintenancePart(node, disk, storage, metadata, replication));
+        ModeChecks checks = isKRaft ? ChecksOfKRaft(setup, storage, metadata, replication) : ModeChecks.None;
+        parts.Add(new MaintenancePart(node, checks, storage, metadata, replication));
         if (node.Configuration.ZooKeeper.Endpoint is { } address)
         {
             parts.Add(new ZnodeEndpoint(node.Options, address, node.Identity));
         }
 
-        var telemetry = parts.Add(new TelemetryPart(node));
-        Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, telemetry.Instances, _clients, _controllers));
+        var pushed = parts.Add(new ClientMetricsPart(node));
+        if (isKRaft && isBroker && node.Configuration.Monitoring.IsExported)
+        {
+            parts.Add(new TelemetryPart(node, pushed.Instances));
+        }
+
+        Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers));
 
         metadata.Subscribe(parts.Parts);
         Handlers = new(parts.Parts, metadata.Source, handler => node.Options.Decorate(authorization.Guard(Schemas.WithQueries(handler))));
-        (Node, List, Metadata, Partitions, Local) = (node, parts, metadata.Source, replication.Partitions, new(Handlers.Broker, context.Threads));
+        Node = node;
+        List = parts;
+        Metadata = metadata.Source;
+        Partitions = replication.Partitions;
+        Local = new LocalRequests(Handlers.Broker, context.Threads);
 
         RequestDispatcher Dispatcher(HandlerTable handlers, ClientQuotas? limits) =>
             new(handlers, node.Logging.CreateLogger<RequestDispatcher>()) { Threads = context.Threads, Quotas = limits, Metrics = requests };
@@ -112,9 +145,7 @@ internal sealed class BrokerParts
 
     public SchemasPart Schemas { get; }
 
-    public ShareStatePart ShareState { get; }
-
-    public DeadLettersPart DeadLetters { get; }
+    public IShareStateStore ShareState { get; }
 
     public Lazy<RegistryEndpoint> RegistryEndpoint { get; }
 
@@ -142,6 +173,14 @@ internal sealed class BrokerParts
 
             throw;
         }
+    }
+
+    private static ModeChecks ChecksOfKRaft(NodeSetup setup, StoragePart storage, MetadataPart metadata, ReplicationPart replication)
+    {
+        NodeContext node = setup.Node;
+        var elections = new BlockedElections(node.Options, replication.Partitions, storage.Withdrawn, metadata.Source, node.Fail);
+        return new ModeChecks(
+            () => storage.Context.Try("Reserving space for the metadata log", setup.Disk.Replenish), elections.Check);
     }
 
     private static MetadataPart OpenMetadata(NodeSetup setup, StoragePart storage)

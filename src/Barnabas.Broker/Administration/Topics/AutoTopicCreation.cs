@@ -48,10 +48,10 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
                 request.Topics.Add(InternalTopicSettings.Find(name, current) ?? new()
                 {
                     Name = name,
-                    NumPartitions = Decides(current, ServerConfigs.NumPartitions.Name)
+                    NumPartitions = current.OverridesController(ServerConfigs.NumPartitions)
                         ? current.NumPartitions
                         : ControllersDefault,
-                    ReplicationFactor = Decides(current, ServerConfigs.DefaultReplicationFactor.Name)
+                    ReplicationFactor = current.OverridesController(ServerConfigs.DefaultReplicationFactor)
                         ? (short)current.DefaultReplicationFactor
                         : ControllersDefault,
                 });
@@ -82,7 +82,4 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
 
         return failures;
     }
-
-    /// <summary>As in Kafka, a broker in KRaft mode overrides the controller's default only with a value that is set.</summary>
-    private static bool Decides(BrokerConfiguration broker, string key) => broker.ZooKeeper.IsMode || broker.TextOf(key) is not null;
 }

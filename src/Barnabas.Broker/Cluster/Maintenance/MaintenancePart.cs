@@ -12,7 +12,7 @@ namespace Barnabas.Broker.Maintenance;
 internal sealed class MaintenancePart : BackgroundPart
 {
     private readonly NodeContext _node;
-    private readonly ReserveDisk _disk;
+    private readonly ModeChecks _mode;
     private readonly StoragePart _storage;
     private readonly MetadataPart _metadata;
     private readonly ReplicationPart _replication;
@@ -20,11 +20,15 @@ internal sealed class MaintenancePart : BackgroundPart
     private readonly ControllerContact _contact;
     private readonly TombstoneHolds _holds;
 
-    public MaintenancePart(NodeContext node, ReserveDisk disk, StoragePart storage, MetadataPart metadata, ReplicationPart replication)
+    public MaintenancePart(NodeContext node, ModeChecks mode, StoragePart storage, MetadataPart metadata, ReplicationPart replication)
         : base(node.NewTasks(node.Logging.CreateLogger(BrokerLog.Name)))
     {
-        (_node, _disk, _storage, _metadata, _replication) = (node, disk, storage, metadata, replication);
-        _offline = new(node.Options, replication.Partitions, storage.Withdrawn, storage.Logs, metadata.Source, node.Fail);
+        _node = node;
+        _mode = mode;
+        _storage = storage;
+        _metadata = metadata;
+        _replication = replication;
+        _offline = new(replication.Partitions, storage.Logs, metadata.Source, mode.CheckElections);
         _contact = new(() => metadata.Source.Heartbeats, TimeSpan.FromMilliseconds(node.Configuration.BrokerSessionTimeoutMs), node.Time);
         _holds = new(replication.Partitions, storage.Logs, metadata.Image, () => _contact.IsRecent);
     }
@@ -47,11 +51,7 @@ internal sealed class MaintenancePart : BackgroundPart
 
     private async Task CheckAsync()
     {
-        if (!_node.Configuration.ZooKeeper.IsMode)
-        {
-            _storage.Context.Try("Reserving space for the metadata log", _disk.Replenish);
-        }
-
+        _mode.ReserveSpace();
         _contact.Check();
         _holds.Check();
         _replication.Handover.Check(_metadata.Image().Topics, _replication.Publisher.Waiting);

@@ -22,11 +22,7 @@ public sealed class ControllerConfigValidator(BrokerConfiguration configuration)
     public ApiError Validate(ConfigResource resource, IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> before) => resource.Type switch
     {
         ConfigResourceType.Topic => ValidateTopic(resource.Name, values, before),
-        ConfigResourceType.Group or ConfigResourceType.ClientMetrics when configuration.ZooKeeper.IsMode =>
-            Refuse($"ZooKeeper has no place for {resource.Type.KafkaName()} settings. They need a cluster in KRaft mode."),
-        ConfigResourceType.Broker when configuration.ZooKeeper is ({ IsMode: true } or { IsMigrating: true }) and { PasswordSecret: null }
-            && values.Any(static value => PasswordEncoder.IsPassword(value.Key) && !PasswordEncoder.IsEncrypted(value.Value)) =>
-            Refuse($"Passwords are stored in ZooKeeper only encrypted. Set password.encoder.secret on node {configuration.NodeId}."),
+        _ when configuration.ZooKeeper.RefusalToStore(resource.Type, values, configuration.NodeId) is { } reason => Refuse(reason),
         ConfigResourceType.Broker => ValidateBroker(resource.Name, values),
         ConfigResourceType.Group when resource.Name.Length == 0 => Refuse("Default group resources are not allowed."),
         ConfigResourceType.Group => GroupConfiguration.Validate(values, configuration),

@@ -53,9 +53,6 @@ internal interface INodeMetadata : IAsyncDisposable
     /// <summary>Null if the metadata alone says which logs to delete.</summary>
     RetainedLogs? RetainedLogs { get; }
 
-    /// <summary>The epoch that a clean shutdown writes to disk; -1 for none.</summary>
-    long BrokerEpoch { get; }
-
     /// <summary>Fails if the node cannot follow the metadata any more, and must stop.</summary>
     Task Completion { get; }
 
@@ -83,6 +80,9 @@ internal interface INodeMetadata : IAsyncDisposable
 
     /// <summary>Hands the controller role to another node before this one stops.</summary>
     Task ResignAsync();
+
+    /// <summary>The epoch for the clean-shutdown marker, given the one in the marker that this process found.</summary>
+    long EpochAtStop(OwnRegistration own, long previous);
 
     /// <summary>Makes the disposal look like a crash to the other nodes.</summary>
     void Abandon();

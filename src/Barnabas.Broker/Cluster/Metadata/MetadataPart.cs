@@ -83,15 +83,7 @@ internal sealed class MetadataPart : BackgroundPart
     public override async ValueTask DisposeAsync()
     {
         await Source.DisposeAsync().ConfigureAwait(false);
-        if (!_node.Configuration.ZooKeeper.IsMode)
-        {
-            _storage.BrokerEpoch = Own.EpochAtStop(Source.BrokerEpoch, _storage.BrokerEpoch);
-        }
-        else if (Source.BrokerEpoch != OwnRegistration.NoEpoch)
-        {
-            // The metadata may have ZooKeeper's epochs, so only the response of a quorum counts.
-            _storage.BrokerEpoch = Source.BrokerEpoch;
-        }
+        _storage.BrokerEpoch = Source.EpochAtStop(Own, _storage.BrokerEpoch);
     }
 
     /// <summary>The guard goes inside the gate, because the first change that a subscriber gets has to succeed.</summary>

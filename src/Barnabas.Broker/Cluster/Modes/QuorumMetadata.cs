@@ -238,6 +238,8 @@ internal sealed class QuorumMetadata : INodeMetadata
         await _member.ResignAsync().ConfigureAwait(false);
     }
 
+    public long EpochAtStop(OwnRegistration own, long previous) => own.EpochAtStop(BrokerEpoch, previous);
+
     public void Abandon() => _membership?.Dispose();
 
     public async ValueTask DisposeAsync()

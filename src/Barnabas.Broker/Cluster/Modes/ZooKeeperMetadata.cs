@@ -108,8 +108,6 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 
     public RetainedLogs RetainedLogs { get; }
 
-    public long BrokerEpoch => _quorum?.BrokerEpoch ?? -1;
-
     public Task Completion => _quorum is null ? _loop.Completion : Task.WhenAny(_loop.Completion, _quorum.Completion).Unwrap();
 
     private bool ObeysQuorum => Image.Features.Migration == MigrationState.DualWrite;
@@ -146,6 +144,10 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
         await _loop.Feed.PublishAgainAsync(partitions).ConfigureAwait(false);
         return true;
     });
+
+    /// <summary>The metadata may have ZooKeeper's epochs, so only the response of a quorum counts.</summary>
+    public long EpochAtStop(OwnRegistration own, long previous) =>
+        _quorum is { BrokerEpoch: not OwnRegistration.NoEpoch and var epoch } ? epoch : previous;
 
     public void ReportLostDirectory()
     {

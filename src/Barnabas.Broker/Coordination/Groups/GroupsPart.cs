@@ -28,12 +28,15 @@ internal sealed class GroupsPart : BackgroundPart
         Coordinator = new(node.Id, partitions, node.Current, shareHost, node.DiskThreads, node.Time, node.NewRandom(), node.Logging, node.History.Add);
         EndOffsets = new(partitions, peers, metadata.Image);
         _lag = new(EndOffsets, node.Configuration.Monitoring.MaxSeries, node.Time);
+        ShareLag = new ShareLag(shareState, EndOffsets, node.Time);
         node.History.GroupStatus = BlockersAsync;
     }
 
     public GroupCoordinator Coordinator { get; }
 
     public EndOffsets EndOffsets { get; }
+
+    public ShareLag ShareLag { get; }
 
     public override IEnumerable<IMetadataPublisher> Subscribers => [_metadata.Hosting.Before(Coordinator)];
 
@@ -58,6 +61,7 @@ internal sealed class GroupsPart : BackgroundPart
         if (_node.Configuration.IsBroker)
         {
             new GroupMetrics(Coordinator, _lag, Tasks).Declare(instruments);
+            new ShareGroupMetrics(Coordinator, ShareLag, _metadata.Image, Tasks).Declare(instruments);
         }
     }
 

@@ -16,8 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.ShareState;
 
 /// <summary>
-/// The share coordinator, and the route from this broker to the coordinator of any share partition. It is idle until <c>__share_group_state</c> exists, and
-/// switched off in ZooKeeper mode.
+/// The share coordinator, and the route from this broker to the coordinator of any share partition. It is idle until <c>__share_group_state</c> exists.
 /// </summary>
 internal sealed class ShareStatePart : BackgroundPart
 {
@@ -31,17 +30,22 @@ internal sealed class ShareStatePart : BackgroundPart
     private readonly RemoteShareCoordinators _remote;
     private readonly ShareStateStore _store;
 
-    public ShareStatePart(NodeContext node, NodeLinks links, MetadataPart metadata, PartitionTable partitions, AutoTopicCreation creation)
+    public ShareStatePart(
+        NodeContext node,
+        NodeLinks links,
+        MetadataPart metadata,
+        PartitionTable partitions,
+        AutoTopicCreation creation,
+        ShareStateMetrics metrics)
         : base(node.NewTasks(node.Logging.CreateLogger<ShareCoordinator>()))
     {
         (_node, _metadata) = (node, metadata);
         var logger = node.Logging.CreateLogger<ShareCoordinator>();
-        ShareStateMetrics metrics = new(node.Instruments);
-        Coordinator = node.Configuration.ZooKeeper.IsMode ? null : new(node.Id, partitions, node.Configuration, metrics, node.DiskThreads, Tasks, logger);
+        Coordinator = new(node.Id, partitions, node.Configuration, metrics, node.DiskThreads, Tasks, logger);
         string listener = node.Configuration.InterBrokerListenerName;
         var link = links.To(listener, $"broker-{node.Id}-share-state", logger) with
         {
-            Connection = links.Connection with { RequestTimeout = (Coordinator?.WriteTimeout ?? default) + ResponseMargin },
+            Connection = links.Connection with { RequestTimeout = Coordinator.WriteTimeout + ResponseMargin },
         };
         _peers = new(listener, link, Tasks, new Random(node.Options.Seed));
         _topic = new(creation, node.Threads, node.Time);
@@ -49,14 +53,13 @@ internal sealed class ShareStatePart : BackgroundPart
         _store = new(AttemptAsync, metadata.Image, metrics, Tasks, logger);
     }
 
-    /// <summary>Null in ZooKeeper mode.</summary>
-    public ShareCoordinator? Coordinator { get; }
+    public ShareCoordinator Coordinator { get; }
 
     public IShareStateStore Store => _store;
 
-    public override IEnumerable<IMetadataPublisher> Subscribers => Coordinator is null ? [] : [_metadata.Hosting.Before(Coordinator)];
+    public override IEnumerable<IMetadataPublisher> Subscribers => [_metadata.Hosting.Before(Coordinator)];
 
-    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController || Coordinator is null ? [] :
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [] :
     [
         HandlerOf(InitializeStateApi.Instance),
         HandlerOf(ReadStateApi.Instance),
@@ -67,22 +70,17 @@ internal sealed class ShareStatePart : BackgroundPart
 
     public override async ValueTask DisposeAsync()
     {
-        await (Coordinator?.StopAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        await Coordinator.StopAsync().ConfigureAwait(false);
         await _peers.DisposeAsync().ConfigureAwait(false);
     }
 
     private ShareStateHandler<TOperation, TRequest, TResponse> HandlerOf<TOperation, TRequest, TResponse>(ShareStateApi<TOperation, TRequest, TResponse> api)
         where TOperation : ShareStateOperation
         where TRequest : class, IRequest<TResponse>, IMessageType<TRequest>, new()
-        where TResponse : class, IResponse, IMessageType<TResponse>, new() => new(api, Coordinator!);
+        where TResponse : class, IResponse, IMessageType<TResponse>, new() => new(api, Coordinator);
 
     private Task<ShareStateResult> AttemptAsync(IShareStateApi api, ShareStateOperation operation)
     {
-        if (Coordinator is null)
-        {
-            return Task.FromResult(new ShareStateResult(ErrorCode.UnsupportedVersion, "Share groups need KRaft mode."));
-        }
-
         if (_metadata.Image().Topics.Find(TopicName.ShareGroupState) is not { } topic)
         {
             return CreateAndAttemptAsync(api, operation);

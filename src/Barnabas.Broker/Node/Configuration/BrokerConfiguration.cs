@@ -390,6 +390,9 @@ public sealed class BrokerConfiguration
     /// <summary>For code that goes through a table of keys. All other code uses <see cref="Get"/>.</summary>
     internal object? Value(string name) => _layers[name];
 
+    /// <summary>As in Kafka, a broker in KRaft mode overrides the controller's default only with a value that is set.</summary>
+    internal bool OverridesController(ConfigKey<int> key) => ZooKeeper.IsMode || TextOf(key.Name) is not null;
+
     /// <summary>The text that was set for a key, declared or not; null if none was.</summary>
     internal string? TextOf(string name) => _layers.TextOf(name);
 

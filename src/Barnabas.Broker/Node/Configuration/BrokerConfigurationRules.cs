@@ -28,7 +28,7 @@ internal static class BrokerConfigurationRules
             yield return "Missing required configuration \"node.id\" which has no default value.";
         }
 
-        foreach (string error in configuration.ZooKeeper.Check(configuration).Concat(configuration.ZooKeeper is { IsMode: true, IsMigrating: false } ? [] : CheckQuorum(configuration, layers)))
+        foreach (string error in configuration.ZooKeeper.Check(configuration).Concat(configuration.ZooKeeper.HasMetadataLog ? CheckQuorum(configuration, layers) : []))
         {
             yield return error;
         }

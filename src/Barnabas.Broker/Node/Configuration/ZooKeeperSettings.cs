@@ -17,6 +17,8 @@ internal readonly struct ZooKeeperSettings(ConfigLayers layers)
     /// <summary>Whether the node takes part in a migration, as a broker in ZooKeeper mode or as a KRaft controller.</summary>
     public bool IsMigrating => layers.Get(ZooKeeperMetadataMigrationEnable) && Roles is not ["broker"];
 
+    public bool HasMetadataLog => !IsMode || IsMigrating;
+
     public bool SetsAcls => layers.Get(ZooKeeperSetAcl);
 
     public TimeSpan SessionTimeout => TimeSpan.FromMilliseconds(layers.Get(ZooKeeperSessionTimeoutMs));
@@ -40,6 +42,17 @@ internal readonly struct ZooKeeperSettings(ConfigLayers layers)
     private string Protocol => layers.Get(InterBrokerProtocolVersion);
 
     private IReadOnlyList<string> Roles => layers.Get(ProcessRoles) ?? [];
+
+    /// <summary>Why the settings of a resource cannot be kept in ZooKeeper; null if they can, or are not kept there.</summary>
+    public string? RefusalToStore(ConfigResourceType type, IReadOnlyDictionary<string, string> values, int nodeId) => type switch
+    {
+        ConfigResourceType.Group or ConfigResourceType.ClientMetrics when IsMode =>
+            $"ZooKeeper has no place for {type.KafkaName()} settings. They need a cluster in KRaft mode.",
+        ConfigResourceType.Broker when (IsMode || IsMigrating) && PasswordSecret is null
+            && values.Any(static value => PasswordEncoder.IsPassword(value.Key) && !PasswordEncoder.IsEncrypted(value.Value)) =>
+            $"Passwords are stored in ZooKeeper only encrypted. Set password.encoder.secret on node {nodeId}.",
+        _ => null,
+    };
 
     public IEnumerable<string> Check(BrokerConfiguration configuration)
     {

@@ -9,12 +9,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Discovery;
 
-/// <summary>Tells clients which broker coordinates a group, a transactional id or a share partition.</summary>
+/// <summary>Tells clients which broker coordinates a group, a transactional id or, if the node has share groups, a share partition.</summary>
 internal sealed class CoordinatorLookupPart(
-    NodeContext node, MetadataPart metadata, TopicsPart topics, GroupsPart groups, TransactionsPart transactions, ShareStatePart shareState) : NodePart
+    NodeContext node, MetadataPart metadata, TopicsPart topics, GroupsPart groups, TransactionsPart transactions, ShareCoordinator? shares) : NodePart
 {
     private readonly CoordinatorOutages _outages = new(node.Time, node.Logging.CreateLogger<CoordinatorOutages>());
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
-        [new FindCoordinatorHandler(groups.Coordinator, transactions.Coordinator, shareState.Coordinator, metadata.Image, topics.Creation, _outages)];
+        [new FindCoordinatorHandler(groups.Coordinator, transactions.Coordinator, shares, metadata.Image, topics.Creation, _outages)];
 }

@@ -32,23 +32,16 @@ internal sealed class SharingPart : BackgroundPart
         node.History.Queues = _partitions.Describe;
     }
 
-    private bool IsOn => _context.Configuration is { IsBroker: true, ZooKeeper.IsMode: false };
-
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site)
     {
         var hints = new LeaderHints(_context.Image);
-        return site.IsOfController || !IsOn
+        return site.IsOfController
             ? []
             : [new ShareFetchHandler(_sessions, _context, hints, Tasks.Stopping), new ShareAcknowledgeHandler(_sessions, _context, hints)];
     }
 
-    public override void DeclareMetrics(Instruments instruments)
-    {
-        if (IsOn)
-        {
-            _context.Metrics.Declare(instruments, _sessions, _partitions);
-        }
-    }
+    public override void DeclareMetrics(Instruments instruments) =>
+        _context.Metrics.Declare(instruments, _sessions, _partitions);
 
     public override ValueTask DisposeAsync()
     {

@@ -8,7 +8,7 @@ namespace Barnabas.Broker.Groups.Streams;
 /// <summary>The APIs of Streams groups (KIP-1071). Their state is in the group coordinator.</summary>
 internal sealed class StreamsGroupsPart(NodeContext node, MetadataPart metadata, GroupCoordinator groups) : NodePart
 {
-    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController || node.Configuration.ZooKeeper.IsMode ? [] :
+    public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [] :
     [
         new StreamsGroupHeartbeatHandler(groups, IsOffered, new(site.Controller, node.Time)),
         new StreamsGroupDescribeHandler(groups, IsOffered),

@@ -13,7 +13,6 @@ namespace Barnabas.Broker.Sharing.DeadLetters;
 /// <summary>The writer of share groups' dead letters (KIP-1191). It has no thread or connection until it is used.</summary>
 internal sealed class DeadLettersPart : BackgroundPart
 {
-    private readonly NodeContext _node;
     private readonly PeerLinks _peers;
     private readonly DeadLetterMetrics _metrics;
     private readonly DeadLetterWriter _writer;
@@ -21,7 +20,6 @@ internal sealed class DeadLettersPart : BackgroundPart
     public DeadLettersPart(NodeContext node, NodeLinks links, MetadataPart metadata, PartitionTable partitions, ProducingPart producing, DiskThreads disk)
         : base(node.NewTasks(node.Logging.CreateLogger<DeadLetterWriter>()))
     {
-        _node = node;
         var logger = node.Logging.CreateLogger<DeadLetterWriter>();
         string listener = node.Configuration.InterBrokerListenerName;
         var link = links.To(listener, $"broker-{node.Id}-dead-letters", logger) with
@@ -39,13 +37,7 @@ internal sealed class DeadLettersPart : BackgroundPart
 
     public IDeadLetterWriter Writer => _writer;
 
-    public override void DeclareMetrics(Instruments instruments)
-    {
-        if (_node.Configuration.IsBroker)
-        {
-            _metrics.Declare(instruments);
-        }
-    }
+    public override void DeclareMetrics(Instruments instruments) => _metrics.Declare(instruments);
 
     public override ValueTask DisposeAsync()
     {
