@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Barnabas.Threading;
 using Barnabas.ZooKeeper.Sessions;
 using Barnabas.ZooKeeper.Tree;
 using Barnabas.ZooKeeper.Wire;
@@ -14,6 +15,7 @@ internal sealed class TestSession : IAsyncDisposable
 
     public TestSession(string address, Func<ZooKeeperClientOptions, ZooKeeperClientOptions> change) => Client = new(change(new(ConnectString.Parse(address))
     {
+        Threads = Threads.System,
         SessionTimeout = TimeSpan.FromMinutes(2),
         OnEvent = fired => Assert.True(fired.Type == EventType.None || _events.Writer.TryWrite($"{fired.Type} {fired.Path}")),
         Dial = async (host, port, cancellation) =>

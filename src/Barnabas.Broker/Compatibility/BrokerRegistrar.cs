@@ -20,7 +20,14 @@ public sealed class BrokerRegistrar(ControllerLoop controller, BrokerRegistratio
         () => controller.Image.Provenance.LastOffset,
         new() { HeartbeatInterval = Timeout.InfiniteTimeSpan, JoinLimit = TimeSpan.Zero, LeaveLimit = TimeSpan.Zero },
         new NodeTasks(Threads.System, TimeProvider.System, NullLogger.Instance),
-        NullLogger.Instance);
+        NullLogger.Instance)
+    {
+        LostDirectories = static () => [],
+        CordonedDirectories = static () => [],
+        IsIdRegistered = static () => false,
+        LacksDirectories = static () => false,
+        IsOnlyController = static () => false,
+    };
 
     /// <summary>The epoch of the registration; -1 before the broker is registered.</summary>
     public long BrokerEpoch => _membership.BrokerEpoch;

@@ -13,6 +13,7 @@ public sealed partial class ProduceHandler
         : this(
             partitions,
             static (_, _) => Task.FromResult(PartitionsAnswer.Refused(ErrorCode.InvalidTxnState)),
+            static (_, _, _) => throw new InvalidOperationException("Only a broker can validate the schemas of records."),
             new(static () => MetadataImage.Empty),
             new StalledAppends(Threads.System, TimeProvider.System, queuedRequests: int.MaxValue, queuedBytes: -1))
     {

@@ -126,7 +126,7 @@ internal sealed class BrokerParts
         Local = new LocalRequests(Handlers.Broker, context.Threads);
 
         RequestDispatcher Dispatcher(HandlerTable handlers, ClientQuotas? limits) =>
-            new(handlers, node.Logging.CreateLogger<RequestDispatcher>()) { Threads = context.Threads, Quotas = limits, Metrics = requests };
+            new(handlers, context.Threads, limits, requests, node.Logging.CreateLogger<RequestDispatcher>());
     }
 
     public NodeContext Node { get; }

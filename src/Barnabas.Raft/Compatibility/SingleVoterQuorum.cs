@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Voters;
+using Barnabas.Threading;
 
 namespace Barnabas.Raft.Quorum;
 
@@ -15,7 +16,7 @@ public sealed class SingleVoterQuorum : IQuorum
     {
         Voter self = new(new(nodeId, directoryId)) { MaxKRaftVersion = Voter.HighestKRaftVersion };
         // Only timeouts and other nodes post work, and the only voter waits for neither.
-        _quorum = new(new() { Node = new(self), Voters = [nodeId], Network = null, Random = new(nodeId) }, log, options, post: static _ => { });
+        _quorum = new(new() { Node = new(self), Voters = [nodeId], Threads = Threads.System, Network = null, Random = new(nodeId) }, log, options, post: static _ => { });
     }
 
     public LeaderAndEpoch Leader => _quorum.Leader;

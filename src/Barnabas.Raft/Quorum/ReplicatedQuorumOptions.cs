@@ -18,7 +18,7 @@ internal sealed record ReplicatedQuorumOptions
     public required IQuorumNetwork? Network { get; init; }
 
     /// <summary>Runs the continuations of callers that wait for a response.</summary>
-    public Threads Threads { get; init; } = Threads.System;
+    public required Threads Threads { get; init; }
 
     /// <summary>The addresses of the configured voters and of <see cref="QuorumNode.Contacts"/>.</summary>
     public IReadOnlyDictionary<int, NodeAddress> Addresses { get; init; } = new Dictionary<int, NodeAddress>();

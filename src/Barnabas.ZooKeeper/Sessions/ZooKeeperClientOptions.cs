@@ -36,7 +36,7 @@ internal sealed record ZooKeeperClientOptions(ConnectString Connect)
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    public Threads Threads { get; init; } = Threads.System;
+    public required Threads Threads { get; init; }
 
     /// <summary>Shuffles the servers, within the client's constructor. Without it, they are tried in the given order.</summary>
     public Random? Random { get; init; }

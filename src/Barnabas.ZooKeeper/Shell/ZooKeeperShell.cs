@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Barnabas.Network.Security;
+using Barnabas.Threading;
 using Barnabas.ZooKeeper.Sessions;
 using Barnabas.ZooKeeper.Wire;
 
@@ -114,6 +115,7 @@ internal sealed partial class ZooKeeperShell(TextReader input, TextWriter output
     {
         var options = new ZooKeeperClientOptions(ConnectString.Parse(servers))
         {
+            Threads = Threads.System,
             SessionTimeout = _arguments.Timeout,
             ExpiresWhenUnreachable = true,
             Security = _arguments.Security,

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configs;
+using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Requests;
@@ -36,8 +37,15 @@ public sealed class AlterConfigsHandlersTests
 
     private IncrementalAlterConfigsHandler IncrementalHandler => IncrementalHandlerOf(isOfController: false);
 
-    private IncrementalAlterConfigsHandler IncrementalHandlerOf(bool isOfController) =>
-        new(InMemoryController.Identity, _controller, () => _controller.Image, () => _controller.Configuration, _loggers, TimeProvider.System) { IsOfController = isOfController };
+    private IncrementalAlterConfigsHandler IncrementalHandlerOf(bool isOfController)
+    {
+        var check = new AlterationCheck(InMemoryController.Identity, () => _controller.Image, () => _controller.Configuration, _loggers)
+        {
+            IsOfController = isOfController,
+            FaultOf = static _ => null,
+        };
+        return new(_controller, new ConfigAlterer(check, () => _controller.Configuration, _loggers, TimeProvider.System));
+    }
 
     private AlterConfigsHandler Handler =>
         new(InMemoryController.Identity, _controller, () => _controller.Image, () => _controller.Configuration, _loggers, TimeProvider.System);

@@ -37,6 +37,10 @@ public sealed class BrokerMembershipTests
             _log)
         {
             LostDirectories = () => _lost,
+            CordonedDirectories = static () => [],
+            IsIdRegistered = static () => false,
+            LacksDirectories = static () => false,
+            IsOnlyController = static () => false,
         };
     }
 

@@ -28,7 +28,7 @@ public sealed class FollowerRemindersTests
         List<int> hurried = [];
         using var reminders = new FollowerReminders(hurried.Add, time);
         using var logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(time, new Random(1)) { Disk = new MemoryDisk(time) } });
-        var context = StandaloneReplication.Of(1, time, Threads.System) with { Reminders = reminders };
+        var context = StandaloneReplication.Of(1, time, Threads.System) with { Remind = reminders.Add };
         var topicId = Guid.NewGuid();
         Partition[] partitions =
             [.. Enumerable.Range(0, 100).Select(index => new Partition(new("orders", index), topicId, logs.GetOrCreate(new("orders", index), topicId, LogConfig.Default), 0, context))];

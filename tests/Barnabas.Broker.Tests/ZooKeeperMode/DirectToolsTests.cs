@@ -1,6 +1,7 @@
 using System.Text;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Protocol.Wire;
+using Barnabas.Threading;
 using Barnabas.ZooKeeper.Sessions;
 using Barnabas.ZooKeeper.Wire;
 
@@ -109,7 +110,11 @@ public sealed class DirectToolsTests
         string address = $"127.0.0.1:{Ports.Next()}";
         KafkaBroker node = await site.StartBrokerAsync(1, "zookeeper.connect=", $"barnabas.zookeeper.listener={address}");
         var fired = new TaskCompletionSource<string>();
-        await using var tool = new ZooKeeperClient(new(ConnectString.Parse(address)) { OnEvent = seen => _ = seen.Path.Length > 0 && fired.TrySetResult(seen.Path) });
+        await using var tool = new ZooKeeperClient(new ZooKeeperClientOptions(ConnectString.Parse(address))
+        {
+            Threads = Threads.System,
+            OnEvent = seen => _ = seen.Path.Length > 0 && fired.TrySetResult(seen.Path),
+        });
 
         Assert.Contains($"127.0.0.1:{node.Listeners[0].Port}", await GetAsync("/brokers/ids/1"));
         Assert.Contains("\"brokerid\":1", await GetAsync("/controller"));

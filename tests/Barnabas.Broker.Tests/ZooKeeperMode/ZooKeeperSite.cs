@@ -10,6 +10,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Disk;
+using Barnabas.Threading;
 using Barnabas.ZooKeeper.Security;
 using Barnabas.ZooKeeper.Serving;
 using Barnabas.ZooKeeper.Sessions;
@@ -43,7 +44,7 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
         var site = new ZooKeeperSite();
         var security = new ServerSecurity { Passwords = new Dictionary<string, string> { ["kafka"] = "secret" } };
         site.Server = await ZooKeeperServer.StartAsync(new(site.DirectoryOf("zookeeper")) { Serving = new() { Security = security, TickMs = 100, MaxSessionTimeoutMs = 60_000 } });
-        site.Tool = new(new(ConnectString.Parse($"{site.Server.Address}/kafka")) { SessionTimeout = TimeSpan.FromMinutes(1) });
+        site.Tool = new(new(ConnectString.Parse($"{site.Server.Address}/kafka")) { Threads = Threads.System, SessionTimeout = TimeSpan.FromMinutes(1) });
         for (int id = 1; id <= brokers; id++)
         {
             await site.StartBrokerAsync(id);

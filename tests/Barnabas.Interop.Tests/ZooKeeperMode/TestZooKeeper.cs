@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
+using Barnabas.Threading;
 using Barnabas.ZooKeeper.Serving;
 using Barnabas.ZooKeeper.Sessions;
 using Barnabas.ZooKeeper.Wire;
@@ -42,7 +43,7 @@ internal sealed class TestZooKeeper : IAsyncDisposable
             server._ours = await ZooKeeperServer.StartAsync(new(server._directory) { Serving = new() { Port = server._port, TickMs = TickMs } });
         }
 
-        server._client = new(new(ConnectString.Parse(server.Connect)));
+        server._client = new(new(ConnectString.Parse(server.Connect)) { Threads = Threads.System });
         await server._client.Connected.WaitAsync(Patience);
         return server;
     }

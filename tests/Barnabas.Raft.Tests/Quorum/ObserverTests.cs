@@ -5,6 +5,7 @@ using Barnabas.Raft.Snapshots;
 using Barnabas.Raft.Tests.Support;
 using Barnabas.Raft.Voters;
 using Barnabas.Storage;
+using Barnabas.Threading;
 
 namespace Barnabas.Raft.Tests.Quorum;
 
@@ -23,7 +24,7 @@ public sealed class ObserverTests : IDisposable
         SlowTime time = new();
         VacantNetwork network = new((Exception)Activator.CreateInstance(failure, "Nobody is there.")!);
         MetadataLogOptions log = new() { LogDirectory = _directory.Path, Storage = new StorageContext(time, new Random(1)) };
-        using ReplicatedQuorum quorum = new(new() { Node = new QuorumNode(new Voter(new ReplicaKey(9, Guid.Empty))), Voters = [1, 2, 3], Network = network, Random = new Random(1), Times = new() }, MetadataLog.Open(log), log, static action => action());
+        using ReplicatedQuorum quorum = new(new() { Node = new QuorumNode(new Voter(new ReplicaKey(9, Guid.Empty))), Voters = [1, 2, 3], Threads = Threads.System, Network = network, Random = new Random(1), Times = new() }, MetadataLog.Open(log), log, static action => action());
 
         quorum.Start(new Listener());
         for (int i = 0; i < 50; i++)

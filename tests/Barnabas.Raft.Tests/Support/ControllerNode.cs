@@ -13,6 +13,7 @@ using Barnabas.Raft.Quorum;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Raft.Tests.Support;
@@ -94,6 +95,7 @@ internal sealed class ControllerNode : IMetadataPublisher, IAsyncDisposable
             {
                 Node = new(new(new(id, directoryId)) { MaxKRaftVersion = 1, Endpoints = [new("CONTROLLER", new("127.0.0.1", 9093))] }) { Contacts = voters },
                 Voters = isDynamic ? [] : voters,
+                Threads = Threads.System,
                 Network = network.From(id),
                 Random = new Random(random.Next()),
                 Times = Times,

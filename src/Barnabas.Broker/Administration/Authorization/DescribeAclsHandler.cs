@@ -19,7 +19,7 @@ internal sealed class DescribeAclsHandler(Func<MetadataImage> image) : ApiHandle
         var error = context.Authorizer is null ? Refusals.NoAuthorizer : filter.Error;
 
         // There may be too many ACLs to list them on the thread that serves the connections.
-        return error.IsFailure ? new(Refuse(error)) : new(context.RunAside<DescribeAclsResponse?>(() => Describe(filter)));
+        return error.IsFailure ? new(Refuse(error)) : new(context.Offload<DescribeAclsResponse?>(() => Describe(filter)));
     }
 
     private static DescribeAclsResponse Refuse(ApiError error) => new() { ErrorCode = error.Code, ErrorMessage = error.Message };

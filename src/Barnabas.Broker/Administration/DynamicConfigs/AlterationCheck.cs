@@ -19,10 +19,10 @@ namespace Barnabas.Broker.DynamicConfigs;
 internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImage> image, Func<BrokerConfiguration> configuration, LoggerConfigs loggers)
 {
     /// <summary>Whether this is the controller's check, which leaves the validation of broker values to each broker.</summary>
-    public bool IsOfController { get; set; }
+    public bool IsOfController { get; init; }
 
     /// <inheritdoc cref="CurrentConfiguration.FaultOf"/>
-    public Func<BrokerConfiguration, string?>? FaultOf { get; set; }
+    public required Func<BrokerConfiguration, string?> FaultOf { get; init; }
 
     /// <summary>Returns an error for each alteration, or <see cref="ApiError.None"/> if the controller should get it.</summary>
     public ApiError[] Check(RequestContext context, IReadOnlyList<ConfigAlteration> alterations)
@@ -137,7 +137,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         return changed.Errors.Except(current.Errors).FirstOrDefault()
             ?? DynamicBrokerRules.FaultOfThreads(current, changed)
             ?? ProtectiveSettings.FaultOfListeners(current, changed)
-            ?? (isPerBroker ? FaultOf?.Invoke(changed) : null);
+            ?? (isPerBroker ? FaultOf(changed) : null);
     }
 
     private ApiError CheckBrokerLogger(ConfigAlteration alteration)

@@ -17,8 +17,6 @@ internal sealed class ConfigAlterer(
     /// <summary>Sends the resources with these indexes to the controller, and returns their errors in the same order.</summary>
     public delegate Task<List<ApiError>> Forward(List<int> indexes);
 
-    public AlterationCheck Check => check;
-
     /// <summary>Returns the outcome of each alteration.</summary>
     public async Task<ApiError[]> AlterAsync(
         RequestContext context, List<ConfigAlteration> alterations, bool validateOnly, Forward forward)

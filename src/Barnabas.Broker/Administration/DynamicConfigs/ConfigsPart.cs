@@ -20,13 +20,19 @@ internal sealed class ConfigsPart(NodeContext node, Func<MetadataImage> image) :
     [
         new DescribeConfigsHandler(node.Identity, image, Current, _loggers),
         new ListConfigResourcesHandler(image),
-        new AlterConfigsHandler(node.Identity, site.Controller, image, Current, _loggers, node.Time) { IsOfController = site.IsOfController, FaultOf = node.Current.FaultOf },
-        new IncrementalAlterConfigsHandler(node.Identity, site.Controller, image, Current, _loggers, node.Time)
+        new AlterConfigsHandler(site.Controller, AltererFor(site)),
+        new IncrementalAlterConfigsHandler(site.Controller, AltererFor(site)),
+    ];
+
+    private ConfigAlterer AltererFor(HandlerSite site)
+    {
+        var check = new AlterationCheck(node.Identity, image, Current, _loggers)
         {
             IsOfController = site.IsOfController,
             FaultOf = node.Current.FaultOf,
-        },
-    ];
+        };
+        return new ConfigAlterer(check, Current, _loggers, node.Time);
+    }
 
     private BrokerConfiguration Current() => node.Current.Value;
 }

@@ -1,9 +1,7 @@
 using System.ComponentModel;
 using Barnabas.Broker.Cluster;
-using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.DynamicConfigs;
-using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Configs;
@@ -14,27 +12,15 @@ namespace Barnabas.Broker.Configs;
 
 /// <summary>IncrementalAlterConfigs (KIP-339): sets, deletes, appends to and subtracts from single keys. The versions differ in their encoding. Thread-safe.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class IncrementalAlterConfigsHandler(
-    BrokerIdentity identity,
-    IActiveController controller,
-    Func<MetadataImage> image,
-    Func<BrokerConfiguration> configuration,
-    LoggerConfigs loggers,
-    TimeProvider time) : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
+public sealed partial class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
 {
-    private readonly ConfigAlterer _alterer =
-        new(new AlterationCheck(identity, image, configuration, loggers), configuration, loggers, time);
+    private readonly IActiveController _controller;
+    private readonly ConfigAlterer _alterer;
 
-    /// <summary>Whether this is the controller's handler, to which brokers forward requests after checking their own part.</summary>
-    internal bool IsOfController
+    internal IncrementalAlterConfigsHandler(IActiveController controller, ConfigAlterer alterer)
     {
-        init => _alterer.Check.IsOfController = value;
-    }
-
-    /// <inheritdoc cref="CurrentConfiguration.FaultOf"/>
-    internal Func<BrokerConfiguration, string?> FaultOf
-    {
-        init => _alterer.Check.FaultOf = value;
+        _controller = controller;
+        _alterer = alterer;
     }
 
     /// <summary>Needs ALTER_CONFIGS on each resource, which <see cref="AlterationCheck"/> checks first.</summary>
@@ -68,7 +54,7 @@ public sealed class IncrementalAlterConfigsHandler(
                 Resources = indexes.ConvertAll(index => request.Resources[index]),
                 ValidateOnly = request.ValidateOnly,
             };
-            var answer = await controller.For(context).IncrementalAlterConfigsAsync(passed).ConfigureAwait(false);
+            var answer = await _controller.For(context).IncrementalAlterConfigsAsync(passed).ConfigureAwait(false);
             return answer.Responses.ConvertAll(static result => new ApiError(result.ErrorCode, result.ErrorMessage));
         }
     }

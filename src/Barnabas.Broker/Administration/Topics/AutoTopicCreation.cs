@@ -7,12 +7,13 @@ using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Topics;
 
 /// <summary>Creates topics when clients request their metadata (<c>auto.create.topics.enable</c>). Thread-safe: simultaneous requests for the same topic all succeed.</summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerConfiguration> configuration, TimeProvider time)
+public sealed partial class AutoTopicCreation
 {
     /// <summary>How long a client waits for the topic. After that it gets UNKNOWN_TOPIC_OR_PARTITION and retries.</summary>
     private const int TimeoutMs = 5_000;
@@ -20,7 +21,19 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
     /// <summary>Leaves the number of partitions or replicas to the controller.</summary>
     private const short ControllersDefault = -1;
 
-    internal CreationWarnings? Warnings { get; init; }
+    private readonly IActiveController _controller;
+    private readonly Func<BrokerConfiguration> _configuration;
+    private readonly TimeProvider _time;
+    private readonly CreationWarnings _warnings;
+
+    internal AutoTopicCreation(
+        IActiveController controller, Func<BrokerConfiguration> configuration, TimeProvider time, ILogger logger)
+    {
+        _controller = controller;
+        _configuration = configuration;
+        _time = time;
+        _warnings = new CreationWarnings(logger);
+    }
 
     /// <summary>
     /// Creates topics and returns those that failed. All others are in the metadata when this completes, including any that another broker created first.
@@ -32,7 +45,7 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
     {
         var failures = new Dictionary<string, ErrorCode>(StringComparer.Ordinal);
         var request = new CreateTopicsRequest { TimeoutMs = TimeoutMs };
-        var current = configuration();
+        var current = _configuration();
         foreach (string name in names)
         {
             if (client is not null && !client.Has(Right.CreateInCluster) && !client.May(Right.CreateTopic, name))
@@ -63,11 +76,11 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
             return failures;
         }
 
-        var decider = client is null ? controller : controller.For(client);
-        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => decider.CreateTopicsAsync(request), TimeoutMs, time).ConfigureAwait(false);
+        var decider = client is null ? _controller : _controller.For(client);
+        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => decider.CreateTopicsAsync(request), TimeoutMs, _time).ConfigureAwait(false);
         if (answer.Response is null)
         {
-            request.Topics.ForEach(topic => Warnings?.OnNoController(topic.Name));
+            request.Topics.ForEach(topic => _warnings.OnNoController(topic.Name));
             return failures;
         }
 
@@ -76,7 +89,7 @@ public sealed class AutoTopicCreation(IActiveController controller, Func<BrokerC
             if (topic.ErrorCode is not (ErrorCode.None or ErrorCode.TopicAlreadyExists or ErrorCode.ThrottlingQuotaExceeded))
             {
                 failures[topic.Name] = topic.ErrorCode;
-                Warnings?.OnRefused(topic.Name, topic.ErrorCode, topic.ErrorMessage);
+                _warnings.OnRefused(topic.Name, topic.ErrorCode, topic.ErrorMessage);
             }
         }
 

@@ -8,10 +8,8 @@ namespace Barnabas.Broker.Topics;
 /// <summary>Describes, creates and deletes topics, and moves their replicas and leaders.</summary>
 internal sealed class TopicsPart(NodeContext node, MetadataPart metadata) : NodePart
 {
-    public AutoTopicCreation Creation { get; } = new(metadata.Source.ActiveController, () => node.Current.Value, node.Time)
-    {
-        Warnings = new(node.Logging.CreateLogger<AutoTopicCreation>()),
-    };
+    public AutoTopicCreation Creation { get; } = new(
+        metadata.Source.ActiveController, () => node.Current.Value, node.Time, node.Logging.CreateLogger<AutoTopicCreation>());
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
     [

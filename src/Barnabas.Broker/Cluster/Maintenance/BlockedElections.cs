@@ -1,7 +1,6 @@
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
-using Barnabas.Storage;
 
 namespace Barnabas.Broker.Maintenance;
 

@@ -4,7 +4,6 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Replication;
-using Barnabas.Storage.Disk;
 
 namespace Barnabas.Broker.Maintenance;
 

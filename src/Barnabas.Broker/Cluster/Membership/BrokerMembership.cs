@@ -62,19 +62,19 @@ internal sealed partial class BrokerMembership : IDisposable
     }
 
     /// <summary>The ids of the log directories that have failed since the start.</summary>
-    public Func<IEnumerable<Guid>> LostDirectories { get; init; } = static () => [];
+    public required Func<IEnumerable<Guid>> LostDirectories { get; init; }
 
     /// <summary>The ids of the log directories that are to get no new replicas.</summary>
-    public Func<IEnumerable<Guid>> CordonedDirectories { get; init; } = static () => [];
+    public required Func<IEnumerable<Guid>> CordonedDirectories { get; init; }
 
     /// <summary>Whether this broker's metadata has a registration under its id, of this process or of another.</summary>
-    public Func<bool> IsIdRegistered { get; init; } = static () => false;
+    public required Func<bool> IsIdRegistered { get; init; }
 
     /// <summary>Whether the metadata could hold this broker's log directories, but its registration dates from before that upgrade.</summary>
-    public Func<bool> LacksDirectories { get; init; } = static () => false;
+    public required Func<bool> LacksDirectories { get; init; }
 
     /// <summary>Whether this node's own controller is the only one.</summary>
-    public Func<bool> IsOnlyController { get; init; } = static () => false;
+    public required Func<bool> IsOnlyController { get; init; }
 
     /// <summary>The epoch of the latest registration; -1 before the first.</summary>
     public long BrokerEpoch => Volatile.Read(ref _brokerEpoch);

@@ -147,7 +147,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
         foreach (int follower in unheard)
         {
-            context.Reminders?.Add(follower, this);
+            context.Remind(follower, this);
         }
 
         return new(ended);
@@ -370,7 +370,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             effects.Proposal = leading.Propose(_highWatermark, nowMs, context.MaxLagMs, context.ActiveEpochOf, selfEpoch, mayShrink);
             if (effects.Proposal is not null)
             {
-                context.History?.OnProposed(partition.Id, leading, nowMs, context.MaxLagMs);
+                context.History.OnProposed(partition.Id, leading, nowMs, context.MaxLagMs);
             }
         }
 
@@ -383,7 +383,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         if (!_awaitsCheck && (leading.End < _inheritedEnd || (leading.IsReplicated && (!leading.IsSettled || _deletions.Count > 0))))
         {
             _awaitsCheck = true;
-            context.Checks?.Add(partition);
+            context.Checks.Add(partition);
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed record ReplicationContext
     public long MaxLagMs { get; init; } = 30_000;
 
     /// <summary>Returns a broker's epoch if the broker may be in sync: it is not fenced and not shutting down. Otherwise null.</summary>
-    public Func<int, long?> ActiveEpochOf { get; init; } = static _ => null;
+    public required Func<int, long?> ActiveEpochOf { get; init; }
 
     /// <summary>Returns the replica from which a consumer in a rack should read, or null for the leader.</summary>
     public Func<string, IEnumerable<(int BrokerId, long End)>, int?>? ReplicaNear { get; init; }
@@ -28,33 +28,33 @@ internal sealed record ReplicationContext
     /// <summary>True during a migration, in which ZooKeeper and the KRaft quorum assign broker epochs independently.</summary>
     public bool BrokerEpochsMayFall { get; init; }
 
-    /// <summary>Throttles the bytes sent to followers; null for none.</summary>
-    public ReplicationThrottle? Throttle { get; init; }
+    /// <summary>Throttles the bytes sent to followers.</summary>
+    public required ReplicationThrottle Throttle { get; init; }
 
-    /// <summary>Counts appended records and bytes; null for none.</summary>
-    public TrafficMetrics? Traffic { get; init; }
+    /// <summary>Counts appended records and bytes.</summary>
+    public required TrafficMetrics Traffic { get; init; }
 
-    /// <summary>Records rejected batches and slow followers; null for none.</summary>
-    public NodeHistory? History { get; init; }
+    /// <summary>Records rejected batches and slow followers.</summary>
+    public required NodeHistory History { get; init; }
 
     /// <summary>Logs an event of a replica, and adds it to the history.</summary>
-    public Action<PartitionEvent> Report { get; init; } = static _ => { };
+    public required Action<PartitionEvent> Report { get; init; }
 
     /// <summary>Makes a follower send its next request now.</summary>
-    public Action<int> Hurry { get; init; } = static _ => { };
+    public required Action<int> Hurry { get; init; }
 
-    /// <summary>Repeats <see cref="Hurry"/> until a follower has fetched a partition; null for none.</summary>
-    public FollowerReminders? Reminders { get; init; }
+    /// <summary>Repeats <see cref="Hurry"/> until a follower has fetched a partition.</summary>
+    public required Action<int, Leadership> Remind { get; init; }
 
-    /// <summary>Collects the partitions whose followers have to be checked from time to time; null for none.</summary>
-    public FollowerChecks? Checks { get; init; }
+    /// <summary>Collects the partitions whose followers have to be checked from time to time.</summary>
+    public required FollowerChecks Checks { get; init; }
 
     /// <summary>Called when an append has failed, usually because its disk is full.</summary>
-    public Action<PartitionLog> OnRefused { get; init; } = static _ => { };
+    public required Action<PartitionLog> OnRefused { get; init; }
 
     /// <summary>Whether a replica is among the <see cref="WithdrawnReplicas"/>.</summary>
-    public Func<TopicPartition, bool> IsWithdrawn { get; init; } = static _ => false;
+    public required Func<TopicPartition, bool> IsWithdrawn { get; init; }
 
     /// <summary>Asks the controller to change an ISR. Never waits.</summary>
-    public Action<Partition, IsrChange> Propose { get; init; } = static (_, _) => { };
+    public required Action<Partition, IsrChange> Propose { get; init; }
 }

@@ -13,8 +13,7 @@ internal sealed record ReplicaFetchersOptions
 
     public required FetchPlanOptions Plan { get; init; }
 
-    /// <summary>The replication throttle; null for none.</summary>
-    public ReplicationThrottle? Throttle { get; init; }
+    public required ReplicationThrottle Throttle { get; init; }
 
     /// <summary><c>num.replica.fetchers</c></summary>
     public int FetchersPerLeader { get; init; } = 1;

@@ -168,7 +168,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         History = _node.History,
         Report = Report,
         Hurry = Followers.Hurry,
-        Reminders = _reminders,
+        Remind = _reminders.Add,
         Checks = _checks,
         OnRefused = disks.OnRefused,
         IsWithdrawn = _storage.Withdrawn.Contains,

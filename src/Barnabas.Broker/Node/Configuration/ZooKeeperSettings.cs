@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Features;
+using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using static Barnabas.Broker.Configuration.Definitions.ServerConfigs;
 using static Barnabas.Broker.Configuration.Definitions.ZooKeeperConfigs;

@@ -51,7 +51,10 @@ internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<
         }
 
         ClientConnection client = new(context.Connection.ListenerName, new IPEndPoint(new IPAddress(request.ClientHostAddress.Span), 0)) { Principal = principal };
-        RequestContext forwarded = new(key, header.RequestApiVersion, header.CorrelationId, header.ClientId, client) { Threads = context.Threads, IsForwarded = true };
+        RequestContext forwarded = new(key, header.RequestApiVersion, header.CorrelationId, header.ClientId, client, origin: null, context.Threads)
+        {
+            IsForwarded = true,
+        };
         try
         {
             var response = await handler.HandleAsync(forwarded, body).ConfigureAwait(false);

@@ -46,7 +46,7 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
         context.Authorizer!.IsSuperUser(context.Connection) ? null : throw new ConnectionRefusedException("only super users may send this request");
 
     private async ValueTask<TResponse?> AnswerAsideAsync(RequestContext context, TRequest request) =>
-        await (await context.RunAside(() => AnswerAsync(context, request)).ConfigureAwait(false)).ConfigureAwait(false);
+        await (await context.Offload(() => AnswerAsync(context, request)).ConfigureAwait(false)).ConfigureAwait(false);
 
     private static async ValueTask<IResponse?> AwaitAsync(ValueTask<TResponse?> answer) => await answer.ConfigureAwait(false);
 }

@@ -13,7 +13,8 @@ internal sealed class LocalRequests(HandlerTable handlers, DiskThreads threads)
         short version = Math.Min(highestVersion, handler.HighestVersion);
         using var body = new MessageWriter();
         request.Encode(body, version);
-        var context = new RequestContext(request.ApiKey, version, correlationId: 0, clientId: null, new(listenerName, remote: null)) { Threads = threads };
+        var client = new ClientConnection(listenerName, remote: null);
+        var context = new RequestContext(request.ApiKey, version, correlationId: 0, clientId: null, client, origin: null, threads);
         return (await handler.HandleAsync(context, body.WrittenMemory).ConfigureAwait(false))!;
     }
 }

@@ -6,20 +6,38 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Broker.Requests;
 
 /// <summary>What a handler knows about a request besides its body. Immutable except for <see cref="ReleaseBody"/>.</summary>
-public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlationId, string? clientId, ClientConnection connection, InboundRequest? origin = null)
+public sealed partial class RequestContext
 {
-    private static readonly DiskThreads Elsewhere = new(Threading.Threads.System, "disk", static () => 8);
+    private readonly InboundRequest? _origin;
 
-    public ApiKey ApiKey { get; } = apiKey;
+    internal RequestContext(
+        ApiKey apiKey,
+        short apiVersion,
+        int correlationId,
+        string? clientId,
+        ClientConnection connection,
+        InboundRequest? origin,
+        DiskThreads threads)
+    {
+        ApiKey = apiKey;
+        ApiVersion = apiVersion;
+        CorrelationId = correlationId;
+        ClientId = clientId;
+        Connection = connection;
+        _origin = origin;
+        Threads = threads;
+    }
+
+    public ApiKey ApiKey { get; }
 
     /// <summary>The version of the request's body and of the response.</summary>
-    public short ApiVersion { get; } = apiVersion;
+    public short ApiVersion { get; }
 
-    public int CorrelationId { get; } = correlationId;
+    public int CorrelationId { get; }
 
-    public string? ClientId { get; } = clientId;
+    public string? ClientId { get; }
 
-    public ClientConnection Connection { get; } = connection;
+    public ClientConnection Connection { get; }
 
     /// <summary>Set for ApiVersions requests of an unsupported version, which get an error in version 0.</summary>
     public bool IsUnsupportedVersion { get; init; }
@@ -40,10 +58,10 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
     internal bool? IsFromFollower { get; set; }
 
     /// <summary>Cancelled when the request's connection is closed; never for a request from this process.</summary>
-    internal CancellationToken ConnectionClosed => origin?.Connection.Closed ?? default;
+    internal CancellationToken ConnectionClosed => _origin?.Connection.Closed ?? default;
 
     /// <summary>The request's network connection; null for a request from this process.</summary>
-    internal ConnectionContext? Network => origin?.Connection;
+    internal ConnectionContext? Network => _origin?.Connection;
 
     /// <summary>Counts the request towards its client's quotas; null if there are none.</summary>
     internal MeteredRequest? Quotas { get; init; }
@@ -52,25 +70,25 @@ public sealed class RequestContext(ApiKey apiKey, short apiVersion, int correlat
     /// Releases the body's buffer before the response is ready. The record and byte fields of the request are invalid from then on. Call it before a wait, so
     /// that waiting requests hold no memory and do not count towards <c>queued.max.requests</c>.
     /// </summary>
-    public void ReleaseBody() => origin?.Release();
+    public void ReleaseBody() => _origin?.Release();
 
-    /// <summary>The threads for <see cref="RunAside"/>; null in tests, which have no threads of their own for that.</summary>
-    internal DiskThreads? Threads { get; init; }
+    /// <summary>The threads for <see cref="Offload"/>.</summary>
+    internal DiskThreads Threads { get; init; }
 
     /// <summary>
     /// Runs work that is slow or waits for a disk off the receiving thread, which also serves other connections. The next request of this connection waits
     /// until the work is done.
     /// </summary>
-    public Task<T> RunAside<T>(Func<T> work)
+    internal Task<T> Offload<T>(Func<T> work)
     {
         var running = RunUnordered(work);
-        origin?.HoldNextUntil(running);
+        _origin?.HoldNextUntil(running);
         return running;
     }
 
     /// <summary>Makes the next request of this connection wait for work that must not be overtaken. Call it before the handler first waits.</summary>
-    internal void HoldNextUntil(Task work) => origin?.HoldNextUntil(work);
+    internal void HoldNextUntil(Task work) => _origin?.HoldNextUntil(work);
 
-    /// <summary>Like <see cref="RunAside"/>, but later requests of this connection do not wait for the work.</summary>
-    internal Task<T> RunUnordered<T>(Func<T> work) => (Threads ?? Elsewhere).Run(Quotas?.Timed(work) ?? work);
+    /// <summary>Like <see cref="Offload"/>, but later requests of this connection do not wait for the work.</summary>
+    internal Task<T> RunUnordered<T>(Func<T> work) => Threads.Run(Quotas?.Timed(work) ?? work);
 }

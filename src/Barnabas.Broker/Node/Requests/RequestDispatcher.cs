@@ -15,19 +15,29 @@ namespace Barnabas.Broker.Requests;
 /// If a handler completes synchronously, everything happens on that one thread.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<RequestDispatcher> logger) : IRequestProcessor
+public sealed partial class RequestDispatcher : IRequestProcessor
 {
     private const int ApiVersionOffset = 2;
     private const int CorrelationIdOffset = 4;
     private const int ClientIdOffset = 8;
 
-    /// <summary>The threads for handlers that may wait for a disk.</summary>
-    internal DiskThreads? Threads { get; init; }
+    private readonly HandlerTable _handlers;
+    private readonly DiskThreads _threads;
+    private readonly IRequestObserver _metrics;
+    private readonly ILogger _logger;
 
-    /// <summary>The limits of clients; null on listeners that have none.</summary>
-    internal ClientQuotas? Quotas { get; init; }
+    /// <summary>Null on the controller's listeners, which have no quotas.</summary>
+    private readonly ClientQuotas? _quotas;
 
-    internal IRequestObserver? Metrics { get; init; }
+    internal RequestDispatcher(
+        HandlerTable handlers, DiskThreads threads, ClientQuotas? quotas, IRequestObserver metrics, ILogger logger)
+    {
+        _handlers = handlers;
+        _threads = threads;
+        _quotas = quotas;
+        _metrics = metrics;
+        _logger = logger;
+    }
 
     public void Process(InboundRequest request)
     {
@@ -41,7 +51,7 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
         var key = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(frame.Span);
         short version = BinaryPrimitives.ReadInt16BigEndian(frame.Span[ApiVersionOffset..]);
         int correlationId = BinaryPrimitives.ReadInt32BigEndian(frame.Span[CorrelationIdOffset..]);
-        var handler = handlers.Find(key);
+        var handler = _handlers.Find(key);
         bool supported = handler is not null && version >= handler.LowestVersion && version <= handler.HighestVersion;
         if (!supported && (handler is null || key != ApiKey.ApiVersions))
         {
@@ -51,14 +61,14 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
 
         try
         {
-            long? began = Metrics?.Begin();
+            long? began = _metrics.Begin();
             var client = ClientOf(request.Connection);
             client.Principal = request.Connection.Principal;
             string? clientId = supported ? ReadHeader(ref frame, key, version, client) : null;
-            var metered = supported ? Quotas?.Meter(request.Connection, key, clientId) : null;
+            var metered = supported ? _quotas?.Meter(request.Connection, key, clientId) : null;
             var context = supported
-                ? new RequestContext(key, version, correlationId, clientId, client, request) { Threads = Threads, Quotas = metered }
-                : new RequestContext(key, 0, correlationId, null, client, request) { IsUnsupportedVersion = true };
+                ? new RequestContext(key, version, correlationId, clientId, client, request, _threads) { Quotas = metered }
+                : new RequestContext(key, 0, correlationId, null, client, request, _threads) { IsUnsupportedVersion = true };
             metered?.OnArrived(request.Frame.Length);
             var answer = handler!.HandleAsync(context, supported ? frame : ReadOnlyMemory<byte>.Empty);
             metered?.OnHandled();
@@ -98,7 +108,7 @@ public sealed partial class RequestDispatcher(HandlerTable handlers, ILogger<Req
 
         if (began is not null)
         {
-            Metrics!.OnAnswered(context, response, began.Value);
+            _metrics.OnAnswered(context, response, began.Value);
         }
 
         if (response is null)

@@ -68,7 +68,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
     private async ValueTask<IResponse?> AnswerAsync(RequestContext context, HistoryQuery query)
     {
         // A topic may have tens of thousands of events, so they are sorted off the network thread.
-        var (events, queues) = await context.RunAside(() => (Newest(history.Find(query)), MostUrgent(history.FindQueues(query)))).ConfigureAwait(false);
+        var (events, queues) = await context.Offload(() => (Newest(history.Find(query)), MostUrgent(history.FindQueues(query)))).ConfigureAwait(false);
         var pending = history.FindPendingAsync(query);
         List<int> unknown = [];
         var request = (query with { IsLocal = true }).ToRequest();
@@ -99,7 +99,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
 
         if (queues.Count > 0 && !query.IsLocal)
         {
-            queues = await context.RunAside(() => MostUrgent(Visible(context, queues))).ConfigureAwait(false);
+            queues = await context.Offload(() => MostUrgent(Visible(context, queues))).ConfigureAwait(false);
         }
 
         return new HistoryReport(ErrorCode.None, events, unknown) { Queues = queues }.ToResponse();

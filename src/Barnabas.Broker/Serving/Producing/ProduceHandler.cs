@@ -31,19 +31,26 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
 
     private readonly PartitionTable _partitions;
     private readonly ProducedTransaction.AskCoordinator _askCoordinator;
+    private readonly ValidateSchemas _validate;
     private readonly LeaderHints _hints;
-    private readonly StalledAppends _aside;
+    private readonly StalledAppends _stalled;
 
-    internal ProduceHandler(PartitionTable partitions, ProducedTransaction.AskCoordinator askCoordinator, LeaderHints hints, StalledAppends aside)
+    internal ProduceHandler(
+        PartitionTable partitions,
+        ProducedTransaction.AskCoordinator askCoordinator,
+        ValidateSchemas validate,
+        LeaderHints hints,
+        StalledAppends stalled)
     {
-        _aside = aside;
+        _stalled = stalled;
         _partitions = partitions;
         _askCoordinator = askCoordinator;
+        _validate = validate;
         _hints = hints;
     }
 
-    /// <summary>Null only for a handler outside a broker, whose partitions have no schema rules.</summary>
-    internal SchemaValidator? Validator { get; init; }
+    /// <inheritdoc cref="SchemaValidator.Validate"/>
+    internal delegate Task? ValidateSchemas(RequestContext context, ValidatedBatches batches, int timeoutMs);
 
     /// <summary>Also needs WRITE on each topic: see <see cref="TakeRefused"/>.</summary>
     private protected override ProduceResponse? Authorize(RequestContext context, ProduceRequest request) =>
@@ -81,7 +88,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     private ValueTask<ProduceResponse?> ProduceAsync(RequestContext context, ProduceRequest request)
     {
         bool takesLong = TakesLong(context.ApiVersion, request, out var validated);
-        var validating = validated is null ? null : Validator!.Validate(context, validated, request.TimeoutMs);
+        var validating = validated is null ? null : _validate(context, validated, request.TimeoutMs);
         var beginning = request.TransactionalId is null ? null : BeginsTransaction(context.ApiVersion, request);
         if (takesLong || validating is not null || beginning is { NeedsVerification: true })
         {
@@ -297,7 +304,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     {
         if (mayWait)
         {
-            return partition.Log.Activity.WritesHang ? new(_aside.AppendAsync(context, partition, batches, timeoutMs)) : partition.AppendAsync(batches);
+            return partition.Log.Activity.WritesHang ? new(_stalled.AppendAsync(context, partition, batches, timeoutMs)) : partition.AppendAsync(batches);
         }
 
         if (partition.TryAppend(batches, out var appended))
@@ -305,7 +312,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             return appended;
         }
 
-        var appending = _aside.AppendAsync(context, partition, batches, timeoutMs);
+        var appending = _stalled.AppendAsync(context, partition, batches, timeoutMs);
         context.HoldNextUntil(appending);
         return new(appending);
     }

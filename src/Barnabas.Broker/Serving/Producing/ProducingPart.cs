@@ -1,3 +1,4 @@
+using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
@@ -10,7 +11,7 @@ namespace Barnabas.Broker.Producing;
 /// <summary>Serves producers: their records and their ids.</summary>
 internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, TransactionsPart transactions, SchemasPart schemas) : NodePart
 {
-    private readonly StalledAppends _aside = new(node.Threads, node.Time, node.Configuration.QueuedMaxRequests, node.Configuration.QueuedMaxRequestBytes);
+    private readonly StalledAppends _stalled = new(node.Threads, node.Time, node.Configuration.QueuedMaxRequests, node.Configuration.QueuedMaxRequestBytes);
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [new AllocateProducerIdsHandler(site.Controller)] :
     [
@@ -19,5 +20,6 @@ internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, Par
         new InitProducerIdHandler(transactions.ProducerIds, new TransactionalProducers(transactions.ProducerIds, transactions.Coordinator, node.Current).StartAsync),
     ];
 
-    public ProduceHandler NewProduceHandler() => new(partitions, transactions.Gate.AskAsync, new(metadata.Image), _aside) { Validator = new(schemas) };
+    public ProduceHandler NewProduceHandler() => new(
+        partitions, transactions.Gate.AskAsync, new SchemaValidator(schemas).Validate, new LeaderHints(metadata.Image), _stalled);
 }

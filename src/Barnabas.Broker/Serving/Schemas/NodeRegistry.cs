@@ -43,7 +43,7 @@ internal sealed class NodeRegistry
     public async Task<RegistryResponse> ServeAsync(RegistryRequest request, KafkaPrincipal principal, IPAddress client, CancellationToken cancellation)
     {
         var response = _context.Topic.Fault() is { } fault ? RegistryRefusals.Unusable(Warn(fault)) : null;
-        Call call = new(request, principal, client, RegistryAccess.Of(_context.Authorizer, principal, client));
+        Call call = new(request, principal, client, RegistryAccess.Of(_context, principal, client));
         if (response is null && RegistryDecider.IsQuick(request))
         {
             call.DecidedOn = Follower.Known;

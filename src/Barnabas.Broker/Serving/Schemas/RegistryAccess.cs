@@ -12,12 +12,20 @@ internal sealed class RegistryAccess(RequestContext context) : IRegistryAccess
 {
     private const string Name = "SchemaRegistry";
 
-    public static IRegistryAccess Of(IAuthorizer? authorizer, KafkaPrincipal principal, IPAddress client) => authorizer is null ? FullAccess.Instance
-        : new RegistryAccess(new(ApiKey.DescribeCluster, 0, 0, null, new(Name, new IPEndPoint(client, 0)) { Principal = principal })
+    public static IRegistryAccess Of(RegistryContext registry, KafkaPrincipal principal, IPAddress client)
+    {
+        if (registry.Authorizer is null)
         {
-            Authorizer = authorizer,
+            return FullAccess.Instance;
+        }
+
+        var connection = new ClientConnection(Name, new IPEndPoint(client, 0)) { Principal = principal };
+        return new RegistryAccess(new RequestContext(ApiKey.DescribeCluster, 0, 0, null, connection, origin: null, registry.Disk)
+        {
+            Authorizer = registry.Authorizer,
             AuditName = Name,
         });
+    }
 
     public bool Allows(RegistryOperation operation, string topic, bool audit) =>
         context.Authorizer!.Allows(context, Right.DescribeTopic with { Operation = (AclOperation)operation }, topic, isProbe: !audit);

@@ -51,7 +51,7 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
     private async Task<RegistryReply> WriteInTurnAsync(RegistryQuery query, ForwardedCall call, CancellationToken cancellation)
     {
         RegistryRequest request = new(call.Method, call.Target, call.Body);
-        var access = RegistryAccess.Of(context.Authorizer, call.Principal, call.Client);
+        var access = RegistryAccess.Of(context, call.Principal, call.Client);
         if (context.Replica.Led(query.TopicId, query.LeaderEpoch) is not { } partition)
         {
             return context.Replica.NotLeader;

@@ -1,0 +1,14 @@
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Configuration;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Barnabas.Broker.Topics;
+
+public sealed partial class AutoTopicCreation
+{
+    /// <summary>Creates an instance that logs nothing.</summary>
+    public AutoTopicCreation(IActiveController controller, Func<BrokerConfiguration> configuration, TimeProvider time)
+        : this(controller, configuration, time, NullLogger.Instance)
+    {
+    }
+}
