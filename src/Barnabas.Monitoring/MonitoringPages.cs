@@ -40,15 +40,15 @@ internal sealed class MonitoringPages(ILogger logger) : IDisposable
 
     public void Dispose() => _metrics?.Dispose();
 
-    private MonitoringPage Health(string? trouble)
+    private MonitoringPage Health(string? error)
     {
-        if (trouble is not null)
+        if (error is not null)
         {
-            return MonitoringPage.Line(HttpStatusCode.ServiceUnavailable, trouble);
+            return MonitoringPage.Line(HttpStatusCode.ServiceUnavailable, error);
         }
 
         // Neither a restart nor less traffic would help a disk that hangs, and both would harm the partitions on the others.
-        return MonitoringPage.Line(HttpStatusCode.OK, _broker?.Monitor.DiskTrouble is { } stalled ? $"ok, but {stalled}" : "ok");
+        return MonitoringPage.Line(HttpStatusCode.OK, _broker?.Monitor.DiskError is { } stalled ? $"ok, but {stalled}" : "ok");
     }
 
     /// <summary>Metrics name every topic and group, so they are public only if the node already reveals those without authentication.</summary>

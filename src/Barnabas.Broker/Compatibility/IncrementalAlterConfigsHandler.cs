@@ -17,7 +17,7 @@ public sealed partial class IncrementalAlterConfigsHandler
         LoggerConfigs loggers,
         TimeProvider time)
     {
-        var check = new AlterationCheck(identity, image, configuration, loggers) { FaultOf = static _ => null };
+        var check = new AlterationCheck(identity, image, configuration, loggers) { ErrorOf = static _ => null };
         _controller = controller;
         _alterer = new ConfigAlterer(check, configuration, loggers, time);
     }

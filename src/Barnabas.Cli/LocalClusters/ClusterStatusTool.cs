@@ -73,18 +73,18 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
 
         // The metadata still names a dead leader until a controller replaces it.
         var running = cluster.Running.Select(static node => node.Id).ToHashSet();
-        var troubled = new Listing("Topics without enough replicas", "Topic", "Partitions", "Under-Replicated", "Without Leader");
+        var unhealthy = new Listing("Topics without enough replicas", "Topic", "Partitions", "Under-Replicated", "Without Leader");
         foreach (var topic in topics)
         {
             int under = topic.Partitions.Count(static partition => partition.InSyncReplicas.Length < partition.Replicas.Length);
             int leaderless = topic.Partitions.Count(partition => partition.Leader is null || !running.Contains(partition.Leader.Id));
             if (under + leaderless > 0)
             {
-                troubled.Add(topic.Name, topic.Partitions.Length, under, leaderless);
+                unhealthy.Add(topic.Name, topic.Partitions.Length, under, leaderless);
             }
         }
 
-        var whole = new Listing("Cluster", "Directory", "Controller", "Problem", "Nodes", "Topics").Add(cluster.DirectoryPath, controller, problem, nodes, troubled);
+        var whole = new Listing("Cluster", "Directory", "Controller", "Problem", "Nodes", "Topics").Add(cluster.DirectoryPath, controller, problem, nodes, unhealthy);
         run.Results.Show(whole, writer =>
         {
             if (problem is not null)
@@ -97,13 +97,13 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
                 writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Node {row[0]}  {row[1]}  {row[2]}{(row[3] is null ? "" : $", process {row[3]}")}"));
             }
 
-            foreach (object?[] row in troubled.Rows)
+            foreach (object?[] row in unhealthy.Rows)
             {
                 writer.WriteLine(string.Create(
                     CultureInfo.InvariantCulture, $"Topic {row[0]}: {row[2]} of {row[1]} partitions have replicas that are not in sync, {row[3]} have no leader"));
             }
 
-            if (problem is null && troubled.Rows.Count == 0)
+            if (problem is null && unhealthy.Rows.Count == 0)
             {
                 writer.WriteLine("All partitions have all their replicas.");
             }

@@ -12,7 +12,7 @@ namespace Barnabas.Cli.LocalClusters;
 /// <summary><c>barnabas cluster start</c>: starts the nodes that are not running, and creates the cluster first if there is none.</summary>
 internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(cluster)
 {
-    private const int DefaultNodes = 3, DefaultPort = 9092, MostNodes = 99;
+    private const int DefaultNodes = 3, DefaultPort = 9092, MaxNodes = 99;
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
@@ -72,9 +72,9 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
     {
         int nodes = run.Get(Nodes) ?? DefaultNodes;
         int port = run.Get(FirstPort) ?? DefaultPort;
-        if (nodes is < 1 or > MostNodes)
+        if (nodes is < 1 or > MaxNodes)
         {
-            throw new UsageException($"--nodes is {nodes}; it is from 1 to {MostNodes}.");
+            throw new UsageException($"--nodes is {nodes}; it is from 1 to {MaxNodes}.");
         }
 
         if (port < 1 || port + (2 * nodes) - 1 > IPEndPoint.MaxPort)

@@ -4,7 +4,7 @@ namespace Barnabas.Cli.Processes;
 internal static class CanonicalPath
 {
     /// <summary>Linux's limit, which ends a cycle of links.</summary>
-    private const int MostLinks = 40;
+    private const int MaxLinks = 40;
 
     public static StringComparison Comparison => OperatingSystem.IsWindows() ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
 
@@ -23,7 +23,7 @@ internal static class CanonicalPath
 
             parent = Resolve(parent);
             var file = new FileInfo(Path.Combine(parent, Path.GetFileName(full)));
-            return file.LinkTarget is { } target && ++links <= MostLinks ? Resolve(Path.GetFullPath(target, parent)) : file.FullName;
+            return file.LinkTarget is { } target && ++links <= MaxLinks ? Resolve(Path.GetFullPath(target, parent)) : file.FullName;
         }
     }
 }

@@ -22,13 +22,13 @@ internal static class RefusedVariables
     /// <exception cref="ConfigurationException">The message lists every refused variable.</exception>
     public static void Check(IReadOnlyDictionary<string, string> environment, IReadOnlyDictionary<string, string> properties, SecurityProtocol[] protocols)
     {
-        string[] faults = [.. environment.Keys.Order(StringComparer.Ordinal).Select(FaultOf).OfType<string>()];
-        if (faults.Length > 0)
+        string[] errors = [.. environment.Keys.Order(StringComparer.Ordinal).Select(ErrorOf).OfType<string>()];
+        if (errors.Length > 0)
         {
-            throw new ConfigurationException(string.Join(Environment.NewLine, faults));
+            throw new ConfigurationException(string.Join(Environment.NewLine, errors));
         }
 
-        string? FaultOf(string variable) => ContainerEnvironment.ValueOf(environment, variable)?.ToLowerInvariant() switch
+        string? ErrorOf(string variable) => ContainerEnvironment.ValueOf(environment, variable)?.ToLowerInvariant() switch
         {
             null => null,
             _ when Commands.Contains(variable) =>

@@ -27,7 +27,7 @@ internal static class SingleNodeDefaults
         var draft = BrokerConfiguration.Unchecked(properties);
 
         // If a host name leaves it open, the broker decides once it knows the voters.
-        if (draft.ExpectsOtherNodes || BootstrapServers.AreInDoubt(draft) || !BootstrapServers.AreThisNode(draft))
+        if (draft.ExpectsOtherNodes || BootstrapServers.MayNameOtherNodes(draft) || !BootstrapServers.AreThisNode(draft))
         {
             return;
         }

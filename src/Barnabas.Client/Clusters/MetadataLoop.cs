@@ -28,7 +28,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
     private bool _closed;
     private bool _silenceIsReported;
     private volatile ClusterView _view = ClusterView.Empty;
-    private volatile string? _trouble;
+    private volatile string? _lastError;
     private KafkaException? _refusal;
     private int? _suspect;
 
@@ -42,7 +42,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
     public ClusterView View => _view;
 
     /// <summary>Why metadata requests fail, for the message of a caller that timed out; null while they succeed.</summary>
-    public string? LastMetadataError => _trouble;
+    public string? LastMetadataError => _lastError;
 
     private long Now => options.Time.MonotonicMs;
 
@@ -248,7 +248,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
             catch (Exception e) when (!_closing.IsCancellationRequested)
             {
                 // Catch everything: if this loop died, all callers would wait forever.
-                _trouble = e.Message;
+                _lastError = e.Message;
                 if (!Refuse(e))
                 {
                     ClusterLog.NoMetadata(logger, e.Message);
@@ -281,7 +281,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
         if (links.LeastLoaded(_view, suspect) is not { } link)
         {
             // All known brokers are in back-off. The bootstrap addresses may lead to others (KIP-899).
-            _trouble ??= "No known broker can be reached.";
+            _lastError ??= "No known broker can be reached.";
             OnFailure(mustRebootstrap: true);
             return;
         }
@@ -341,7 +341,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
             }
 
             _view = view;
-            _trouble = null;
+            _lastError = null;
             _refusal = null;
             _silenceIsReported = false;
             waiting = _nextView;
@@ -389,7 +389,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
             if (failing >= LongSilenceMs && !_silenceIsReported)
             {
                 _silenceIsReported = true;
-                ClusterLog.Unreachable(logger, failing / 1000, options.BootstrapServers, _trouble);
+                ClusterLog.Unreachable(logger, failing / 1000, options.BootstrapServers, _lastError);
             }
 
             bool isDue = mustRebootstrap || failing >= options.MetadataRecoveryRebootstrapTriggerMs;

@@ -13,12 +13,12 @@ namespace Barnabas.Client.Clusters;
 public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAutoCreation)
 {
     /// <summary>Limits the configured age to about 35 years, so that sums do not overflow.</summary>
-    private const long LongestAgeMs = 1L << 40;
+    private const long MaxAgeMs = 1L << 40;
 
     private const short FirstWithReliableEpochs = 9;
 
     /// <summary>A longer name might not fit into a string of the protocol, and would fail the request for all topics. No topic can have it.</summary>
-    private const int LongestRequestedName = short.MaxValue / 3;
+    private const int MaxRequestedName = short.MaxValue / 3;
 
     private readonly HashSet<string> _topics = new(StringComparer.Ordinal);
     private string[] _expectedAmongAll = [];
@@ -60,7 +60,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     /// </summary>
     public long NextRequestMs(long nowMs)
     {
-        long due = _wanted || _lastAnswerMs == long.MinValue ? nowMs : _lastAnswerMs + Math.Min(maxAgeMs, LongestAgeMs);
+        long due = _wanted || _lastAnswerMs == long.MinValue ? nowMs : _lastAnswerMs + Math.Min(maxAgeMs, MaxAgeMs);
         return Math.Max(due, _notBeforeMs);
     }
 
@@ -71,7 +71,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
         _expectedAmongAll = _wantsAll ? [.. _topics] : [];
         return new()
         {
-            Topics = _wantsAll ? null : [.. _topics.Where(static name => name.Length <= LongestRequestedName).Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name })],
+            Topics = _wantsAll ? null : [.. _topics.Where(static name => name.Length <= MaxRequestedName).Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name })],
             AllowAutoTopicCreation = allowAutoCreation,
         };
     }
@@ -123,7 +123,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
             }
         }
 
-        foreach (string name in _topics.Where(static name => name.Length > LongestRequestedName))
+        foreach (string name in _topics.Where(static name => name.Length > MaxRequestedName))
         {
             topics[name] = new(name, Guid.Empty, false, [], ErrorCode.InvalidTopicException);
         }

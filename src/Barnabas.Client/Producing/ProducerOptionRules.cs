@@ -34,7 +34,7 @@ internal static class ProducerOptionRules
             throw Refuse("retries", 0, "1 or more, since enable.idempotence is true");
         }
 
-        if (options.MaxInFlightRequestsPerConnection > ProducerOptions.MostInFlightWithIdempotence)
+        if (options.MaxInFlightRequestsPerConnection > ProducerOptions.MaxInFlightWithIdempotence)
         {
             throw Refuse("max.in.flight.requests.per.connection", options.MaxInFlightRequestsPerConnection, "at most 5, since enable.idempotence is true");
         }

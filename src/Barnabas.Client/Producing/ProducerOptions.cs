@@ -14,7 +14,7 @@ public sealed record ProducerOptions : ClientOptions
     private const int DefaultDeliveryTimeoutMs = 120_000;
 
     /// <summary>A broker recognises a duplicate only among the last five batches of a producer in a partition.</summary>
-    internal const int MostInFlightWithIdempotence = 5;
+    internal const int MaxInFlightWithIdempotence = 5;
 
     private readonly int? _deliveryTimeoutMs;
     private readonly bool? _enableIdempotence;
@@ -36,7 +36,7 @@ public sealed record ProducerOptions : ClientOptions
     /// </summary>
     public bool EnableIdempotence
     {
-        get => _enableIdempotence ?? (Acks == Acks.All && Retries > 0 && MaxInFlightRequestsPerConnection <= MostInFlightWithIdempotence);
+        get => _enableIdempotence ?? (Acks == Acks.All && Retries > 0 && MaxInFlightRequestsPerConnection <= MaxInFlightWithIdempotence);
         init => _enableIdempotence = value;
     }
 

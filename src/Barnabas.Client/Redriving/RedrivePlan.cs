@@ -8,7 +8,7 @@ namespace Barnabas.Client.Redriving;
 internal sealed class RedrivePlan(string topic)
 {
     private const string DeadLetterSuffix = ".dead-letter";
-    private const int MostKinds = 20, LongestText = 249;
+    private const int MaxKinds = 20, MaxText = 249;
 
     /// <summary>The default of <c>offsets.retention.minutes</c>.</summary>
     public static readonly TimeSpan OffsetRetention = TimeSpan.FromDays(7);
@@ -43,7 +43,7 @@ internal sealed class RedrivePlan(string topic)
     {
         string? named = record.Headers.GetText("barnabas-redrive-topic") ?? record.Headers.GetText("barnabas-original-topic");
         var kind = (Printable(record.Headers.GetText("barnabas-exception-type")), Printable(named));
-        if (_kinds.Count >= MostKinds && !_kinds.ContainsKey(kind))
+        if (_kinds.Count >= MaxKinds && !_kinds.ContainsKey(kind))
         {
             kind = ("(others)", "(others)");
         }
@@ -57,5 +57,5 @@ internal sealed class RedrivePlan(string topic)
 
     /// <summary>Anyone who may write to the topic chooses the headers, so they must not steer a terminal or imitate another name.</summary>
     private static string Printable(string? text) =>
-        text is null ? "(none)" : string.Concat(text.Take(LongestText).Select(static character => character is >= ' ' and <= '~' ? character : '?'));
+        text is null ? "(none)" : string.Concat(text.Take(MaxText).Select(static character => character is >= ' ' and <= '~' ? character : '?'));
 }

@@ -148,7 +148,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
     /// <param name="wanted">How many records to acquire if there are none.</param>
     /// <param name="cancellation">Cancels the wait.</param>
     internal async ValueTask<Delivery<TKey, TValue>?> ReceiveAsync(int wanted, CancellationToken cancellation) =>
-        await _loop.TakeAsync(wanted, most: 1, Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false) is { } locks
+        await _loop.TakeAsync(wanted, max: 1, Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false) is { } locks
             ? (await ReadAsync(locks).ConfigureAwait(false))[0]
             : null;
 

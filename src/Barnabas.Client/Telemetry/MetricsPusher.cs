@@ -108,9 +108,9 @@ internal sealed partial class MetricsPusher : IAsyncDisposable
     {
         try
         {
-            while (await StepAsync().ConfigureAwait(false) is { } pause)
+            while (await StepAsync().ConfigureAwait(false) is { } backoff)
             {
-                await Task.Delay(pause, _time, _closing.Token).ConfigureAwait(false);
+                await Task.Delay(backoff, _time, _closing.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (_closing.IsCancellationRequested)

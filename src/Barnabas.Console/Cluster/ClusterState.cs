@@ -10,7 +10,7 @@ internal sealed record ClusterState(IReadOnlyList<BrokerRow> Brokers, IReadOnlyL
     /// <summary>A voter fetches at least twice a second.</summary>
     private const long SilenceMs = 15_000;
 
-    private const int MostNames = 6;
+    private const int MaxNames = 6;
 
     public bool LacksController { get; init; }
 
@@ -37,7 +37,7 @@ internal sealed record ClusterState(IReadOnlyList<BrokerRow> Brokers, IReadOnlyL
 
     private static string[] Named(IEnumerable<int> ids) => [.. ids.Order().Select(static id => $"{id}")];
 
-    private static string Listed(string[] names) => names.Length > MostNames ? $"{string.Join(", ", names[..MostNames])} and {names.Length - MostNames} more"
+    private static string Listed(string[] names) => names.Length > MaxNames ? $"{string.Join(", ", names[..MaxNames])} and {names.Length - MaxNames} more"
         : names is [.. var others, var last] && others is not [] ? $"{string.Join(", ", others)} and {last}"
         : string.Concat(names);
 

@@ -103,10 +103,10 @@ internal static class QueueApi
     {
         const string Unknown = "Records in flight and dead letters are unknown";
         HistoryReport? report = null;
-        string? fault = await BrokerCalls.TryAsync(async () => report = await call.Session.Brokers.HistoryAsync(new(HistoryKind.Queues, group)));
+        string? error = await BrokerCalls.TryAsync(async () => report = await call.Session.Brokers.HistoryAsync(new(HistoryKind.Queues, group)));
         return report switch
         {
-            _ when fault is not null => (null, [$"{Unknown}. {fault}"]),
+            _ when error is not null => (null, [$"{Unknown}. {error}"]),
             null or { Error: ErrorCode.InvalidRequest } => (null, [$"{Unknown}: Apache Kafka and earlier releases of Barnabas do not report them."]),
             { Error: not ErrorCode.None } => (null, [$"{Unknown}: the broker refused with {ErrorTable.Get(report.Error).Name}."]),
             _ => (report, [.. report.UnknownNodes.Select(static node => $"{Unknown} on broker {node}: it did not respond, or does not report them.")]),

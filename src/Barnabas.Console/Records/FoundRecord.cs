@@ -8,7 +8,7 @@ namespace Barnabas.WebConsole.Records;
 internal sealed record FoundRecord(
     int Partition, long Offset, long Timestamp, byte[]? Key, byte[]? Value, List<FoundRecord.Header> Headers, string? Transaction)
 {
-    private const int HeaderOverhead = 64, MostHeaders = 10_000, PreviewBytes = 4 << 10, PreviewHeaders = 100;
+    private const int HeaderOverhead = 64, MaxHeaders = 10_000, PreviewBytes = 4 << 10, PreviewHeaders = 100;
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SchemaReading? KeySchema { get; init; }
@@ -29,9 +29,9 @@ internal sealed record FoundRecord(
         var record = view.Record;
 
         // An empty header takes two bytes in a batch, and far more here.
-        if (record.Headers.Count > MostHeaders)
+        if (record.Headers.Count > MaxHeaders)
         {
-            throw new InvalidRecordsException($"The record at offset {record.Offset} has more than {MostHeaders} headers. Read on from the next offset.");
+            throw new InvalidRecordsException($"The record at offset {record.Offset} has more than {MaxHeaders} headers. Read on from the next offset.");
         }
 
         int limit = isPreview ? PreviewBytes : int.MaxValue;

@@ -20,7 +20,7 @@ internal sealed class PartitionReader(
     /// <summary>The last version of Fetch and of Produce that identifies topics by name.</summary>
     public const short VersionWithNames = 12;
 
-    private const int FetchBytes = 128 << 10, LargestLocalBytes = 512 << 10, LargestBatchBytes = 32 << 20;
+    private const int FetchBytes = 128 << 10, MaxLocalBytes = 512 << 10, MaxBatchBytes = 32 << 20;
 
     private bool _mayRead;
 
@@ -30,7 +30,7 @@ internal sealed class PartitionReader(
     public long BytesRead { get; private set; }
 
     /// <summary>A short page wastes little of the budget, and a long search wakes up seldom.</summary>
-    private int LocalBytes => (int)Math.Clamp(BytesRead, FetchBytes, LargestLocalBytes);
+    private int LocalBytes => (int)Math.Clamp(BytesRead, FetchBytes, MaxLocalBytes);
 
     /// <summary>Visits the records of one read that lie in a range of offsets. Returns where the next read begins.</summary>
     public long Read(long from, long until, Visitor visit) =>
@@ -80,7 +80,7 @@ internal sealed class PartitionReader(
             }
             else
             {
-                using var records = BatchRecords.Open(data.Records.Memory.Slice(batches.Position, batch.SizeInBytes), LargestBatchBytes);
+                using var records = BatchRecords.Open(data.Records.Memory.Slice(batches.Position, batch.SizeInBytes), MaxBatchBytes);
                 foreach (ref readonly var record in records)
                 {
                     if (record.Offset >= next && record.Offset < until && !visit(record, transaction))

@@ -7,7 +7,7 @@ namespace Barnabas.WebConsole.Records;
 /// <summary>Finds the matching records of one partition, forwards or backwards, in bounded steps. Owned by one search.</summary>
 internal sealed class PartitionScan(PartitionReader reader, OffsetRange range, RecordFilter filter, RecordView view, RecordQuery query)
 {
-    private const int MostHeldBytes = 512 << 10, WindowBytes = 2 << 20, WindowGrowth = 4;
+    private const int MaxHeldBytes = 512 << 10, WindowBytes = 2 << 20, WindowGrowth = 4;
 
     /// <summary>In offset order.</summary>
     private readonly LinkedList<Match> _found = [];
@@ -45,7 +45,7 @@ internal sealed class PartitionScan(PartitionReader reader, OffsetRange range, R
 
     private LinkedListNode<Match>? Next => _isBackward ? _found.Last : _found.First;
 
-    private bool IsFull => _found.Count > RecordSearch.PageSize || (_found.Count > 1 && HeldBytes > MostHeldBytes);
+    private bool IsFull => _found.Count > RecordSearch.PageSize || (_found.Count > 1 && HeldBytes > MaxHeldBytes);
 
     /// <summary>Returns null if another step is needed first.</summary>
     public FoundRecord? Take() => Next is { } next ? Remove(next).Record : null;

@@ -6,7 +6,7 @@ namespace Barnabas.WebConsole.Records;
 internal sealed class ReadBudget(TimeProvider time)
 {
     private const double BytesPerSecond = 16 << 20, ShareOfOneCore = 0.1;
-    private const int MostSearchesAtOnce = 4;
+    private const int MaxSearchesAtOnce = 4;
 
     /// <summary>
     /// How much unused budget is saved up, to make up for late wake-ups. More would let searches run in bursts, which would slow producers down.
@@ -14,7 +14,7 @@ internal sealed class ReadBudget(TimeProvider time)
     private static readonly TimeSpan Credit = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _gate = new();
-    private readonly SemaphoreSlim _turns = new(MostSearchesAtOnce);
+    private readonly SemaphoreSlim _turns = new(MaxSearchesAtOnce);
     private readonly long _began = time.GetTimestamp();
     private TimeSpan _paidUntil = -Credit;
 

@@ -9,10 +9,10 @@ internal static class RecordSearch
 {
     public const int PageSize = 50;
 
-    private const int MostBytes = 4 << 20;
+    private const int MaxBytes = 4 << 20;
 
     /// <summary>A call that has found nothing yet runs longer, because each call costs the threads that serve producers a few requests.</summary>
-    private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(1), LongestEmptyCall = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxCall = TimeSpan.FromSeconds(1), MaxEmptyCall = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// Partitions that cannot be read are added to <paramref name="gaps"/>, and stay unread. A search ends its page where an unread record might come next. A
@@ -30,7 +30,7 @@ internal static class RecordSearch
             {
                 page.Add(record);
             }
-            else if (bytes > MostBytes || budget.Now - began > (bytes == 0 && !isTail ? LongestEmptyCall : LongestCall))
+            else if (bytes > MaxBytes || budget.Now - began > (bytes == 0 && !isTail ? MaxEmptyCall : MaxCall))
             {
                 if (isTail)
                 {

@@ -8,7 +8,7 @@ namespace Barnabas.WebConsole.Records;
 /// <summary>The calls that put dead letters back. They run clients inside the node, so only one runs at a time, and its size is limited. Thread-safe.</summary>
 internal sealed class RedriveApi
 {
-    private const int MostRecords = 10_000, MostBytes = 64 << 20, LargestBatch = 32 << 20;
+    private const int MaxRecords = 10_000, MaxBytes = 64 << 20, MaxBatch = 32 << 20;
 
     private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(10);
 
@@ -35,7 +35,7 @@ internal sealed class RedriveApi
 
     private async Task<object> InTurnAsync(ApiCall call, Func<Redrive, Task<object>> work)
     {
-        Redrive redrive = new(call.Admin, call.Session.Options, call["topic"]) { Limit = (MostRecords, MostBytes), MaxBatchBytes = LargestBatch };
+        Redrive redrive = new(call.Admin, call.Session.Options, call["topic"]) { Limit = (MaxRecords, MaxBytes), MaxBatchBytes = MaxBatch };
         if (!await _turn.WaitAsync(TurnTimeout, call.Aborted))
         {
             throw new Refusal("This node is busy with another redrive. Try again later.", HttpStatusCode.ServiceUnavailable);

@@ -12,13 +12,13 @@ namespace Barnabas.WebConsole.Registry;
 internal sealed partial class RegistryPages(Func<KafkaBroker?> broker, Predicate<string> isNameOfServer, ILogger logger)
 {
     /// <summary>A response stays in memory until its client has read it, so only a few may be larger than this.</summary>
-    public const int LargeResponseBytes = 256 << 10, MostLargeResponses = 32;
+    public const int LargeResponseBytes = 256 << 10, MaxLargeResponses = 32;
 
     /// <summary>The last three are not implemented, but their clients understand only the registry's form of a 404.</summary>
     private static readonly string[] Roots =
         ["subjects", "schemas", "config", "mode", "compatibility", "contexts", "v1", "associations", "dek-registry", "exporters", "catalog"];
 
-    private readonly SemaphoreSlim _largeResponses = new(MostLargeResponses);
+    private readonly SemaphoreSlim _largeResponses = new(MaxLargeResponses);
 
     /// <summary>Does not load the registry, which most nodes never need.</summary>
     public static bool Serves(HttpContext http) => Roots.Contains(TargetOf(http).TrimStart('/').Split(['/', '?'], 2)[0]);

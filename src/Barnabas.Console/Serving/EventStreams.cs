@@ -6,11 +6,11 @@ namespace Barnabas.WebConsole.Serving;
 internal sealed class EventStreams(TimeProvider time)
 {
     /// <summary>Leaves most of the port's connections to other calls, scrapes and health checks.</summary>
-    public const int MostAtOnce = 100;
+    public const int MaxAtOnce = 100;
 
     private const string MediaType = "text/event-stream";
 
-    private readonly SemaphoreSlim _places = new(MostAtOnce);
+    private readonly SemaphoreSlim _places = new(MaxAtOnce);
 
     /// <summary>Returns false at once if the client wants no stream, or there are too many. A stream ends only by an exception.</summary>
     public async Task<bool> TryServeAsync(HttpContext http, TimeSpan interval, Func<Task<object>> ask)

@@ -13,7 +13,7 @@ namespace Barnabas.WebConsole.Serving;
 /// <summary>Kestrel on one port, without ASP.NET Core's host, dependency injection and routing.</summary>
 internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsyncDisposable
 {
-    private const int LargestRequestBytes = 4 << 20;
+    private const int MaxRequestBytes = 4 << 20;
 
     /// <summary>The address, with the port that was actually bound.</summary>
     public HttpAddress Address => address;
@@ -25,7 +25,7 @@ internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsy
         var options = new KestrelServerOptions
         {
             AddServerHeader = false,
-            Limits = { MaxRequestBodySize = LargestRequestBytes, RequestHeadersTimeout = HttpConnections.RequestTimeout },
+            Limits = { MaxRequestBodySize = MaxRequestBytes, RequestHeadersTimeout = HttpConnections.RequestTimeout },
         };
         var server = new KestrelServer(Options.Create(options), new SocketTransportFactory(Options.Create(new SocketTransportOptions()), logging), logging);
         try

@@ -96,25 +96,25 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     public Task<string?[]> ListOffsetsAsync(IEnumerable<PartitionFacts> partitions, long time, Action<PartitionFacts, long?> found) =>
         Task.WhenAll(partitions.GroupBy(static partition => partition.Leader).Select(async led =>
         {
-            string? fault = null;
+            string? error = null;
             Dictionary<string, List<ListOffsetsResponse.ListOffsetsPartitionResponse>> answers = [];
             foreach (var chunk in led.Chunk(ItemsPerRequest))
             {
                 answers.Clear();
-                fault ??= await TryAsync(async () => (await SendAsync(led.Key, RequestFor(chunk, time))).Topics.ForEach(topic => answers[topic.Name] = topic.Partitions));
+                error ??= await TryAsync(async () => (await SendAsync(led.Key, RequestFor(chunk, time))).Topics.ForEach(topic => answers[topic.Name] = topic.Partitions));
                 foreach (var partition in chunk)
                 {
                     found(partition, answers.GetValueOrDefault(partition.Topic)?.Find(answer => answer.PartitionIndex == partition.Index && answer.ErrorCode == ErrorCode.None)?.Offset);
                 }
             }
 
-            return fault;
+            return error;
         }));
 
     /// <summary>Fills in the start and end offsets of the partitions. Returns the reason why a request to a leader failed, or null.</summary>
     public async Task<string?> FindBoundsAsync(IEnumerable<PartitionFacts> partitions) => (await Task.WhenAll(
         ListOffsetsAsync(partitions, Earliest, static (partition, offset) => partition.Start = offset),
-        ListOffsetsAsync(partitions, Latest, static (partition, offset) => partition.End = offset))).SelectMany(static faults => faults).OfType<string>().FirstOrDefault();
+        ListOffsetsAsync(partitions, Latest, static (partition, offset) => partition.End = offset))).SelectMany(static errors => errors).OfType<string>().FirstOrDefault();
 
     /// <summary>Loads an optional part of a page. Returns the reason why it failed, or null.</summary>
     public static async Task<string?> TryAsync(Func<Task> part)

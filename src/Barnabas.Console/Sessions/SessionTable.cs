@@ -16,14 +16,14 @@ namespace Barnabas.WebConsole.Sessions;
 /// <summary>Signs users in and out, and finds their sessions by cookie. Thread-safe.</summary>
 internal sealed partial class SessionTable : IAsyncDisposable
 {
-    private const int MostSessions = 64, MostOfOneUser = 8, MostLoginsAtOnce = 2, LongestLoginBytes = 8192;
+    private const int MaxSessions = 64, MaxSessionsPerUser = 8, MaxLoginsAtOnce = 2, MaxLoginBytes = 8192;
     private const string AnonymousToken = "";
 
-    private static readonly TimeSpan LongestIdle = TimeSpan.FromMinutes(30), LongestLife = TimeSpan.FromHours(12), SweepInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxIdle = TimeSpan.FromMinutes(30), MaxLife = TimeSpan.FromHours(12), SweepInterval = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<string, Session> _sessions = [];
     private readonly Lock _gate = new();
-    private readonly SemaphoreSlim _logins = new(MostLoginsAtOnce);
+    private readonly SemaphoreSlim _logins = new(MaxLoginsAtOnce);
     private readonly CookieOptions _cookie;
     private readonly Func<KafkaBroker?> _node;
     private readonly TimeProvider _time;
@@ -73,7 +73,7 @@ internal sealed partial class SessionTable : IAsyncDisposable
         return await registry(request, cancellation);
     };
 
-    private bool IsExpired(Session session) => _time.GetElapsedTime(session.LastUsed) > LongestIdle || (session.User is not null && _time.GetElapsedTime(session.Began) > LongestLife);
+    private bool IsExpired(Session session) => _time.GetElapsedTime(session.LastUsed) > MaxIdle || (session.User is not null && _time.GetElapsedTime(session.Began) > MaxLife);
 
     private Session? Find(HttpContext http, ConsoleListener listener)
     {
@@ -98,14 +98,14 @@ internal sealed partial class SessionTable : IAsyncDisposable
 
     private async Task<Session> SignInAsync(HttpContext http, ConsoleListener listener)
     {
-        http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize = LongestLoginBytes;
+        http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize = MaxLoginBytes;
         var session = await OpenAsync(await ApiCall.ReadAsync<Credentials>(http), listener, SiteRules.PeerOf(http), http.RequestAborted);
         string token = RandomNumberGenerator.GetHexString(64);
         Session? evicted;
         lock (_gate)
         {
             Session[] own = [.. _sessions.Values.Where(other => other.User == session.User)];
-            Session[] crowded = own.Length >= MostOfOneUser ? own : _sessions.Count >= MostSessions ? [.. _sessions.Values] : [];
+            Session[] crowded = own.Length >= MaxSessionsPerUser ? own : _sessions.Count >= MaxSessions ? [.. _sessions.Values] : [];
             evicted = crowded.MinBy(static other => other.LastUsed);
             _sessions[token] = session;
         }

@@ -9,7 +9,7 @@ namespace Barnabas.WebConsole.Subjects;
 internal static class SubjectApi
 {
     /// <summary>Each schema that refers to a version costs a call to the registry.</summary>
-    private const int MostReferrers = 50;
+    private const int MaxReferrers = 50;
 
     private const int SchemasPerPage = 200;
 
@@ -86,8 +86,8 @@ internal static class SubjectApi
         var registry = new UserRegistry(call);
         int[] ids = await registry.FindAsync<int[]>($"{VersionPath(call)}/referencedby") ?? [];
         List<Referrer> referrers = [];
-        int unlisted = Math.Max(ids.Length - MostReferrers, 0);
-        foreach (int id in ids.Take(MostReferrers))
+        int unlisted = Math.Max(ids.Length - MaxReferrers, 0);
+        foreach (int id in ids.Take(MaxReferrers))
         {
             var found = await registry.FindAsync<Referrer[]>($"/schemas/ids/{id}/versions?subject={UserRegistry.Segment(call["subject"])}") ?? [];
             referrers.AddRange(found);

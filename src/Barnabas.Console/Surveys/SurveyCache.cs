@@ -6,9 +6,9 @@ namespace Barnabas.WebConsole.Surveys;
 internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
 {
     /// <summary>A survey is reused for this many times as long as it took, so large clusters are asked less often.</summary>
-    private const int RestFactor = 30;
+    private const int ReuseFactor = 30;
 
-    private static readonly TimeSpan ShortestLife = TimeSpan.FromSeconds(0.5), LongestLife = TimeSpan.FromSeconds(4), LongestUnused = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ShortestLife = TimeSpan.FromSeconds(0.5), MaxLife = TimeSpan.FromSeconds(4), MaxUnused = TimeSpan.FromMinutes(1);
 
     /// <summary>How long after a change a broker may still respond with the old state.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(1);
@@ -56,7 +56,7 @@ internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
     {
         lock (_gate)
         {
-            _latest = _latest is { IsCompleted: true } && Now - _expires > LongestUnused ? null : _latest;
+            _latest = _latest is { IsCompleted: true } && Now - _expires > MaxUnused ? null : _latest;
         }
     }
 
@@ -65,7 +65,7 @@ internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
         var began = Now;
         await survey.UpdateAsync(began - _taken);
         var now = Now;
-        (_taken, _expires) = (began, now + TimeSpan.FromTicks(Math.Clamp((now - began).Ticks * RestFactor, ShortestLife.Ticks, LongestLife.Ticks)));
+        (_taken, _expires) = (began, now + TimeSpan.FromTicks(Math.Clamp((now - began).Ticks * ReuseFactor, ShortestLife.Ticks, MaxLife.Ticks)));
         return survey;
     }
 }

@@ -25,10 +25,10 @@ internal static class TopicApi
         var survey = await call.SurveyAsync();
         var topic = survey.Find(call["topic"]) ?? throw new Refusal($"There is no topic {call["topic"]} that you may see.", HttpStatusCode.NotFound);
         string[]? cleanupPolicy = null;
-        string? fault = await BrokerCalls.TryAsync(async () => cleanupPolicy = (await CleanupPoliciesAsync(call, [topic.Name])).GetValueOrDefault(topic.Name));
+        string? error = await BrokerCalls.TryAsync(async () => cleanupPolicy = (await CleanupPoliciesAsync(call, [topic.Name])).GetValueOrDefault(topic.Name));
         return new
         {
-            gaps = fault is null ? survey.Gaps : [.. survey.Gaps, $"Whether the topic is compacted is unknown. {fault}"],
+            gaps = error is null ? survey.Gaps : [.. survey.Gaps, $"Whether the topic is compacted is unknown. {error}"],
             summary = topic,
             cleanupPolicy,
             topic.Partitions,

@@ -4,12 +4,12 @@ namespace Barnabas.Coordination.Runtime;
 internal sealed class BatchBudget(Decision decision)
 {
     /// <summary>Larger batches would hold up the shard's requests.</summary>
-    private const int LargestBytes = 256 * 1024;
+    private const int MaxBytes = 256 * 1024;
 
     /// <summary>The batch's header, and the framing of a compression codec.</summary>
     private const int BatchOverheadBytes = 128;
 
-    private long _left = Math.Min(LargestBytes, decision.MaxBatchBytes) - BatchOverheadBytes;
+    private long _left = Math.Min(MaxBytes, decision.MaxBatchBytes) - BatchOverheadBytes;
     private bool _isEmpty = true;
 
     public bool IsFull { get; private set; }

@@ -6,12 +6,12 @@ namespace Barnabas.Coordination.Runtime;
 /// Runs posted work one item at a time and in order, without a thread of its own. A thread that posts into an empty mailbox runs items until it is empty again,
 /// and hands over to another thread if others keep it busy for too long. Thread-safe.
 /// </summary>
-/// <param name="runElsewhere">Runs work on another thread.</param>
-/// <param name="onFault">Receives the exceptions of items. The next item still runs.</param>
-internal sealed class Mailbox(Action<Action> runElsewhere, Action<Exception> onFault)
+/// <param name="offload">Runs work on another thread.</param>
+/// <param name="onFailure">Receives the exceptions of items. The next item still runs.</param>
+internal sealed class Mailbox(Action<Action> offload, Action<Exception> onFailure)
 {
     /// <summary>How many items of other threads a posting thread runs before it hands over.</summary>
-    private const int MostAtOnce = 64;
+    private const int MaxAtOnce = 64;
 
     private readonly ConcurrentQueue<Action> _queue = new();
     private int _waiting;
@@ -27,18 +27,18 @@ internal sealed class Mailbox(Action<Action> runElsewhere, Action<Exception> onF
     }
 
     /// <summary>Posts work that must run on another thread.</summary>
-    public void PostElsewhere(Action work)
+    public void Offload(Action work)
     {
         _queue.Enqueue(work);
         if (Interlocked.Increment(ref _waiting) == 1)
         {
-            runElsewhere(Drain);
+            offload(Drain);
         }
     }
 
     private void Drain()
     {
-        for (int done = 0; done < MostAtOnce; done++)
+        for (int done = 0; done < MaxAtOnce; done++)
         {
             // The count only increases after an entry is in the queue.
             _queue.TryDequeue(out var work);
@@ -46,9 +46,9 @@ internal sealed class Mailbox(Action<Action> runElsewhere, Action<Exception> onF
             {
                 work!();
             }
-            catch (Exception fault)
+            catch (Exception error)
             {
-                onFault(fault);
+                onFailure(error);
             }
 
             if (Interlocked.Decrement(ref _waiting) == 0)
@@ -57,6 +57,6 @@ internal sealed class Mailbox(Action<Action> runElsewhere, Action<Exception> onF
             }
         }
 
-        runElsewhere(Drain);
+        offload(Drain);
     }
 }

@@ -54,7 +54,7 @@ internal sealed class ShardLoop<TShard>
         _logger = logger;
         _latestTopics = latestTopics;
         _topics = latestTopics();
-        _mailbox = new(options.RunElsewhere, OnFault);
+        _mailbox = new(options.RunElsewhere, OnFailure);
         _appender = new(log, new(codec, options.Compression), logger);
         _clock = new(time, () => _mailbox.Post(Tick));
         _replies = new(CommittedOffset, next => Run(next));
@@ -83,7 +83,7 @@ internal sealed class ShardLoop<TShard>
         var reply = new PendingReply<TResponse>(_options.Answers);
         if (awaitsLoad && _state == ShardState.Loading)
         {
-            _mailbox.PostElsewhere(() => _early.Add(() => Handle(request, reply)));
+            _mailbox.Offload(() => _early.Add(() => Handle(request, reply)));
         }
         else if (_state != ShardState.Active)
         {
@@ -91,7 +91,7 @@ internal sealed class ShardLoop<TShard>
         }
         else if (_log.MayWaitForDisk)
         {
-            _mailbox.PostElsewhere(() => Handle(request, reply));
+            _mailbox.Offload(() => Handle(request, reply));
         }
         else
         {
@@ -101,7 +101,7 @@ internal sealed class ShardLoop<TShard>
         return reply.Answer;
     }
 
-    public void ChangeTopics(CatalogChange change) => _mailbox.PostElsewhere(() =>
+    public void ChangeTopics(CatalogChange change) => _mailbox.Offload(() =>
     {
         // What was already known when the shard started is not a change for it.
         if (_state == ShardState.Active && change.Catalog.Offset > _topics.Offset)
@@ -115,7 +115,7 @@ internal sealed class ShardLoop<TShard>
     public void Close()
     {
         _ending.Cancel();
-        _mailbox.PostElsewhere(End);
+        _mailbox.Offload(End);
     }
 
     private ErrorCode Unavailable => _state == ShardState.Loading ? ErrorCode.CoordinatorLoadInProgress : ErrorCode.NotCoordinator;
@@ -308,9 +308,9 @@ internal sealed class ShardLoop<TShard>
         }
     }
 
-    private void OnFault(Exception fault)
+    private void OnFailure(Exception reason)
     {
-        CoordinatorLog.LoopFailed(_logger, fault, _log.Name);
+        CoordinatorLog.LoopFailed(_logger, reason, _log.Name);
         GoOffline();
     }
 
@@ -366,7 +366,7 @@ internal sealed class ShardLoop<TShard>
             next = work.Failed;
         }
 
-        _mailbox.PostElsewhere(() => RunIfActive(next));
+        _mailbox.Offload(() => RunIfActive(next));
     }
 
     private void RunIfActive(Action<Decision> next)
@@ -382,7 +382,7 @@ internal sealed class ShardLoop<TShard>
     {
         if (_replies.AwaitsCommit)
         {
-            _mailbox.Post(_replies.Settle);
+            _mailbox.Post(_replies.SendCommitted);
         }
     }
 

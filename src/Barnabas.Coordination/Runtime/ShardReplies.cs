@@ -14,7 +14,7 @@ internal sealed class ShardReplies(Func<long> committedOffset, Action<Action<Dec
     private volatile bool _awaitsCommit;
     private bool _settling;
 
-    /// <summary>Whether <see cref="Settle"/> has to follow a move of the high watermark. Thread-safe.</summary>
+    /// <summary>Whether <see cref="SendCommitted"/> has to follow a move of the high watermark. Thread-safe.</summary>
     public bool AwaitsCommit => _awaitsCommit;
 
     public long? EarliestDeadlineMs => _commits.EarliestDeadlineMs;
@@ -28,12 +28,12 @@ internal sealed class ShardReplies(Func<long> committedOffset, Action<Action<Dec
         if (decision.Replies.Count > 0 || decision.Committed.Count > 0 || decision.Failed.Count > 0)
         {
             _commits.Add(endOffset, deadlineMs, decision);
-            Settle();
+            SendCommitted();
         }
     }
 
     /// <summary>Sends the replies of committed decisions in order.</summary>
-    public void Settle()
+    public void SendCommitted()
     {
         if (_settling)
         {

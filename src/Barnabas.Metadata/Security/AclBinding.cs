@@ -8,7 +8,7 @@ namespace Barnabas.Metadata.Security;
 internal readonly record struct AclBinding(ResourceType Type, string Name, sbyte PatternType, string Principal, string Host, sbyte Operation, sbyte Permission)
 {
     /// <summary>Why the ACL cannot be created; null if it can.</summary>
-    public string? Fault => this switch
+    public string? Error => this switch
     {
         _ when !Enum.IsDefined(Type) => $"An ACL cannot have resource type {(sbyte)Type}.",
         { PatternType: not (Acl.Literal or Acl.Prefixed) } => "The pattern of an ACL must be literal or prefixed.",

@@ -14,7 +14,7 @@ namespace Barnabas.Metadata.Znodes;
 /// Reads the znodes of a topic together: replicas, states, settings and the deletion marker. If one of them is malformed or has been deleted on its own, its
 /// last content is kept, because defaults could delete records or count every replica as in sync. Owned by its <see cref="ZnodeReader"/>.
 /// </summary>
-internal sealed class TopicReader(KnownZnodes znodes, ZnodeFaults faults, bool deletesTopics)
+internal sealed class TopicReader(KnownZnodes znodes, ZnodeErrors errors, bool deletesTopics)
 {
     private static readonly ImmutableSortedDictionary<string, TopicImage> None = ImmutableSortedDictionary.Create<string, TopicImage>(StringComparer.Ordinal);
 
@@ -73,7 +73,7 @@ internal sealed class TopicReader(KnownZnodes znodes, ZnodeFaults faults, bool d
         string path = KafkaPaths.Topic(name);
         TopicImage? topic = znodes[path] is not { } node ? null
             : node.Data.Length == 0 ? old
-            : faults.Try(path, () => Checked(image, old, TopicZnodes.ReadAssignment(name, node.Data))) ?? old;
+            : errors.Try(path, () => Checked(image, old, TopicZnodes.ReadAssignment(name, node.Data))) ?? old;
 
         // Apache Kafka's controller deletes a topic only after its reassignments, which could not complete if the brokers stopped serving it.
         bool isDeleting = topic is not null && deletesTopics && znodes[KafkaPaths.Deletion(name)] is not null
@@ -95,7 +95,7 @@ internal sealed class TopicReader(KnownZnodes znodes, ZnodeFaults faults, bool d
     private List<IMetadataRecord> ReadWhole(MetadataImage image, TopicImage topic, TopicImage? old)
     {
         string path = KafkaPaths.TopicConfig(topic.Name);
-        var settings = znodes[path] is null && old is not null ? null : faults.Try(path, () => Checked(ConfigZnode.Read(znodes[path])));
+        var settings = znodes[path] is null && old is not null ? null : errors.Try(path, () => Checked(ConfigZnode.Read(znodes[path])));
         List<IMetadataRecord> records = [.. Enumerable.Range(0, topic.Partitions.Length).Select(index => ReadPartition(topic, old, index)!).TakeWhile(static record => record is not null)];
         if (old is null)
         {
@@ -120,7 +120,7 @@ internal sealed class TopicReader(KnownZnodes znodes, ZnodeFaults faults, bool d
     {
         string path = KafkaPaths.State(topic.Name, index);
         PartitionRegistration? last = old?.Partition(index);
-        PartitionRegistration? partition = znodes[path] is { } state ? faults.Try(path, () => TopicZnodes.ReadState(topic.Partitions[index], state)) ?? last
+        PartitionRegistration? partition = znodes[path] is { } state ? errors.Try(path, () => TopicZnodes.ReadState(topic.Partitions[index], state)) ?? last
             : last is { PartitionEpoch: not TopicZnodes.NoEpoch } ? last
             : topic.Partitions[index];
         return partition?.ToRecord(topic.Id, index, MetadataVersion.LastWithZooKeeper);

@@ -17,7 +17,7 @@ namespace Barnabas.Metadata.Znodes;
 internal sealed class ZnodeReader(KnownZnodes znodes, IPasswordEncoder passwords, bool deletesTopics)
 {
     private readonly Dictionary<string, Guid[]> _aclIds = new(StringComparer.Ordinal);
-    private readonly ZnodeFaults _faults = new();
+    private readonly ZnodeErrors _errors = new();
 
     /// <summary>The live brokers, and the topics that clients may use.</summary>
     public MetadataImage Image { get; private set; } = MetadataImage.Empty with
@@ -25,7 +25,7 @@ internal sealed class ZnodeReader(KnownZnodes znodes, IPasswordEncoder passwords
         Features = new(FeaturesImage.Empty.Levels.Add(FeatureName.MetadataVersion, MetadataVersion.LastWithZooKeeper.Level), (sbyte)MigrationState.ZooKeeper),
     };
 
-    public TopicReader Topics => field ??= new(znodes, _faults, deletesTopics);
+    public TopicReader Topics => field ??= new(znodes, _errors, deletesTopics);
 
     public string? ClusterId { get; private set; }
 
@@ -37,7 +37,7 @@ internal sealed class ZnodeReader(KnownZnodes znodes, IPasswordEncoder passwords
     public long? MigratedOffset { get; private set; }
 
     /// <summary>The znodes that currently cannot be read, and why.</summary>
-    public IEnumerable<string> Faults => _faults.Messages;
+    public IEnumerable<string> Errors => _errors.Messages;
 
     /// <summary>Applies what has changed in the znodes since the last call.</summary>
     public void Read()
@@ -45,7 +45,7 @@ internal sealed class ZnodeReader(KnownZnodes znodes, IPasswordEncoder passwords
         var changed = znodes.TakeChanged();
         foreach (string path in changed)
         {
-            Apply(_faults.Try(path, () => Read(path, znodes[path]).ToList()) ?? []);
+            Apply(_errors.Try(path, () => Read(path, znodes[path]).ToList()) ?? []);
         }
 
         // Deleted topics come first, so that their ids are free.

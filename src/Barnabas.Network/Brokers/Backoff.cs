@@ -15,13 +15,13 @@ public readonly struct Backoff(int initialMs, int maxMs, Random random)
     public int After(int failures)
     {
         int longest = Math.Max(maxMs, initialMs);
-        double pause = ExponentialBackoff.After(failures, initialMs, longest);
+        double backoff = ExponentialBackoff.After(failures, initialMs, longest);
         double place;
         lock (random)
         {
             place = random.NextDouble();
         }
 
-        return (int)Math.Min(longest, pause * (1 - Jitter + (place * 2 * Jitter)));
+        return (int)Math.Min(longest, backoff * (1 - Jitter + (place * 2 * Jitter)));
     }
 }

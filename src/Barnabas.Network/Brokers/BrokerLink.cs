@@ -72,7 +72,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         {
             lock (_gate)
             {
-                PauseIfFailed();
+                BackOffIfFailed();
                 return _closed ? LinkState.Paused
                     : _connection is not null ? LinkState.Connected
                     : _connecting is not null ? LinkState.Connecting
@@ -147,7 +147,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         BrokerSession session;
         lock (_gate)
         {
-            PauseIfFailed();
+            BackOffIfFailed();
             CloseIfIdle();
             if (_closed || _connecting is not { IsCompletedSuccessfully: true } connecting)
             {
@@ -262,14 +262,14 @@ internal sealed class BrokerLink : IAsyncDisposable
         while (true)
         {
             BrokerSession session = await ConnectedAsync(cancellation).ConfigureAwait(false);
-            long pause;
+            long backoff;
             lock (_gate)
             {
                 long now = Now;
-                pause = _throttledUntilMs > now ? _throttledUntilMs - now : 0;
+                backoff = _throttledUntilMs > now ? _throttledUntilMs - now : 0;
             }
 
-            if (pause <= 0)
+            if (backoff <= 0)
             {
                 return session;
             }
@@ -277,7 +277,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _closing.Token);
             try
             {
-                await _options.Connection.Threads.Delay(TimeSpan.FromMilliseconds(pause), _options.Time, either.Token).ConfigureAwait(false);
+                await _options.Connection.Threads.Delay(TimeSpan.FromMilliseconds(backoff), _options.Time, either.Token).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
             {
@@ -296,7 +296,7 @@ internal sealed class BrokerLink : IAsyncDisposable
                 throw Closed();
             }
 
-            PauseIfFailed();
+            BackOffIfFailed();
             CloseIfIdle();
             long now = Now;
             _lastUsedMs = now;
@@ -342,7 +342,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         {
             AuthenticationException? refusal = AuthenticationFailure.In(e);
             bool isNews = Interlocked.Exchange(ref _refusal, refusal)?.Message != refusal?.Message;
-            Pause();
+            BackOff();
             if (_closing.IsCancellationRequested)
             {
                 throw Closed();
@@ -354,11 +354,11 @@ internal sealed class BrokerLink : IAsyncDisposable
     }
 
     /// <summary>Drops a connection that has failed: it may take a while to close, and must not be used in the meantime. Called under the lock.</summary>
-    private void PauseIfFailed()
+    private void BackOffIfFailed()
     {
         if (_connection is { HasFailed: true })
         {
-            Pause();
+            BackOff();
         }
     }
 
@@ -395,11 +395,11 @@ internal sealed class BrokerLink : IAsyncDisposable
             }
         }
 
-        Pause();
+        BackOff();
     }
 
     /// <summary>Forgets the connection, and starts the backoff before the next attempt.</summary>
-    private void Pause()
+    private void BackOff()
     {
         lock (_gate)
         {

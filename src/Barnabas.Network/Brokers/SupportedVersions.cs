@@ -35,18 +35,18 @@ internal sealed class SupportedVersions
     public short Choose(ApiKey key, short highest, Func<ErrorCode, string, Exception?, Exception> failure)
     {
         var ours = ApiTable.Find(key)!;
-        short most = Math.Min(highest, ours.HighestStableVersion);
+        short max = Math.Min(highest, ours.HighestStableVersion);
         if (Find(key) is not { } theirs)
         {
             throw failure(ErrorCode.UnsupportedVersion, $"The broker does not support {key}.", null);
         }
 
-        short version = Math.Min(most, theirs.Highest);
+        short version = Math.Min(max, theirs.Highest);
         return version >= theirs.Lowest && version >= ours.LowestVersion
             ? version
             : throw failure(
                 ErrorCode.UnsupportedVersion,
-                $"The broker supports {key} in versions {theirs.Lowest} to {theirs.Highest}, but this client needs one from {ours.LowestVersion} to {most}.",
+                $"The broker supports {key} in versions {theirs.Lowest} to {theirs.Highest}, but this client needs one from {ours.LowestVersion} to {max}.",
                 null);
     }
 }

@@ -13,10 +13,10 @@ public sealed class FramePool(long maxIdleBytes = 64L << 20)
     private const int SmallestShift = 8;
     private const int StepsShift = 2;
     private const int Steps = 1 << StepsShift;
-    private const int LargestShift = 27;
+    private const int MaxShift = 27;
 
     /// <summary>Larger buffers are not pooled: they are rare, and keeping them idle would cost more than it saves.</summary>
-    private const int LargestPooled = 1 << LargestShift;
+    private const int MaxPooled = 1 << MaxShift;
 
     private readonly SizeClass[] _classes = MakeClasses();
     private long _idleBytes;
@@ -28,7 +28,7 @@ public sealed class FramePool(long maxIdleBytes = 64L << 20)
     public byte[] Rent(int size)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(size);
-        if (size > LargestPooled)
+        if (size > MaxPooled)
         {
             return GC.AllocateUninitializedArray<byte>(size);
         }
@@ -49,7 +49,7 @@ public sealed class FramePool(long maxIdleBytes = 64L << 20)
     /// <summary>Takes a buffer back. Call it once for each buffer, and only when nothing reads or writes the buffer any more.</summary>
     public void Return(byte[] buffer)
     {
-        if (buffer.Length > LargestPooled)
+        if (buffer.Length > MaxPooled)
         {
             return;
         }
@@ -81,7 +81,7 @@ public sealed class FramePool(long maxIdleBytes = 64L << 20)
 
     private static SizeClass[] MakeClasses()
     {
-        var classes = new SizeClass[((LargestShift - SmallestShift) << StepsShift) + 1];
+        var classes = new SizeClass[((MaxShift - SmallestShift) << StepsShift) + 1];
         for (int i = 0; i < classes.Length; i++)
         {
             classes[i] = new SizeClass((1 << (SmallestShift + (i >> StepsShift))) / Steps * (Steps + (i & (Steps - 1))));

@@ -13,8 +13,8 @@ namespace Barnabas.Network.Frames;
 /// <param name="copiedRegionBytes">File ranges up to this size are copied into the gather buffer.</param>
 public sealed class FrameSender(Transport transport, FramePool pool, int copiedRegionBytes)
 {
-    private const int LargestGather = 64 * 1024;
-    private const int LargestCopiedPiece = 16 * 1024;
+    private const int MaxGather = 64 * 1024;
+    private const int MaxCopiedPiece = 16 * 1024;
 
     private byte[] _gather = [];
     private int _gathered;
@@ -63,12 +63,12 @@ public sealed class FrameSender(Transport transport, FramePool pool, int copiedR
             total += frames[i].TotalLength;
         }
 
-        return (int)Math.Min(total, LargestGather);
+        return (int)Math.Min(total, MaxGather);
     }
 
     private async ValueTask SendAsync(ReadOnlyMemory<byte> piece)
     {
-        if (piece.Length > LargestCopiedPiece)
+        if (piece.Length > MaxCopiedPiece)
         {
             await FlushAsync(more: true).ConfigureAwait(false);
             await transport.SendAsync(piece, more: false).ConfigureAwait(false);
@@ -86,7 +86,7 @@ public sealed class FrameSender(Transport transport, FramePool pool, int copiedR
 
     private async ValueTask SendAsync(FileRegionSource region)
     {
-        if (region.Length > copiedRegionBytes || region.Length > LargestGather)
+        if (region.Length > copiedRegionBytes || region.Length > MaxGather)
         {
             await FlushAsync(more: true).ConfigureAwait(false);
             await transport.SendAsync(region).ConfigureAwait(false);

@@ -3,7 +3,7 @@ namespace Barnabas.Network.Security;
 /// <summary>Reads a file that a setting names. Anyone who may alter configurations can choose the path, so time and memory are bounded. Stateless.</summary>
 internal static class SmallFile
 {
-    private const int Largest = 16 << 20;
+    private const int MaxBytes = 16 << 20;
 
     /// <summary>The target file, after following any links.</summary>
     /// <remarks>.NET resolves a link textually, and goes wrong at a ".." below a linked directory. The link then stands in for the file.</remarks>
@@ -14,8 +14,8 @@ internal static class SmallFile
     public static byte[] Read(string path) => Find(path).Length switch
     {
         0 => [],
-        <= Largest => File.ReadAllBytes(path),
-        _ => throw new IOException($"it is larger than {Largest >> 20} MiB"),
+        <= MaxBytes => File.ReadAllBytes(path),
+        _ => throw new IOException($"it is larger than {MaxBytes >> 20} MiB"),
     };
 
     /// <summary>UTF-8, unless a byte order mark says otherwise.</summary>

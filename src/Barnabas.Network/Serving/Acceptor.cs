@@ -78,9 +78,9 @@ internal sealed class Acceptor : IAcceptor
                     accepted(Endpoint, transport);
                 }
 
-                if (quotas.Rates.Accepted(Endpoint.Name) is { Ticks: > 0 } pause)
+                if (quotas.Rates.Accepted(Endpoint.Name) is { Ticks: > 0 } backoff)
                 {
-                    await _options.Threads.Delay(pause, time, _stopped.Token).ConfigureAwait(false);
+                    await _options.Threads.Delay(backoff, time, _stopped.Token).ConfigureAwait(false);
                 }
             }
             catch (Exception) when (_stopped.IsCancellationRequested)

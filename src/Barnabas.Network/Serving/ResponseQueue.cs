@@ -11,7 +11,7 @@ namespace Barnabas.Network.Serving;
 /// </summary>
 internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions options, NetworkMetrics metrics, Action<CloseCause, string, Exception?> close)
 {
-    private const int LargestBatch = 64;
+    private const int MaxBatch = 64;
 
     private readonly Lock _gate = new();
 
@@ -216,7 +216,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
         lock (_gate)
         {
             Forget(_batch);
-            while (_batch.Count < LargestBatch && _head is { Outcome: RequestOutcome.Response or RequestOutcome.NoResponse } request)
+            while (_batch.Count < MaxBatch && _head is { Outcome: RequestOutcome.Response or RequestOutcome.NoResponse } request)
             {
                 _head = request.Next;
                 if (_head is null)

@@ -24,7 +24,7 @@ internal sealed class ServerConnection
     private const int FramesBeforeWakeUps = 16;
 
     /// <summary>Responses are not held back for a request larger than this, because it takes too long to arrive.</summary>
-    private const int LargestRequestToHoldFor = 32 * 1024;
+    private const int MaxRequestToHoldFor = 32 * 1024;
 
     /// <summary>The maximum time that a refused connection stays open.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
@@ -226,7 +226,7 @@ internal sealed class ServerConnection
                 await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            if (length > LargestRequestToHoldFor)
+            if (length > MaxRequestToHoldFor)
             {
                 Release();
             }

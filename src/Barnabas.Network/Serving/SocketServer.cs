@@ -13,7 +13,7 @@ namespace Barnabas.Network.Serving;
 public sealed class SocketServer : IAsyncDisposable
 {
     private const int SweepsPerIdlePeriod = 4;
-    private static readonly TimeSpan LongestSweepPeriod = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxSweepPeriod = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -94,7 +94,7 @@ public sealed class SocketServer : IAsyncDisposable
             _isStarted = true;
         }
 
-        TimeSpan period = LongestSweepPeriod;
+        TimeSpan period = MaxSweepPeriod;
         if (Options.ConnectionsMaxIdle > TimeSpan.Zero && Options.ConnectionsMaxIdle / SweepsPerIdlePeriod < period)
         {
             period = Options.ConnectionsMaxIdle / SweepsPerIdlePeriod;

@@ -31,10 +31,10 @@ internal static class CertificatePolicy
     {
         bool allowsSha1 = !isPublic || role == TlsRole.Client;
         return chain
-            .Select((certificate, index) => FaultOf(certificate, index == 0 ? role : null, isTrusted: index == chain.Count - 1, allowsSha1) is not { } fault ? null
-                : index == 0 ? fault
-                : $"depends on {certificate.Label}, which {fault}")
-            .FirstOrDefault(static fault => fault is not null) ?? PolicyConstraints.FaultOf([.. chain.SkipLast(1)]);
+            .Select((certificate, index) => FaultOf(certificate, index == 0 ? role : null, isTrusted: index == chain.Count - 1, allowsSha1) is not { } error ? null
+                : index == 0 ? error
+                : $"depends on {certificate.Label}, which {error}")
+            .FirstOrDefault(static error => error is not null) ?? PolicyConstraints.FaultOf([.. chain.SkipLast(1)]);
     }
 
     /// <summary>Returns the first fault of a peer's own certificate, whatever its issuers are; null if it has none.</summary>

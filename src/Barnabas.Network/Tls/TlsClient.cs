@@ -33,11 +33,11 @@ internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, Tls
     /// <exception cref="IOException">The connection was lost.</exception>
     public async Task ConnectAsync(TlsTransport transport, string host, int port)
     {
-        string? fault = null;
+        string? error = null;
         SslClientAuthenticationOptions options = CreateOptions();
         options.TargetHost = host;
         options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
-            (fault = Judge(sender, (X509Certificate2?)certificate, chain, errors, host)) is null;
+            (error = Judge(sender, (X509Certificate2?)certificate, chain, errors, host)) is null;
         try
         {
             await transport.ConnectAsync(options, cause => Refused($"{host}:{port}", cause)).ConfigureAwait(false);
@@ -47,7 +47,7 @@ internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, Tls
             string reason = e.GetBaseException().Message.TrimEnd('.');
             // In TLS 1.2 a missing certificate has no alert of its own.
             string orMissing = identity is null ? $", and set {settings.NameOf(TlsSettings.KeyStore)} if it is because this client has no certificate" : "";
-            throw fault is not null ? new AuthenticationException($"The certificate of {host}:{port} {fault}.")
+            throw error is not null ? new AuthenticationException($"The certificate of {host}:{port} {error}.")
                 : reason.Contains("certificate", StringComparison.OrdinalIgnoreCase) ? Refused($"{host}:{port}", e)
                 : new AuthenticationException($"The TLS handshake with {host}:{port} failed ({reason}): compare {TlsSettings.EnabledProtocols} and {TlsSettings.Ciphers} of both ends{orMissing}.", e);
         }
@@ -69,22 +69,22 @@ internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, Tls
             return "is missing: give the listener a key store";
         }
 
-        string? fault = trust.FaultOf(chain, TlsRole.Server);
-        SslPolicyErrors found = fault is null ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors;
+        string? error = trust.FaultOf(chain, TlsRole.Server);
+        SslPolicyErrors found = error is null ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors;
         if (settings.ChecksHostName && certificate.IsForOtherHost(host, errors))
         {
             found |= SslPolicyErrors.RemoteCertificateNameMismatch;
-            fault ??= $"is for {(certificate.Hosts is { Count: > 0 } hosts ? string.Join(", ", hosts) : "no alternative names")}, not for {host}: use one of its names in " +
+            error ??= $"is for {(certificate.Hosts is { Count: > 0 } hosts ? string.Join(", ", hosts) : "no alternative names")}, not for {host}: use one of its names in " +
                 $"bootstrap.servers and advertised.listeners, have it issued for {host} too, or turn the check off with an empty {settings.NameOf(TlsSettings.HostCheck)}";
         }
 
-        bool isAccepted = Validation?.Invoke(sender, certificate, chain, found) ?? fault is null;
-        return isAccepted ? null : $"({certificate.Label}) {fault ?? "was refused by the application's CertificateValidation"}";
+        bool isAccepted = Validation?.Invoke(sender, certificate, chain, found) ?? error is null;
+        return isAccepted ? null : $"({certificate.Label}) {error ?? "was refused by the application's CertificateValidation"}";
     }
 
     private AuthenticationException Refused(string address, Exception cause) => new(
         identity is null ? $"{address} refused this client, which has no certificate: set {settings.NameOf(TlsSettings.KeyStore)} to a store with one that the broker trusts."
-        : identity.Certificate.FaultOfDates() is { } fault ? $"{address} refused the certificate {identity}, which {fault}."
+        : identity.Certificate.FaultOfDates() is { } error ? $"{address} refused the certificate {identity}, which {error}."
         : $"{address} refused the certificate {identity}: use one that the broker's {TlsSettings.TrustStore} vouches for; the broker's log has the reason.",
         cause);
 }

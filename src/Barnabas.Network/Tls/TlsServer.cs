@@ -95,9 +95,9 @@ internal sealed partial class TlsServer
                 : (null, $"The client presented no certificate, but {_settings.NameOf("ssl.client.auth")} is required: give it an {TlsSettings.KeyStore} with one from an authority that this listener trusts.");
         }
 
-        if (_trust.FaultOf(chain, TlsRole.Client) is { } fault)
+        if (_trust.FaultOf(chain, TlsRole.Client) is { } error)
         {
-            return (null, $"The client's certificate {certificate.Label} {fault}.");
+            return (null, $"The client's certificate {certificate.Label} {error}.");
         }
 
         return _rules is null ? (KafkaPrincipal.Anonymous, null)

@@ -104,16 +104,16 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
                 : $"comes from {issuer}, which is not in {source}: add that authority's certificate there or, if it is an intermediate, to the key store";
         }
 
-        if (CertificatePolicy.FaultOf(path[..(anchor + 1)], role, isPublic: anchors is null) is { } fault)
+        if (CertificatePolicy.FaultOf(path[..(anchor + 1)], role, isPublic: anchors is null) is { } error)
         {
-            return fault;
+            return error;
         }
 
         // Some platforms report a fault only for the chain as a whole.
         X509ChainStatusFlags ofWhole = anchor == elements.Length - 1 ? FlagsOf(chain.ChainStatus) : X509ChainStatusFlags.NoError;
-        X509ChainStatusFlags faults = (ofWhole | FlagsOf(elements[..(anchor + 1)].SelectMany(static element => element.ChainElementStatus))) & ~NotAnchored;
-        faults &= anchors is null ? faults : anchor == 0 ? X509ChainStatusFlags.NoError : ~LeftToPolicy;
-        return faults == X509ChainStatusFlags.NoError ? null : $"fails the check against {source} ({faults}): have it reissued by an authority from there";
+        X509ChainStatusFlags errors = (ofWhole | FlagsOf(elements[..(anchor + 1)].SelectMany(static element => element.ChainElementStatus))) & ~NotAnchored;
+        errors &= anchors is null ? errors : anchor == 0 ? X509ChainStatusFlags.NoError : ~LeftToPolicy;
+        return errors == X509ChainStatusFlags.NoError ? null : $"fails the check against {source} ({errors}): have it reissued by an authority from there";
     }
 
     private static bool Has(IEnumerable<X509Certificate2> certificates, X509Certificate2 wanted) =>

@@ -12,7 +12,7 @@ internal sealed class Pacing
 {
     private const int TcpLevel = 6;
     private const int TcpCongestion = 13;
-    private const int LongestName = 16;
+    private const int MaxName = 16;
 
     private readonly byte[] _ofSystem;
 
@@ -28,7 +28,7 @@ internal sealed class Pacing
 
         try
         {
-            byte[] ofSystem = new byte[LongestName];
+            byte[] ofSystem = new byte[MaxName];
             listener.GetRawSocketOption(TcpLevel, TcpCongestion, ofSystem);
             if (!ofSystem.AsSpan().StartsWith("bbr"u8))
             {

@@ -6,12 +6,12 @@ namespace Barnabas.Protocol.History;
 /// <summary>Prepares the texts of events. Stateless.</summary>
 internal static class HistoryText
 {
-    private const int LongestText = 500;
+    private const int MaxText = 500;
 
     /// <summary>Clients choose member ids and reasons, which must not reach a terminal as control codes.</summary>
     public static string Printable(string text)
     {
-        if (text.Length <= LongestText && !text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+        if (text.Length <= MaxText && !text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
         {
             return text;
         }
@@ -19,7 +19,7 @@ internal static class HistoryText
         var printable = new StringBuilder();
         foreach (var rune in text.EnumerateRunes())
         {
-            if (printable.Length >= LongestText)
+            if (printable.Length >= MaxText)
             {
                 return printable.Append('…').ToString();
             }

@@ -33,10 +33,10 @@ internal sealed class PatternScanner(string pattern)
     }
 
     /// <summary>Reads characters while they meet the condition, up to a maximum count.</summary>
-    public string Take(Func<char, bool> condition, int most = int.MaxValue)
+    public string Take(Func<char, bool> condition, int max = int.MaxValue)
     {
         int start = _position;
-        while (_position < _text.Length && _position - start < most && condition(_text[_position]))
+        while (_position < _text.Length && _position - start < max && condition(_text[_position]))
         {
             _position++;
         }
@@ -155,7 +155,7 @@ internal sealed class PatternScanner(string pattern)
         var other => other,
     };
 
-    private int ReadHex(int fewest, int most) => Take(char.IsAsciiHexDigit, most) is var digits && digits.Length >= fewest
+    private int ReadHex(int fewest, int max) => Take(char.IsAsciiHexDigit, max) is var digits && digits.Length >= fewest
         ? int.Parse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
         : throw Invalid(@"\x or \u with too few hexadecimal digits");
 

@@ -24,10 +24,10 @@ internal sealed class PatternTranslator
     public const string Barrier = @"(?!\z.)";
 
     private const int Unbounded = int.MaxValue;
-    private const int LargestCount = 100_000;
-    private const int LargestCountBehind = 1000;
-    private const int LongestPattern = 200_000;
-    private const int LongestRun = 500;
+    private const int MaxCount = 100_000;
+    private const int MaxCountBehind = 1000;
+    private const int MaxPattern = 200_000;
+    private const int MaxRun = 500;
 
     private readonly PatternScanner _scanner;
     private readonly List<CaptureGroup> _groups = [];
@@ -38,7 +38,7 @@ internal sealed class PatternTranslator
     /// <exception cref="FormatException">The pattern is invalid, or cannot be translated exactly.</exception>
     public PatternTranslator(string pattern)
     {
-        _scanner = pattern.Length <= LongestPattern ? new(pattern) : throw Invalid($"more than {LongestPattern} characters");
+        _scanner = pattern.Length <= MaxPattern ? new(pattern) : throw Invalid($"more than {MaxPattern} characters");
         Result = ReadAlternatives().Text;
         if (!_scanner.Rest.IsEmpty)
         {
@@ -89,7 +89,7 @@ internal sealed class PatternTranslator
         }
 
         // .NET joins adjacent characters one at a time, at a cost that grows with the square of their number.
-        string text = string.Join(Barrier, items.Select(static item => item.Text).Chunk(LongestRun).Select(static run => string.Concat(run)));
+        string text = string.Join(Barrier, items.Select(static item => item.Text).Chunk(MaxRun).Select(static run => string.Concat(run)));
         return new(text, items.TrueForAll(static item => item.CanBeEmpty), items.TrueForAll(static item => item.IsFixed));
     }
 
@@ -240,8 +240,8 @@ internal sealed class PatternTranslator
         return min <= max && _scanner.Skip("}") ? (min.Value, max.Value) : throw Invalid("a '{' that does not start a count such as {2}, {2,} or {2,5}");
 
         int? ReadNumber() => _scanner.Take(char.IsAsciiDigit) is not { Length: > 0 } digits ? null
-            : int.TryParse(digits, CultureInfo.InvariantCulture, out int number) && number <= LargestCount ? number
-            : throw Unsupported($"a count above {LargestCount}");
+            : int.TryParse(digits, CultureInfo.InvariantCulture, out int number) && number <= MaxCount ? number
+            : throw Unsupported($"a count above {MaxCount}");
     }
 
     private Fragment Repeat(Fragment item, int min, int max, List<CaptureGroup> groups)
@@ -255,7 +255,7 @@ internal sealed class PatternTranslator
             throw Unsupported("a repetition of something that can be empty, as in (a*)+");
         }
 
-        if (_isInLookbehind && (isPossessive || max > LargestCountBehind || (isLoop && item.IsGroup)))
+        if (_isInLookbehind && (isPossessive || max > MaxCountBehind || (isLoop && item.IsGroup)))
         {
             throw Unsupported("a lookbehind with an unbounded, possessive or group repetition");
         }

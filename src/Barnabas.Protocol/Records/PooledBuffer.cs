@@ -12,7 +12,7 @@ public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
     private const int InitialCapacity = 1024;
 
     /// <summary>Larger arrays are needed so rarely that keeping them in the pool would cost more than it saves.</summary>
-    private const int LargestReturned = 32 * 1024 * 1024;
+    private const int MaxReturned = 32 * 1024 * 1024;
 
     private byte[] _array;
 
@@ -80,7 +80,7 @@ public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
 
     private static void Return(byte[] array)
     {
-        if (array.Length is > 0 and <= LargestReturned)
+        if (array.Length is > 0 and <= MaxReturned)
         {
             ArrayPool<byte>.Shared.Return(array);
         }

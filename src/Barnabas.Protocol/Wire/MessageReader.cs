@@ -18,7 +18,7 @@ public ref struct MessageReader
     /// The largest initial capacity of a list of structures, so that a frame that only claims to hold many does not cost more memory than its own
     /// size.
     /// </summary>
-    private const int LargestInitialCapacity = 1024;
+    private const int MaxInitialCapacity = 1024;
 
     private readonly ReadOnlyMemory<byte> _memory;
     private readonly ReadOnlySpan<byte> _span;
@@ -137,7 +137,7 @@ public ref struct MessageReader
     }
 
     /// <summary>The initial capacity for a list of structures that claims to have <paramref name="count"/> elements.</summary>
-    public static int InitialCapacity(int count) => Math.Min(count, LargestInitialCapacity);
+    public static int InitialCapacity(int count) => Math.Min(count, MaxInitialCapacity);
 
     /// <summary>Reads <paramref name="count"/> elements and appends them to <paramref name="list"/>. A negative count gives null.</summary>
     public List<sbyte>? ReadInt8List(List<sbyte>? list, int count)

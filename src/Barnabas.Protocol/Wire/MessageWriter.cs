@@ -14,7 +14,7 @@ namespace Barnabas.Protocol.Wire;
 /// </summary>
 public sealed class MessageWriter : IDisposable
 {
-    private const int LargestUtf8BytesPerChar = 3;
+    private const int MaxUtf8BytesPerChar = 3;
 
     private readonly List<Splice> _splices = [];
     private byte[] _buffer;
@@ -378,7 +378,7 @@ public sealed class MessageWriter : IDisposable
     {
         // The length comes before the text. If its size is the same for every possible encoding, the text is encoded once and the length filled in
         // afterwards.
-        int largest = value.Length * LargestUtf8BytesPerChar;
+        int largest = value.Length * MaxUtf8BytesPerChar;
         if (flexible && largest < 0x7f)
         {
             int start = _position;

@@ -16,8 +16,8 @@ internal static class JsonText
     public static JsonElement ParseSchema(string text, JsonCommentHandling comments)
     {
         byte[] utf8 = Encoding.UTF8.GetBytes(text);
-        return FindFault(utf8, comments) is { } fault
-            ? throw new InvalidSchemaException($"The schema {fault}")
+        return FindError(utf8, comments) is { } error
+            ? throw new InvalidSchemaException($"The schema {error}")
             : JsonElement.Parse(utf8, new JsonDocumentOptions { MaxDepth = SchemaLimits.MaxDepth, CommentHandling = comments });
     }
 
@@ -25,9 +25,9 @@ internal static class JsonText
     /// <exception cref="InvalidPayloadException">It does not.</exception>
     public static void CheckValue(ReadOnlySpan<byte> utf8, JsonCommentHandling comments)
     {
-        if (FindFault(utf8, comments) is { } fault)
+        if (FindError(utf8, comments) is { } error)
         {
-            throw new InvalidPayloadException($"The value {fault}");
+            throw new InvalidPayloadException($"The value {error}");
         }
     }
 
@@ -130,7 +130,7 @@ internal static class JsonText
     public static string Shorten(string text) =>
         text.Length <= MaxShownLength ? text : text[..(char.IsLowSurrogate(text[MaxShownLength]) ? MaxShownLength - 1 : MaxShownLength)] + "…";
 
-    private static string? FindFault(ReadOnlySpan<byte> utf8, JsonCommentHandling comments)
+    private static string? FindError(ReadOnlySpan<byte> utf8, JsonCommentHandling comments)
     {
         if (!Utf8.IsValid(utf8))
         {
@@ -159,10 +159,10 @@ internal static class JsonText
         {
             return "is empty.";
         }
-        catch (JsonException fault)
+        catch (JsonException error)
         {
-            string reason = fault.Message.Split([" LineNumber:", " Change the reader options"], StringSplitOptions.None)[0];
-            return $"is not JSON at line {fault.LineNumber + 1}, column {fault.BytePositionInLine + 1}: {(reason.Length > 300 ? Shorten(reason) : reason)}";
+            string reason = error.Message.Split([" LineNumber:", " Change the reader options"], StringSplitOptions.None)[0];
+            return $"is not JSON at line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}: {(reason.Length > 300 ? Shorten(reason) : reason)}";
         }
         catch (InvalidOperationException)
         {

@@ -45,7 +45,7 @@ internal readonly record struct SubjectName(string Context, string Name) : IComp
     /// <summary>Refuses a name that must not be written to the topic.</summary>
     public void Validate(bool mayBeContext)
     {
-        string? fault = ToString() switch
+        string? error = ToString() switch
         {
             { Length: > MaxLength } => $"it is longer than {MaxLength} characters",
             var text when text.Any(char.IsControl) => "it contains a control character",
@@ -54,9 +54,9 @@ internal readonly record struct SubjectName(string Context, string Name) : IComp
             _ when Name is "__GLOBAL" or "__EMPTY" || Context == GlobalContext => "the name is reserved",
             _ => null,
         };
-        if (fault is not null)
+        if (error is not null)
         {
-            throw new RegistryException(RegistryErrorCode.InvalidSubject, $"The subject is not valid: {fault}.");
+            throw new RegistryException(RegistryErrorCode.InvalidSubject, $"The subject is not valid: {error}.");
         }
     }
 

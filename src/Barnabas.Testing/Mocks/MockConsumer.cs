@@ -136,14 +136,14 @@ public sealed class MockConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         }
     }
 
-    private async ValueTask<ConsumerRecords<TKey, TValue>> PollAsync(int most, TimeSpan timeout, CancellationToken cancellation)
+    private async ValueTask<ConsumerRecords<TKey, TValue>> PollAsync(int max, TimeSpan timeout, CancellationToken cancellation)
     {
         Read(() => _pollTasks.TryDequeue(out Action? task) ? task : null)?.Invoke();
         long start = Time.GetTimestamp();
         while (true)
         {
             Task changed = Read(() => _changed.Task);
-            var records = await TakeAsync(most, cancellation).ConfigureAwait(false);
+            var records = await TakeAsync(max, cancellation).ConfigureAwait(false);
             TimeSpan left = timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout - Time.GetElapsedTime(start);
             if (records.Count > 0 || left <= TimeSpan.Zero)
             {
@@ -240,12 +240,12 @@ public sealed class MockConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         });
     }
 
-    private async ValueTask<List<ConsumerRecord<TKey, TValue>>> TakeAsync(int most, CancellationToken cancellation)
+    private async ValueTask<List<ConsumerRecord<TKey, TValue>>> TakeAsync(int max, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         ThrowIfAsked();
         await RebalanceAsync().ConfigureAwait(false);
-        return Read(() => Take(most));
+        return Read(() => Take(max));
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -300,13 +300,13 @@ public sealed class MockConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         return state.Position.Value;
     }
 
-    private List<ConsumerRecord<TKey, TValue>> Take(int most)
+    private List<ConsumerRecord<TKey, TValue>> Take(int max)
     {
         List<ConsumerRecord<TKey, TValue>> records = [];
         foreach (MockPartition<TKey, TValue> state in _assignment.Select(Of).Where(static state => !state.IsPaused))
         {
             PositionOf(state);
-            records.AddRange(state.Take(most - records.Count));
+            records.AddRange(state.Take(max - records.Count));
         }
 
         return records;

@@ -27,9 +27,9 @@ internal sealed class MockPartition<TKey, TValue>
     }
 
     /// <summary>Returns up to this many records from the position on, and moves the position past them.</summary>
-    public IEnumerable<ConsumerRecord<TKey, TValue>> Take(int most)
+    public IEnumerable<ConsumerRecord<TKey, TValue>> Take(int max)
     {
-        ConsumerRecord<TKey, TValue>[] taken = [.. Records.Where(record => record.Offset >= Position).OrderBy(static record => record.Offset).Take(most)];
+        ConsumerRecord<TKey, TValue>[] taken = [.. Records.Where(record => record.Offset >= Position).OrderBy(static record => record.Offset).Take(max)];
         Position = taken.Length > 0 ? taken[^1].Offset + 1 : Position;
         return taken;
     }

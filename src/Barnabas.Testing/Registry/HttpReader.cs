@@ -6,9 +6,9 @@ namespace Barnabas.Testing.Registry;
 /// <summary>Reads the HTTP/1.1 requests of one connection. A malformed or oversized request is an <see cref="InvalidDataException"/>.</summary>
 internal sealed class HttpReader(Stream stream, int largestBody)
 {
-    private const int LongestLine = 32 << 10, MostHeaders = 100;
+    private const int MaxLine = 32 << 10, MaxHeaders = 100;
 
-    private readonly byte[] _buffer = new byte[LongestLine];
+    private readonly byte[] _buffer = new byte[MaxLine];
     private int _start, _end;
 
     /// <exception cref="EndOfStreamException">The client has closed the connection.</exception>
@@ -59,7 +59,7 @@ internal sealed class HttpReader(Stream stream, int largestBody)
         Dictionary<string, string> headers = new(StringComparer.OrdinalIgnoreCase);
         for (int count = 0; await ReadLineAsync(cancellation).ConfigureAwait(false) is { Length: > 0 } line; count++)
         {
-            if (count == MostHeaders || line.Split(':', 2, StringSplitOptions.TrimEntries) is not [var name, var value])
+            if (count == MaxHeaders || line.Split(':', 2, StringSplitOptions.TrimEntries) is not [var name, var value])
             {
                 throw new InvalidDataException("A header is malformed, or there are too many.");
             }
@@ -104,7 +104,7 @@ internal sealed class HttpReader(Stream stream, int largestBody)
         (_start, _end) = (0, _end - _start);
         _end += _end < _buffer.Length
             ? await stream.ReadAtLeastAsync(_buffer.AsMemory(_end), 1, throwOnEndOfStream: true, cancellation).ConfigureAwait(false)
-            : throw new InvalidDataException($"A line of the request is longer than {LongestLine} bytes.");
+            : throw new InvalidDataException($"A line of the request is longer than {MaxLine} bytes.");
     }
 
     internal sealed class Head(string method, string target, string version, Dictionary<string, string> headers)

@@ -10,15 +10,15 @@ namespace Barnabas.Tools.CommandLine;
 /// </summary>
 internal readonly struct JsonInput(JsonElement element, string place)
 {
-    private const int LongestQuote = 80;
+    private const int MaxQuote = 80;
 
     private static readonly JsonDocumentOptions Lenient = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
 
     public string Place => place.Length == 0 ? "the top level" : place;
 
     private string Quoted =>
-        string.Join(' ', element.GetRawText().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)) is var text && text.Length > LongestQuote
-        ? text[..LongestQuote] + "..."
+        string.Join(' ', element.GetRawText().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)) is var text && text.Length > MaxQuote
+        ? text[..MaxQuote] + "..."
         : text;
 
     public JsonInput this[string name] => Find(name) ?? throw new FormatException($"{Place} has no field \"{name}\": it is {Quoted}");

@@ -52,7 +52,7 @@ internal sealed class ConsoleShareConsumerTool : PrintingTool
             : run.Has(Reject) ? static delivery => delivery.Reject()
             : static delivery => delivery.Accept();
         return await PrintAsync(run, output, options.SchemaRegistry, formatter =>
-            new SharePrintingLoop(run.Context, formatter, settle, MostOf(run), IdleTimeoutOf(run), run.Has(RejectOnError))
+            new SharePrintingLoop(run.Context, formatter, settle, MaxMessagesOf(run), IdleTimeoutOf(run), run.Has(RejectOnError))
                 .RunAsync(options, topic, run.Cancellation)).ConfigureAwait(false);
     }
 
@@ -61,11 +61,11 @@ internal sealed class ConsoleShareConsumerTool : PrintingTool
         var properties = ClientProperties(run);
         properties.TryAdd("group.id", DefaultName);
         properties.TryAdd("client.id", DefaultName);
-        if (MostOf(run) is > 0 and var most)
+        if (MaxMessagesOf(run) is > 0 and var max)
         {
             // A record that is acquired but not printed uses up one of its deliveries. A few short runs would discard it unseen.
             properties.TryAdd("share.acquire.mode", "record_limit");
-            properties.TryAdd("max.poll.records", Math.Min(most, DefaultPollRecords).ToString(CultureInfo.InvariantCulture));
+            properties.TryAdd("max.poll.records", Math.Min(max, DefaultPollRecords).ToString(CultureInfo.InvariantCulture));
         }
 
         return properties;

@@ -10,9 +10,9 @@ namespace Barnabas.Tools.Consuming;
 /// Reads and prints records until it is stopped, reaches the record limit, or times out. Then it commits exactly what was printed and leaves the group. Owned
 /// by one run.
 /// </summary>
-internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatter, int most, TimeSpan? idleTimeout, bool skipOnError)
+internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatter, int max, TimeSpan? idleTimeout, bool skipOnError)
 {
-    private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPoll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CloseBound = TimeSpan.FromSeconds(30);
 
     private readonly ArrayBufferWriter<byte> _buffer = new(1 << 16);
@@ -43,7 +43,7 @@ internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatt
     private async Task<int> PrintAsync(KafkaConsumer<byte[]?, byte[]?> consumer, CancellationToken cancellation)
     {
         long lastRecord = context.Time.GetTimestamp();
-        while (most < 0 || _printed < most)
+        while (max < 0 || _printed < max)
         {
             var left = idleTimeout - context.Time.GetElapsedTime(lastRecord);
             if (left <= TimeSpan.Zero)
@@ -54,7 +54,7 @@ internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatt
             ConsumerRecords<byte[]?, byte[]?> records;
             try
             {
-                records = await consumer.PollAsync(left < LongestPoll ? left.Value : LongestPoll, cancellation).ConfigureAwait(false);
+                records = await consumer.PollAsync(left < MaxPoll ? left.Value : MaxPoll, cancellation).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
             {
@@ -84,7 +84,7 @@ internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatt
         int before = _printed;
         foreach (var record in records)
         {
-            if (!goesOn || _printed == most)
+            if (!goesOn || _printed == max)
             {
                 // This record was not printed, so it must not be committed.
                 _unprinted.TryAdd(record.TopicPartition, record.Offset);

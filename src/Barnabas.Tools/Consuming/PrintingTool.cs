@@ -56,7 +56,7 @@ internal abstract class PrintingTool : Tool
         Flags.Texts("--consumer-property", "key=value", "Deprecated: --command-property is the newer name.");
 
     /// <summary>The number of records after which to stop, or -1.</summary>
-    private protected int MostOf(Invocation run) => run.Get(MaxMessages) ?? -1;
+    private protected int MaxMessagesOf(Invocation run) => run.Get(MaxMessages) ?? -1;
 
     private protected TimeSpan? IdleTimeoutOf(Invocation run) => run.Get(TimeoutMs) is { } ms and >= 0 ? TimeSpan.FromMilliseconds(ms) : null;
 

@@ -9,9 +9,9 @@ namespace Barnabas.Tools.Consuming;
 /// closing the consumer releases the others. Owned by one run.
 /// </summary>
 internal sealed class SharePrintingLoop(
-    ToolContext context, IRecordFormatter formatter, Action<Delivery<byte[]?, byte[]?>> settle, int most, TimeSpan? idleTimeout, bool rejectOnError)
+    ToolContext context, IRecordFormatter formatter, Action<Delivery<byte[]?, byte[]?>> settle, int max, TimeSpan? idleTimeout, bool rejectOnError)
 {
-    private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPoll = TimeSpan.FromSeconds(1);
 
     private readonly ArrayBufferWriter<byte> _buffer = new(1 << 16);
     private readonly List<Delivery<byte[]?, byte[]?>> _buffered = [];
@@ -39,7 +39,7 @@ internal sealed class SharePrintingLoop(
     private async Task<int> PrintAsync(KafkaShareConsumer<byte[]?, byte[]?> consumer, CancellationToken cancellation)
     {
         long lastRecord = context.Time.GetTimestamp();
-        while (most < 0 || _processed < most)
+        while (max < 0 || _processed < max)
         {
             var left = idleTimeout - context.Time.GetElapsedTime(lastRecord);
             if (left <= TimeSpan.Zero)
@@ -50,7 +50,7 @@ internal sealed class SharePrintingLoop(
             IReadOnlyList<Delivery<byte[]?, byte[]?>> deliveries;
             try
             {
-                deliveries = await consumer.PollAsync(left < LongestPoll ? left.Value : LongestPoll, cancellation).ConfigureAwait(false);
+                deliveries = await consumer.PollAsync(left < MaxPoll ? left.Value : MaxPoll, cancellation).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
             {
@@ -62,7 +62,7 @@ internal sealed class SharePrintingLoop(
                 continue;
             }
 
-            if (!Print(most < 0 ? deliveries : deliveries.Take(most - _processed)))
+            if (!Print(max < 0 ? deliveries : deliveries.Take(max - _processed)))
             {
                 return ToolRunner.Failure;
             }

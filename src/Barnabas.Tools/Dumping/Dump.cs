@@ -51,8 +51,8 @@ internal sealed class Dump(Invocation run)
     /// <summary>Adds a problem.</summary>
     /// <param name="heading">Printed once, above all problems of this kind.</param>
     /// <param name="line">Describes the problem.</param>
-    /// <param name="isFault">Whether it affects the exit code.</param>
-    public void ReportProblem(string heading, string line, bool isFault = true)
+    /// <param name="isError">Whether it affects the exit code.</param>
+    public void ReportProblem(string heading, string line, bool isError = true)
     {
         if (!_problems.TryGetValue(heading, out var lines))
         {
@@ -60,7 +60,7 @@ internal sealed class Dump(Invocation run)
         }
 
         lines.Add(line);
-        _isFaulty |= isFault;
+        _isFaulty |= isError;
     }
 
     /// <summary>Notes a problem that the output already shows.</summary>

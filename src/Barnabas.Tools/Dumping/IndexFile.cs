@@ -26,7 +26,7 @@ internal sealed class IndexFile
     public int Count => _bytes.Length / _entrySize;
 
     /// <summary>Why a broker would reject the file's length, or null if it would not.</summary>
-    public string? LengthFault => _bytes.Length % _entrySize == 0 ? null : $"Index file {Path} is corrupt, found {_bytes.Length} bytes which is neither positive nor a multiple of {_entrySize}.";
+    public string? LengthError => _bytes.Length % _entrySize == 0 ? null : $"Index file {Path} is corrupt, found {_bytes.Length} bytes which is neither positive nor a multiple of {_entrySize}.";
 
     public (long Offset, int Position) OffsetEntry(int i) => (BaseOffset + Int32(i, 0), Int32(i, 4));
 

@@ -49,14 +49,14 @@ internal sealed class OffsetIndexDump(Dump dump, DumpOptions options)
 
     private void Check(IndexFile index)
     {
-        string? fault = index.LengthFault
+        string? error = index.LengthError
             ?? (index.OffsetEntry(index.Count - 1).Offset < index.BaseOffset ? $"Corrupt index found, index file ({index.Path}) has a last offset less than the base offset {index.BaseOffset}." : null);
-        if (fault is null)
+        if (error is null)
         {
             dump.WriteLine($"{index.Path} passed sanity check.");
             return;
         }
 
-        dump.ReportProblem("Index sanity check failed:", fault);
+        dump.ReportProblem("Index sanity check failed:", error);
     }
 }

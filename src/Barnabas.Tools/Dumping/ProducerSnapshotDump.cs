@@ -12,9 +12,9 @@ internal static class ProducerSnapshotDump
     public static void Run(Dump dump, string path)
     {
         byte[] bytes = LiveFile.ReadAllBytes(path);
-        if (FaultOf(bytes) is { } fault)
+        if (ErrorOf(bytes) is { } error)
         {
-            dump.ReportProblem($"Corrupt snapshot {Path.GetFullPath(path)}", fault);
+            dump.ReportProblem($"Corrupt snapshot {Path.GetFullPath(path)}", error);
             return;
         }
 
@@ -25,7 +25,7 @@ internal static class ProducerSnapshotDump
         }
     }
 
-    private static string? FaultOf(byte[] bytes)
+    private static string? ErrorOf(byte[] bytes)
     {
         if (bytes.Length < EntriesOffset + sizeof(int))
         {

@@ -7,7 +7,7 @@ namespace Barnabas.Tools.Dumping;
 /// <summary>Shows the batches and records of a segment or of a metadata snapshot. Owned by one run.</summary>
 internal sealed class SegmentDump(Dump dump, DumpOptions options, CancellationToken cancellation)
 {
-    private const int MostDecompressedBytes = int.MaxValue / 2;
+    private const int MaxDecompressedBytes = int.MaxValue / 2;
 
     private long? _lastOffset;
 
@@ -89,7 +89,7 @@ internal sealed class SegmentDump(Dump dump, DumpOptions options, CancellationTo
         {
             if (segment.IsLegacy)
             {
-                using var messages = new LegacyMessageSet(segment.Batch, MostDecompressedBytes);
+                using var messages = new LegacyMessageSet(segment.Batch, MaxDecompressedBytes);
                 var checks = LegacyBatch.Checks(segment);
                 foreach (var record in messages)
                 {
@@ -99,7 +99,7 @@ internal sealed class SegmentDump(Dump dump, DumpOptions options, CancellationTo
                 return;
             }
 
-            using var records = BatchRecords.Open(segment.Batch, MostDecompressedBytes);
+            using var records = BatchRecords.Open(segment.Batch, MaxDecompressedBytes);
             var attributes = records.Header.Attributes;
             int baseSequence = records.Header.BaseSequence;
             long baseOffset = records.Header.BaseOffset;
@@ -120,7 +120,7 @@ internal sealed class SegmentDump(Dump dump, DumpOptions options, CancellationTo
         if (_lastOffset is { } last && record.Offset != last + 1)
         {
             // Compaction leaves such gaps.
-            dump.ReportProblem($"Non-consecutive offsets in {Path.GetFullPath(path)}", $"{last} is followed by {record.Offset}", isFault: false);
+            dump.ReportProblem($"Non-consecutive offsets in {Path.GetFullPath(path)}", $"{last} is followed by {record.Offset}", isError: false);
         }
 
         _lastOffset = record.Offset;

@@ -83,21 +83,21 @@ internal sealed class TimeIndexDump(Dump dump, DumpOptions options)
 
     private void Check(IndexFile index)
     {
-        string? fault = index.LengthFault;
-        if (fault is null && index.Count > 0)
+        string? error = index.LengthError;
+        if (error is null && index.Count > 0)
         {
             var (timestamp, offset) = index.TimeEntry(index.Count - 1);
-            fault = timestamp < index.TimeEntry(0).Timestamp ? $"Corrupt time index found, time index file ({index.Path}) has a last timestamp less than its first."
+            error = timestamp < index.TimeEntry(0).Timestamp ? $"Corrupt time index found, time index file ({index.Path}) has a last timestamp less than its first."
                 : offset < index.BaseOffset ? $"Corrupt time index found, time index file ({index.Path}) has a last offset less than the base offset {index.BaseOffset}."
                 : null;
         }
 
-        if (fault is null)
+        if (error is null)
         {
             dump.WriteLine($"{index.Path} passed sanity check.");
             return;
         }
 
-        dump.ReportProblem("Index sanity check failed:", fault);
+        dump.ReportProblem("Index sanity check failed:", error);
     }
 }

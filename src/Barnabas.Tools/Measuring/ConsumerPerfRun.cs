@@ -12,7 +12,7 @@ namespace Barnabas.Tools.Measuring;
 internal sealed class ConsumerPerfRun : IConsumerRebalanceListener
 {
     private const string Columns = "data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec";
-    private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxPoll = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CloseBound = TimeSpan.FromSeconds(30);
 
     private readonly Invocation _run;
@@ -103,7 +103,7 @@ internal sealed class ConsumerPerfRun : IConsumerRebalanceListener
             ConsumerRecords<byte[]?, byte[]?> records;
             try
             {
-                records = await consumer.PollAsync(LongestPoll, _run.Cancellation).ConfigureAwait(false);
+                records = await consumer.PollAsync(MaxPoll, _run.Cancellation).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (_run.Cancellation.IsCancellationRequested)
             {

@@ -12,11 +12,11 @@ namespace Barnabas.Tools.Measuring;
 /// <param name="isSteadyState">Whether these are the records after the warm-up.</param>
 internal sealed class ProduceStatistics(long records, long startMs, long intervalMs, bool isSteadyState)
 {
-    private const int MostSamples = 500_000;
+    private const int MaxSamples = 500_000;
     private const double Megabyte = 1024 * 1024;
 
-    private readonly long _every = records / Math.Min(records, MostSamples);
-    private readonly int[] _latencies = new int[(records / (records / Math.Min(records, MostSamples))) + 1];
+    private readonly long _every = records / Math.Min(records, MaxSamples);
+    private readonly int[] _latencies = new int[(records / (records / Math.Min(records, MaxSamples))) + 1];
     private int _samples;
     private Interval _run = new(startMs);
     private Interval _interval = new(startMs);

@@ -12,7 +12,7 @@ namespace Barnabas.Tools.Measuring;
 internal sealed class ShareConsumerPerfRun(Invocation run, ConsumePlan plan)
 {
     private const double Megabyte = 1024 * 1024;
-    private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxPoll = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _printing = new();
     private readonly DateTimeOffset _start = run.Context.Time.GetLocalNow();
@@ -82,7 +82,7 @@ internal sealed class ShareConsumerPerfRun(Invocation run, ConsumePlan plan)
             IReadOnlyList<Delivery<byte[]?, byte[]?>> deliveries;
             try
             {
-                deliveries = await consumer.PollAsync(LongestPoll, stop).ConfigureAwait(false);
+                deliveries = await consumer.PollAsync(MaxPoll, stop).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {

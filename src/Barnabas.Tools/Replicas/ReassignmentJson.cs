@@ -25,9 +25,9 @@ internal static class ReassignmentJson
         foreach (var element in Items(root, "partitions"))
         {
             var partition = PartitionOf(element);
-            if (TopicName.Fault(partition.Topic) is { } fault)
+            if (TopicName.Fault(partition.Topic) is { } error)
             {
-                throw new FormatException($"{element["topic"].Place}: {fault}");
+                throw new FormatException($"{element["topic"].Place}: {error}");
             }
 
             ImmutableArray<int> replicas = [.. element["replicas"].Items().Select(static replica => replica.Int32())];

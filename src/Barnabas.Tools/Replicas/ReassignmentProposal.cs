@@ -30,10 +30,10 @@ internal sealed class ReassignmentProposal(Invocation run, AdminClient admin)
             }
 
             var usable = nodes.Select(node => new UsableBroker(node.Id, usesRacks ? node.Rack : null, false));
-            var (placed, fault) = placer.Place(usable, topic.Partitions.Length, (short)topic.Partitions[0].Replicas.Length);
-            if (fault is not null)
+            var (placed, error) = placer.Place(usable, topic.Partitions.Length, (short)topic.Partitions[0].Replicas.Length);
+            if (error is not null)
             {
-                throw new ToolException($"{topic.Name} cannot be placed on these brokers: {fault}");
+                throw new ToolException($"{topic.Name} cannot be placed on these brokers: {error}");
             }
 
             foreach (var (partition, replicas) in topic.Partitions.Zip(placed))

@@ -17,7 +17,7 @@ internal static class BrokerProbe
 
     private static readonly byte[] CorrelationId = "tool"u8.ToArray();
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How long to wait for a response once connected: a starting broker may accept connections long before it responds.</summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(15);
@@ -113,7 +113,7 @@ internal static class BrokerProbe
                     reason = e.SocketErrorCode == SocketError.HostNotFound ? $"the name {address.Host} is not known" : Lower(e.Message);
                 }
 
-                await Task.Delay(Pause, time, either.Token).ConfigureAwait(false);
+                await Task.Delay(RetryBackoff, time, either.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException)

@@ -78,8 +78,8 @@ internal sealed class LineEncoder
             }
             catch (Exception e) when (e is JsonException or InvalidPayloadException)
             {
-                string fault = e is JsonException ? "is not JSON" : "does not fit its schema";
-                throw new ToolException($"The {(IsKey ? "key" : "value")} on line number {line} {fault}: {e.Message.Split(" LineNumber:")[0]}", e);
+                string error = e is JsonException ? "is not JSON" : "does not fit its schema";
+                throw new ToolException($"The {(IsKey ? "key" : "value")} on line number {line} {error}: {e.Message.Split(" LineNumber:")[0]}", e);
             }
 
             headers.Remove(SchemaHeaders.Name(IsKey));

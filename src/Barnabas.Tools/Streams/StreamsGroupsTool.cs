@@ -111,10 +111,10 @@ internal sealed class StreamsGroupsTool : GroupAdminTool
     internal override async Task<Outcomes<string, Done>> DeleteAsync(Invocation run, IAdminClient admin, string[] groups)
     {
         var listed = (await ListAsync(run, admin, new() { Timeout = TimeoutOf(run) }).ConfigureAwait(false)).ToDictionary(static group => group.GroupId);
-        var deleted = await admin.DeleteStreamsGroupsAsync(groups.Where(group => Obstacle(group) is null), CallOf(run), run.Cancellation).ConfigureAwait(false);
-        return new(groups.Select(group => KeyValuePair.Create(group, Obstacle(group) is { } obstacle ? new Outcome<Done>(obstacle) : deleted[group])));
+        var deleted = await admin.DeleteStreamsGroupsAsync(groups.Where(group => ReasonToRefuse(group) is null), CallOf(run), run.Cancellation).ConfigureAwait(false);
+        return new(groups.Select(group => KeyValuePair.Create(group, ReasonToRefuse(group) is { } reason ? new Outcome<Done>(reason) : deleted[group])));
 
-        KafkaException? Obstacle(string group) => listed.GetValueOrDefault(group) switch
+        KafkaException? ReasonToRefuse(string group) => listed.GetValueOrDefault(group) switch
         {
             null => new(ErrorCode.GroupIdNotFound, $"Group '{group}' does not exist or is not a streams group."),
             { State: not GroupState.Empty } => new(ErrorCode.NonEmptyGroup, $"Streams group '{group}' is not EMPTY."),

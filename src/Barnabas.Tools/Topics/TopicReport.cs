@@ -18,7 +18,7 @@ internal sealed class TopicReport(TopicsTool flags, Invocation run, IAdminClient
     private const int PartitionsPerAnswer = 2000;
     private const string MinInSyncReplicas = "min.insync.replicas";
 
-    private bool OnlyTroubled => run.Has(flags.UnderReplicated) || run.Has(flags.Unavailable) || run.Has(flags.UnderMinIsr) || run.Has(flags.AtMinIsr);
+    private bool OnlyUnhealthy => run.Has(flags.UnderReplicated) || run.Has(flags.Unavailable) || run.Has(flags.UnderMinIsr) || run.Has(flags.AtMinIsr);
 
     public async Task ShowAsync()
     {
@@ -100,7 +100,7 @@ internal sealed class TopicReport(TopicsTool flags, Invocation run, IAdminClient
     {
         int inSync = partition.Info.InSyncReplicas.Length;
         bool hasLeader = partition.Info.Leader is not null;
-        return !OnlyTroubled
+        return !OnlyUnhealthy
             || (run.Has(flags.UnderReplicated) && partition.ReplicationFactor > inSync)
             || (run.Has(flags.Unavailable) && !(hasLeader && live.Contains(partition.Info.Leader!.Id)))
             || (run.Has(flags.UnderMinIsr) && (!hasLeader || inSync < minimum))
@@ -111,7 +111,7 @@ internal sealed class TopicReport(TopicsTool flags, Invocation run, IAdminClient
     {
         foreach (var topic in topics)
         {
-            if (!OnlyTroubled)
+            if (!OnlyUnhealthy)
             {
                 string id = topic.Topic.Id == Guid.Empty ? "" : $"\tTopicId: {KafkaUuid.ToText(topic.Topic.Id)}";
                 string configs = string.Join(',', topic.Overrides.Select(static entry => $"{entry.Name}={entry.Value}"));

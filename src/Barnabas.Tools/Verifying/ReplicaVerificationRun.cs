@@ -19,7 +19,7 @@ internal sealed class ReplicaVerificationRun(Invocation run, ClusterClient clust
     private const short HighestVersion = 14;
     private const short FirstVersionWithTopicIds = 13;
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryBackoff = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<TopicPartition, ReplicaComparison> _comparisons =
         partitions.ToDictionary(static partition => partition.Id, static partition => new ReplicaComparison(partition.Id, partition.Offset));
@@ -48,7 +48,7 @@ internal sealed class ReplicaVerificationRun(Invocation run, ClusterClient clust
 
             if (!answered.All(static isAnswered => isAnswered))
             {
-                await Task.Delay(RetryPause, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+                await Task.Delay(RetryBackoff, run.Context.Time, run.Cancellation).ConfigureAwait(false);
             }
         }
     }

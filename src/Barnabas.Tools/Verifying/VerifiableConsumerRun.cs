@@ -10,15 +10,15 @@ namespace Barnabas.Tools.Verifying;
 /// One run. It reads, prints, commits what was printed, and shuts down cleanly when it has enough records or is stopped. One thread prints everything, because
 /// rebalances are reported within polls. Owned by the tool.
 /// </summary>
-internal sealed class VerifiableConsumerRun(Invocation run, string topic, long most, bool commits, bool isVerbose) : IConsumerRebalanceListener
+internal sealed class VerifiableConsumerRun(Invocation run, string topic, long max, bool commits, bool isVerbose) : IConsumerRebalanceListener
 {
-    private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPoll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CloseBound = TimeSpan.FromSeconds(30);
 
     private readonly EventLines _events = new(run.Context);
     private long _consumed;
 
-    private bool HasEnough => most >= 0 && _consumed >= most;
+    private bool HasEnough => max >= 0 && _consumed >= max;
 
     public async Task<int> RunAsync(ConsumerOptions options)
     {
@@ -62,7 +62,7 @@ internal sealed class VerifiableConsumerRun(Invocation run, string topic, long m
             ConsumerRecords<string?, string?> records;
             try
             {
-                records = await consumer.PollAsync(LongestPoll, run.Cancellation).ConfigureAwait(false);
+                records = await consumer.PollAsync(MaxPoll, run.Cancellation).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested)
             {
@@ -90,7 +90,7 @@ internal sealed class VerifiableConsumerRun(Invocation run, string topic, long m
         List<(TopicPartition Partition, long Count, long First, long Last)> parts = [];
         foreach (var part in records.GroupBy(static record => record.TopicPartition))
         {
-            ConsumerRecord<string?, string?>[] taken = [.. most < 0 ? part : part.Take((int)Math.Min(int.MaxValue, most - _consumed))];
+            ConsumerRecord<string?, string?>[] taken = [.. max < 0 ? part : part.Take((int)Math.Min(int.MaxValue, max - _consumed))];
             if (taken.Length == 0)
             {
                 break;

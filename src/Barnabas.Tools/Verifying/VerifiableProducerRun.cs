@@ -11,7 +11,7 @@ namespace Barnabas.Tools.Verifying;
 /// <summary>
 /// One run. It sends and prints each outcome. When it is stopped, it waits for the records in flight, so that every outcome is reported. Owned by the tool.
 /// </summary>
-internal sealed class VerifiableProducerRun(Invocation run, NumberedRecords numbers, long most, long perSecond)
+internal sealed class VerifiableProducerRun(Invocation run, NumberedRecords numbers, long max, long perSecond)
 {
     private readonly EventLines _events = new(run.Context);
     private readonly TimeProvider _time = run.Context.Time;
@@ -47,7 +47,7 @@ internal sealed class VerifiableProducerRun(Invocation run, NumberedRecords numb
     private async Task SendAsync(KafkaProducer<string?, string?> producer)
     {
         var pace = new Pace(perSecond, _time);
-        while ((most < 0 || _sent < most) && !_isLockedOut && !_ended.IsCancellationRequested)
+        while ((max < 0 || _sent < max) && !_isLockedOut && !_ended.IsCancellationRequested)
         {
             var record = numbers.Make(_sent, (long)_time.GetElapsedTime(_began).TotalMilliseconds);
             _sent++;

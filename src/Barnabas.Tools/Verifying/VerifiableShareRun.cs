@@ -7,13 +7,13 @@ namespace Barnabas.Tools.Verifying;
 
 /// <summary>One run of the verifiable share consumer. It prints each poll, and later each partition's acknowledgements. Owned by the tool.</summary>
 /// <param name="events">The output.</param>
-/// <param name="most">The number of confirmed acknowledgements after which to stop, or -1.</param>
+/// <param name="max">The number of confirmed acknowledgements after which to stop, or -1.</param>
 /// <param name="pattern">How to settle records, by their offsets. If it is empty, all are accepted.</param>
 /// <param name="isSynchronous">Whether to wait for the acknowledgements before the next poll.</param>
 /// <param name="isVerbose">Whether to print each record.</param>
-internal sealed class VerifiableShareRun(EventLines events, long most, Acknowledgement[] pattern, bool isSynchronous, bool isVerbose)
+internal sealed class VerifiableShareRun(EventLines events, long max, Acknowledgement[] pattern, bool isSynchronous, bool isVerbose)
 {
-    private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPoll = TimeSpan.FromSeconds(1);
 
     private long _acknowledged;
 
@@ -44,13 +44,13 @@ internal sealed class VerifiableShareRun(EventLines events, long most, Acknowled
     {
         List<Step> renewed = [];
         Task previous = Task.CompletedTask;
-        while (most < 0 || Volatile.Read(ref _acknowledged) < most)
+        while (max < 0 || Volatile.Read(ref _acknowledged) < max)
         {
             List<Step> steps;
             try
             {
                 // Java's consumer returns a renewed record again, so it is reported again.
-                steps = renewed.Count > 0 ? renewed : [.. (await consumer.PollAsync(LongestPoll, cancellation).ConfigureAwait(false)).Select(FirstStep)];
+                steps = renewed.Count > 0 ? renewed : [.. (await consumer.PollAsync(MaxPoll, cancellation).ConfigureAwait(false)).Select(FirstStep)];
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
             {
@@ -69,7 +69,7 @@ internal sealed class VerifiableShareRun(EventLines events, long most, Acknowled
             ReportConsumed(partitions);
             long started = _acknowledged + steps.Count;
             var acknowledging = AcknowledgeAsync(partitions);
-            bool mustWait = isSynchronous || (most >= 0 && started >= most) || steps.Exists(static step => step.Type == Acknowledgement.Renew);
+            bool mustWait = isSynchronous || (max >= 0 && started >= max) || steps.Exists(static step => step.Type == Acknowledgement.Renew);
             (previous, renewed) = (acknowledging, mustWait ? await acknowledging.ConfigureAwait(false) : []);
         }
 

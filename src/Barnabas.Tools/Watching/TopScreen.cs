@@ -97,8 +97,8 @@ internal sealed class TopScreen : IDisposable
 
     private static string Summary(ClusterActivity activity) =>
         $"[bold]{Markup.Escape(activity.Last.ClusterId ?? "Cluster")}[/]  {activity.Brokers.Length} brokers  {activity.Topics.Length} topics  {Number(activity.Topics.Sum(static topic => topic.Partitions))} partitions" +
-        $"  {Trouble(activity.UnderReplicated, "under-replicated", activity.HiddenUnderReplicated)}" +
-        $"  {Trouble(activity.WithoutLeader, "without leader", activity.HiddenWithoutLeader)}  {activity.Groups.Length} groups" +
+        $"  {Warning(activity.UnderReplicated, "under-replicated", activity.HiddenUnderReplicated)}" +
+        $"  {Warning(activity.WithoutLeader, "without leader", activity.HiddenWithoutLeader)}  {activity.Groups.Length} groups" +
         $"  in {Rate(activity.In, "green")}/s  out {Rate(activity.Out, "blue")}/s";
 
     /// <summary>The cells are markup, except for the name or the address, which is plain text.</summary>
@@ -158,6 +158,6 @@ internal sealed class TopScreen : IDisposable
         _ => $"[yellow]{state}[/]",
     };
 
-    private static string Trouble(int count, string what, int hidden) =>
+    private static string Warning(int count, string what, int hidden) =>
         count == 0 ? $"[grey]0 {what}[/]" : $"[red]{count} {what}{ClusterActivity.Internal(hidden)}[/]";
 }

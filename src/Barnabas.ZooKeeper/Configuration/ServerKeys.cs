@@ -60,7 +60,7 @@ internal sealed class ServerKeys
         _ => throw new SettingException($"{key} is '{SecretText.Redact(_values[key])}': set it to true or false."),
     };
 
-    public int? Number(string key, int least, int most = int.MaxValue)
+    public int? Number(string key, int least, int max = int.MaxValue)
     {
         if (this[key] is not { } text)
         {
@@ -68,8 +68,8 @@ internal sealed class ServerKeys
         }
 
         (string digits, NumberStyles style) = text is ['0', 'x', .. var hex] ? (hex, NumberStyles.HexNumber) : (text, NumberStyles.Integer);
-        return int.TryParse(digits, style, CultureInfo.InvariantCulture, out int number) && number >= least && number <= most
+        return int.TryParse(digits, style, CultureInfo.InvariantCulture, out int number) && number >= least && number <= max
             ? number
-            : throw new SettingException($"{key} is '{SecretText.Redact(text)}': set it to a number from {least} to {most}.");
+            : throw new SettingException($"{key} is '{SecretText.Redact(text)}': set it to a number from {least} to {max}.");
     }
 }

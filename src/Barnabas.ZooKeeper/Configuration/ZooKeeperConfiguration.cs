@@ -10,7 +10,7 @@ namespace Barnabas.ZooKeeper.Configuration;
 internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IReadOnlyList<string> Ignored)
 {
     /// <summary>A request has to fit into a batch of the log.</summary>
-    private const int LongestRequest = 6 << 20;
+    private const int MaxRequest = 6 << 20;
 
     /// <summary>Prefixes of common keys that are not needed here, and are ignored without a warning.</summary>
     private static readonly string[] UnneededPrefixes = ["initLimit", "autopurge.", "serverCnxnFactory", "standaloneEnabled", "extendedTypesEnabled", "peerType"];
@@ -79,7 +79,7 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
             TickMs = tick,
             MinSessionTimeoutMs = keys.Number("minSessionTimeout", -1) ?? -1,
             MaxSessionTimeoutMs = keys.Number("maxSessionTimeout", -1) ?? -1,
-            MaxRequestBytes = Math.Min(keys.Number("jute.maxbuffer", 1) ?? new ServingOptions().MaxRequestBytes, LongestRequest),
+            MaxRequestBytes = Math.Min(keys.Number("jute.maxbuffer", 1) ?? new ServingOptions().MaxRequestBytes, MaxRequest),
             FourLetterWords = keys.List("4lw.commands.whitelist"),
             Sockets = new()
             {

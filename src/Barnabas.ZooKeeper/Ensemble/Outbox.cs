@@ -5,7 +5,7 @@ namespace Barnabas.ZooKeeper.Ensemble;
 /// <summary>The commands and session activity to send to the leader, which may be this server. Guarded by the service's lock.</summary>
 internal sealed class Outbox
 {
-    public const int LargestProposal = Raft.Log.MetadataLog.MaxBatchBytes - ProposalBytes;
+    public const int MaxProposal = Raft.Log.MetadataLog.MaxBatchBytes - ProposalBytes;
 
     private const int ProposalBytes = 512 << 10;
 
@@ -18,7 +18,7 @@ internal sealed class Outbox
     public void Add(Command command)
     {
         byte[] record = command.ToRecord();
-        _records.Enqueue(record.Length <= LargestProposal - ProposalBytes
+        _records.Enqueue(record.Length <= MaxProposal - ProposalBytes
             ? record
             : throw new InvalidDataException($"A request or a znode of {record.Length} bytes is too large for the log."));
     }

@@ -11,7 +11,7 @@ namespace Barnabas.ZooKeeper.Ensemble;
 /// <summary>The messages between the servers of an ensemble, in Jute. A response is decoded according to the type of its request. Stateless.</summary>
 internal static class PeerCodec
 {
-    public const int LongestFrame = 16 << 20;
+    public const int MaxFrame = 16 << 20;
 
     /// <summary>"BZK" and a version.</summary>
     private const int Magic = 0x425a4b00;

@@ -22,8 +22,8 @@ internal sealed class PeerNetwork(EnsembleOptions options, Func<long> ensembleId
     {
         while (true)
         {
-            QuorumRequest request = PeerCodec.ReadRequest(ensembleId(), options.Id, await peer.Channel.ReceiveAsync(PeerCodec.LongestFrame).ConfigureAwait(false));
-            if (peer.Channel.Unsent > PeerCodec.LongestFrame)
+            QuorumRequest request = PeerCodec.ReadRequest(ensembleId(), options.Id, await peer.Channel.ReceiveAsync(PeerCodec.MaxFrame).ConfigureAwait(false));
+            if (peer.Channel.Unsent > PeerCodec.MaxFrame)
             {
                 throw new InvalidDataException("It does not read its replies.");
             }
@@ -44,7 +44,7 @@ internal sealed class PeerNetwork(EnsembleOptions options, Func<long> ensembleId
             channel ??= await FrameChannel.OpenAsync(options.Dial, options.Tls?.Client, member.Host, member.Port, threads, deadline.Token).ConfigureAwait(false);
             using CancellationTokenRegistration drop = deadline.Token.Register(channel.Dispose);
             channel.Send(PeerCodec.Write(ensembleId(), nodeId, request).Written.Span);
-            QuorumResponse response = PeerCodec.ReadResponse(ensembleId(), request, await channel.ReceiveAsync(PeerCodec.LongestFrame).ConfigureAwait(false));
+            QuorumResponse response = PeerCodec.ReadResponse(ensembleId(), request, await channel.ReceiveAsync(PeerCodec.MaxFrame).ConfigureAwait(false));
             Keep(nodeId, channel);
             return response;
         }

@@ -108,7 +108,7 @@ internal sealed class Replica
         }
 
         // A record that cannot be read would stop every server that applies it.
-        if (proposal.Records.Sum(record => record.Length) > Outbox.LargestProposal || !proposal.Records.All(record => Command.Read(record).IsWellFormed))
+        if (proposal.Records.Sum(record => record.Length) > Outbox.MaxProposal || !proposal.Records.All(record => Command.Read(record).IsWellFormed))
         {
             throw new InvalidDataException("Its proposal is damaged or too large.");
         }

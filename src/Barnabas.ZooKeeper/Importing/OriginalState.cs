@@ -32,7 +32,7 @@ internal sealed class OriginalState
             state.Put(path.Length == 0 ? ZnodePath.Root : path, node.Owner switch
             {
                 long.MinValue => node with { Owner = 0, TtlMs = Znode.Container },
-                var owner when owner >>> 40 == 0xff0000 && !state._timeouts.ContainsKey(owner) => node with { Owner = 0, TtlMs = owner & Znode.LongestTtlMs },
+                var owner when owner >>> 40 == 0xff0000 && !state._timeouts.ContainsKey(owner) => node with { Owner = 0, TtlMs = owner & Znode.MaxTtlMs },
                 _ => node,
             });
         }

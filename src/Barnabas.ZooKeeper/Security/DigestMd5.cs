@@ -14,7 +14,7 @@ internal static partial class DigestMd5
     private const string Realm = "zk-sasl-md5";
     private const string Service = "zookeeper/" + Realm;
     private const string ClientMethod = "AUTHENTICATE";
-    private const int LongestToken = 4096;
+    private const int MaxToken = 4096;
 
     public static string NewNonce() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(30));
 
@@ -60,7 +60,7 @@ internal static partial class DigestMd5
 
     private static string Quote(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
 
-    private static Dictionary<string, string> Parse(byte[]? token) => Field().Matches(token is { Length: <= LongestToken } ? Encoding.UTF8.GetString(token) : "")
+    private static Dictionary<string, string> Parse(byte[]? token) => Field().Matches(token is { Length: <= MaxToken } ? Encoding.UTF8.GetString(token) : "")
         .DistinctBy(field => field.Groups["name"].Value)
         .ToDictionary(field => field.Groups["name"].Value, field => string.Concat(field.Groups["value"].Captures.Select(piece => piece.Value)));
 

@@ -12,7 +12,7 @@ namespace Barnabas.ZooKeeper.Serving;
 /// </summary>
 internal sealed class ClientService(ServingOptions options, Entropy entropy, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
-    private const int LongestConnectRequest = 1024;
+    private const int MaxConnectRequest = 1024;
 
     private readonly List<Listener> _listeners = [];
     private readonly Dictionary<long, ClientConnection> _connections = [];
@@ -108,7 +108,7 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
             return;
         }
 
-        ClientConnection connection = Admit(accepted, ConnectRequest.Read(await accepted.Channel.ReceiveAsync(LongestConnectRequest).ConfigureAwait(false)), out Task room);
+        ClientConnection connection = Admit(accepted, ConnectRequest.Read(await accepted.Channel.ReceiveAsync(MaxConnectRequest).ConfigureAwait(false)), out Task room);
         using CancellationTokenRegistration late = accepted.Deadline.Token.Register(() => Locked(connection.Close));
         try
         {

@@ -15,9 +15,9 @@ internal sealed record ConnectString(IReadOnlyList<(string Host, int Port)> Serv
     {
         string[] parts = text.Trim().Split('/', 2);
         string chroot = parts is [_, { Length: > 0 } path] ? "/" + path : "";
-        if (chroot.Length > 0 && ZnodePath.FaultOf(chroot) is { } fault)
+        if (chroot.Length > 0 && ZnodePath.ErrorOf(chroot) is { } error)
         {
-            throw new FormatException($"'{text}' has an invalid chroot: {fault}.");
+            throw new FormatException($"'{text}' has an invalid chroot: {error}.");
         }
 
         string[] servers = parts[0].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);

@@ -70,7 +70,7 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
     /// </summary>
     public Task<Reply> SendAsync(Operation operation)
     {
-        if (operation.PathFault is not null || operation.Parts.Any(part => part.PathFault is not null))
+        if (operation.PathError is not null || operation.Parts.Any(part => part.PathError is not null))
         {
             return Task.FromResult(new Reply(KeeperError.BadArguments));
         }
@@ -143,8 +143,8 @@ internal sealed class ZooKeeperClient : IAsyncDisposable
                     }
 
                     Disconnect(KeeperState.Disconnected);
-                    var pause = TimeSpan.FromMilliseconds(10 + (50 * Math.Min(failures / _servers.Length, 10)));
-                    await _options.Threads.Delay(pause, _options.Time, _stopped.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    var backoff = TimeSpan.FromMilliseconds(10 + (50 * Math.Min(failures / _servers.Length, 10)));
+                    await _options.Threads.Delay(backoff, _options.Time, _stopped.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
             }
         }

@@ -63,7 +63,7 @@ internal sealed class ShellCall
     /// <summary>Fails on every error except the tolerated one.</summary>
     public async Task<Reply> SendAsync(Operation operation, KeeperError tolerated = KeeperError.Ok)
     {
-        Reply reply = await (operation.PathFault is { } fault ? throw new ShellException(fault) : Client.SendAsync(operation)).ConfigureAwait(false);
+        Reply reply = await (operation.PathError is { } error ? throw new ShellException(error) : Client.SendAsync(operation)).ConfigureAwait(false);
         string cause = reply.Error is KeeperError.ConnectionLoss or KeeperError.AuthFailed && Client.LastFailure is { } failure ? Error.NewLine + failure : "";
         return reply.IsOk || reply.Error == tolerated ? reply : throw new ShellException(ShellText.Of(reply.Error, operation.Path) + cause);
     }

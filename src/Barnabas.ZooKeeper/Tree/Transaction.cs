@@ -14,7 +14,7 @@ internal sealed class Transaction(ZnodeTree tree, Caller caller, long time)
     public Reply Apply(Operation write) => write.Code switch
     {
         OpCode.Multi => Multi(write.Parts),
-        _ when write.PathFault is not null => new(KeeperError.BadArguments),
+        _ when write.PathError is not null => new(KeeperError.BadArguments),
         _ when write.IsCreate => Create(write),
         OpCode.Delete => Delete(write),
         OpCode.SetData => Refusal(write, Permissions.Write) ?? new() { Stat = tree.SetData(write.Path, write.Data, After(tree[write.Path]!.Version), time) },
@@ -46,7 +46,7 @@ internal sealed class Transaction(ZnodeTree tree, Caller caller, long time)
 
     private Reply Create(Operation create)
     {
-        if (!Enum.IsDefined(create.Mode) || (create.Mode > CreateMode.Container ? create.TtlMs is <= 0 or > Znode.LongestTtlMs : create.TtlMs != 0))
+        if (!Enum.IsDefined(create.Mode) || (create.Mode > CreateMode.Container ? create.TtlMs is <= 0 or > Znode.MaxTtlMs : create.TtlMs != 0))
         {
             return new(KeeperError.BadArguments);
         }

@@ -9,7 +9,7 @@ internal sealed record Znode(byte[]? Data, IReadOnlyList<Acl> Acls, long Czxid, 
     /// <summary>The <see cref="TtlMs"/> of a container.</summary>
     public const long Container = -1;
 
-    public const long LongestTtlMs = (1L << 40) - 1;
+    public const long MaxTtlMs = (1L << 40) - 1;
 
     private static readonly ImmutableSortedSet<string> NoChildren = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 

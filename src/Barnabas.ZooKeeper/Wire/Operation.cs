@@ -41,7 +41,7 @@ internal sealed record Operation(OpCode Code)
     public bool IsSequential => Mode is CreateMode.PersistentSequential or CreateMode.EphemeralSequential or CreateMode.PersistentSequentialWithTtl;
 
     /// <summary>What is wrong with the path, or null. A sequential znode gets a number after its path, which may therefore end with a slash.</summary>
-    public string? PathFault => ZnodePath.FaultOf(IsSequential ? Path + "1" : Path);
+    public string? PathError => ZnodePath.ErrorOf(IsSequential ? Path + "1" : Path);
 
     /// <summary>The reply has the path and, except within a multi, the stat. The default ACL is <see cref="Acl.Open"/>.</summary>
     public static Operation Create(string path, byte[]? data = null, CreateMode mode = CreateMode.Persistent, IReadOnlyList<Acl>? acls = null) =>

@@ -12,20 +12,20 @@ internal static class ZnodePath
     public static string Join(string parent, string name) => parent == Root ? Root + name : $"{parent}/{name}";
 
     /// <summary>Returns what is wrong with a path, in the words of ZooKeeper's shell, or null.</summary>
-    public static string? FaultOf(string path) => path switch
+    public static string? ErrorOf(string path) => path switch
     {
         "" => "Path length must be > 0",
         Root => null,
         [not '/', ..] => "Path must start with / character",
         [.., '/'] => "Path must not end with / character",
-        _ => FaultWithin(path) is { } fault ? $"Invalid path string \"{path}\" caused by {fault}" : null,
+        _ => ErrorWithin(path) is { } error ? $"Invalid path string \"{path}\" caused by {error}" : null,
     };
 
-    private static string? FaultWithin(string path)
+    private static string? ErrorWithin(string path)
     {
         for (int at = 1; at < path.Length; at++)
         {
-            string? fault = path[at] switch
+            string? error = path[at] switch
             {
                 '\0' => "null character not allowed",
                 '/' when path[at - 1] == '/' => "empty node name specified",
@@ -33,9 +33,9 @@ internal static class ZnodePath
                 < ' ' or (>= '\u007f' and <= '\u009f') or (>= '\ud800' and <= '\uf8ff') or >= '\ufff0' => "invalid character",
                 _ => null,
             };
-            if (fault is not null)
+            if (error is not null)
             {
-                return $"{fault} @{at}";
+                return $"{error} @{at}";
             }
         }
 

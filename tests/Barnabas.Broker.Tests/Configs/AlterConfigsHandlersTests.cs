@@ -42,7 +42,7 @@ public sealed class AlterConfigsHandlersTests
         var check = new AlterationCheck(InMemoryController.Identity, () => _controller.Image, () => _controller.Configuration, _loggers)
         {
             IsOfController = isOfController,
-            FaultOf = static _ => null,
+            ErrorOf = static _ => null,
         };
         return new(_controller, new ConfigAlterer(check, () => _controller.Configuration, _loggers, TimeProvider.System));
     }

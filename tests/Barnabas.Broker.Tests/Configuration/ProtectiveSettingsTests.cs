@@ -43,8 +43,8 @@ public sealed class ProtectiveSettingsTests
         Dictionary<string, string> none = [], dynamic = new() { [key] = "org.example.Names" };
 
         Assert.Contains("cannot load Java classes", DynamicBrokerRules.Validate(dynamic, isPerBroker: true));
-        Assert.Contains($"--override {key}={DefaultBuilder}", Parse("").WithDynamic(none, dynamic).FaultOfStoredValues());
-        Assert.Null(Parse($"{key}={DefaultBuilder}").WithDynamic(none, dynamic).FaultOfStoredValues());
+        Assert.Contains($"--override {key}={DefaultBuilder}", Parse("").WithDynamic(none, dynamic).ErrorOfStoredValues());
+        Assert.Null(Parse($"{key}={DefaultBuilder}").WithDynamic(none, dynamic).ErrorOfStoredValues());
     }
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class ProtectiveSettingsTests
         BrokerConfiguration current = Parse("listeners=PLAINTEXT://:1,SSL://:2");
         BrokerConfiguration next = current.WithDynamic(new Dictionary<string, string>(), new Dictionary<string, string> { ["listeners"] = listeners });
 
-        Assert.Equal(isRefused, ProtectiveSettings.FaultOfListeners(current, next) is not null);
+        Assert.Equal(isRefused, ProtectiveSettings.ErrorOfListeners(current, next) is not null);
     }
 
     [Fact]

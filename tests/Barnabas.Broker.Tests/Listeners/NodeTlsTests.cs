@@ -173,10 +173,10 @@ public sealed class NodeTlsTests : IDisposable
         new NodeTls(current, NullLogger.Instance).Of("SSL");
         var other = new TestAuthority("CN=other");
         Dictionary<string, string> change = new() { [Own + "ssl.truststore.location"] = _files.Write("both.pem", File.ReadAllText(_files.Trust) + other.Certificate.ExportCertificatePem()) };
-        Assert.Null(current.FaultOf(current.Value.WithDynamic(new Dictionary<string, string>(), change)));
+        Assert.Null(current.ErrorOf(current.Value.WithDynamic(new Dictionary<string, string>(), change)));
 
         change[Own + KeyStore] = _properties[KeyStore] = _files.Write("next.pem", other.Issue("broker", Host, "old.test"));
-        Assert.StartsWith("Nodes would refuse each other", current.FaultOf(current.Value.WithDynamic(new Dictionary<string, string>(), change)));
+        Assert.StartsWith("Nodes would refuse each other", current.ErrorOf(current.Value.WithDynamic(new Dictionary<string, string>(), change)));
         Assert.Contains("CN=other", Assert.Throws<ConfigurationException>(() => new NodeTls(new(BrokerConfiguration.Parse(_properties)), NullLogger.Instance).Of("SSL")).Message);
     }
 
@@ -202,7 +202,7 @@ public sealed class NodeTlsTests : IDisposable
             [Own + KeyStore] = _files.Write("next.pem", _files.Authority.Issue("other", Host, "old.test")),
         };
 
-        Assert.Contains("different subject", current.FaultOf(current.Value.WithDynamic(new Dictionary<string, string>(), change)));
+        Assert.Contains("different subject", current.ErrorOf(current.Value.WithDynamic(new Dictionary<string, string>(), change)));
     }
 
     private static AdminClient Connect(KafkaCluster kafka, TlsOptions tls) =>

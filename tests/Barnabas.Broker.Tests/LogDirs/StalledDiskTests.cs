@@ -52,14 +52,14 @@ public sealed class StalledDiskTests : IAsyncLifetime
         var first = ProduceAsync(connection, Cold);
         var second = ProduceAsync(connection, Cold);
         var beside = ProduceAsync(other, Cold);
-        await QuorumSite.UntilAsync(() => _broker.Monitor.DiskTrouble is not null);
+        await QuorumSite.UntilAsync(() => _broker.Monitor.DiskError is not null);
 
         // The first append to a log needs a disk thread.
         Assert.Equal(ErrorCode.None, await QuorumSite.ProduceAsync(_broker, "fresh").WaitAsync(Patience));
         Assert.Equal(ErrorCode.None, await QuorumSite.ProduceAsync(_broker, Warm).WaitAsync(Patience));
         var described = await ZooKeeperSite.CallAsync(_broker, new DescribeLogDirsRequest { Topics = null }, 4).WaitAsync(Patience);
         Assert.Equal(2, described.Results.Count);
-        Assert.Matches($"the disk of .*{Cold} is stalled", _broker.Monitor.DiskTrouble);
+        Assert.Matches($"the disk of .*{Cold} is stalled", _broker.Monitor.DiskError);
         Assert.Null(_broker.Monitor.WhyNotReady);
         Assert.EndsWith(Cold, Assert.Single(await Task.Run(StalledByMetric).WaitAsync(Patience)), StringComparison.Ordinal);
         Assert.Contains("is stalled", Assert.Single(await WhyAsync(Cold)).Text, StringComparison.Ordinal);
@@ -72,7 +72,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
         Assert.Equal([1L, 2, 3], responses.Select(static response => response.BaseOffset).Order());
         Assert.True(responses[0].BaseOffset < responses[1].BaseOffset);
         await Wait.UntilAsync(async () => (await WhyAsync(Cold)).Single().Text.Contains("answers again", StringComparison.Ordinal));
-        Assert.Null(_broker.Monitor.DiskTrouble);
+        Assert.Null(_broker.Monitor.DiskError);
     }
 
     [Fact]

@@ -69,7 +69,7 @@ public sealed class ClusterRegistryTests
         int id = await successor.RegisterAsync("a", 2);
 
         Assert.Equal(1, old.Image.Topics.Partition(Topic, 0)!.Leader);
-        Assert.NotNull((await old.Schemas.Registry.Follower.CatchUpAsync()).Doubt);
+        Assert.NotNull((await old.Schemas.Registry.Follower.CatchUpAsync()).Error);
         Assert.Equal(RegistryCalls.Schema(1), await old.SchemaAsync(1));
         var (byId, latest, next) = (old.SchemaAsync(id), old.GetAsync("/subjects/a/versions/latest"), old.RegisterAsync("b", 3));
         site.Network.Heal("broker-1");
@@ -113,7 +113,7 @@ public sealed class ClusterRegistryTests
         var caughtUp = await successor.Schemas.Registry.Follower.CatchUpAsync();
 
         // The successor knows that the record is committed only if its last fetch came late.
-        Assert.True(caughtUp.Doubt is not null || caughtUp.Snapshot.State.SchemaCount == 1);
+        Assert.True(caughtUp.Error is not null || caughtUp.Snapshot.State.SchemaCount == 1);
         followers.Open();
         Assert.Equal(RegistryCalls.Schema(1), await successor.SchemaAsync(id));
     }

@@ -61,7 +61,7 @@ public sealed class EventStreamTests(Shop shop)
     public async Task Beyond_the_limit_a_call_is_answered_once()
     {
         await using var site = await Site.StartAsync();
-        var responses = await Task.WhenAll(Enumerable.Range(0, EventStreams.MostAtOnce + 1).Select(_ => site.OpenAsync("GET groups")));
+        var responses = await Task.WhenAll(Enumerable.Range(0, EventStreams.MaxAtOnce + 1).Select(_ => site.OpenAsync("GET groups")));
         Assert.Equal("""{"gaps":[],"groups":[]}""", await Assert.Single(responses, response => response.Content.Headers.ContentType!.MediaType == "application/json").Content.ReadAsStringAsync());
         Array.ForEach(responses, response => response.Dispose());
     }

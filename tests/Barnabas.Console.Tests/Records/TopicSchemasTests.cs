@@ -23,7 +23,7 @@ public sealed class TopicSchemasTests
 
         Assert.All(Enumerable.Range(1000, 5000), id => Assert.NotNull(schemas.Find(new(id), isKey: true).Fault));
 
-        Assert.Equal(TopicSchemas.MostMisses + 1, _calls.Count);
+        Assert.Equal(TopicSchemas.MaxMisses + 1, _calls.Count);
         Assert.Contains("not looked up", schemas.Find(new(9), isKey: true).Fault);
         Assert.NotNull(schemas.Find(new(7), isKey: true).Parsed);
         Assert.NotNull(schemas.Find(new(8), isKey: false).Parsed);

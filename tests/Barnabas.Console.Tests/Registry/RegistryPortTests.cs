@@ -85,7 +85,7 @@ public sealed class RegistryPortTests(RegistryPortTests.Node node) : IClassFixtu
     {
         string schema = $$"""{"type":"record","name":"Long","doc":"{{new string('x', RegistryPages.LargeResponseBytes)}}","fields":[]}""";
         await Http.AskAsync(node.Site.Url, "POST /subjects/long/versions", 200, JsonContent.Create(new { schema }));
-        for (int call = 0; call <= RegistryPages.MostLargeResponses; call++)
+        for (int call = 0; call <= RegistryPages.MaxLargeResponses; call++)
         {
             await Http.AskAsync(node.Site.Url, "GET /subjects/long/versions/1", 200);
         }

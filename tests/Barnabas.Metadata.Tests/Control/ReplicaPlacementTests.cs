@@ -29,5 +29,5 @@ public sealed class ReplicaPlacementTests
 
     [Fact]
     public void Nothing_is_placed_where_all_brokers_are_fenced() =>
-        Assert.Equal("All brokers are currently fenced.", new StripedReplicaPlacer(new Random(1)).Place([new(1, null, true)], 1, 1).Fault);
+        Assert.Equal("All brokers are currently fenced.", new StripedReplicaPlacer(new Random(1)).Place([new(1, null, true)], 1, 1).Error);
 }

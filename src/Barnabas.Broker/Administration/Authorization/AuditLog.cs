@@ -10,7 +10,7 @@ internal static partial class AuditLog
 {
     public const string Name = "kafka.authorizer.logger";
 
-    private const int LongestName = 1000;
+    private const int MaxName = 1000;
 
     public static void Write(ILogger logger, LogLevel level, RequestContext context, Right right, string name, bool isAllowed, string rule) => Decided(
         logger,
@@ -41,7 +41,7 @@ internal static partial class AuditLog
         string.Concat(value.ToString().Select(static (letter, index) => index > 0 && char.IsUpper(letter) ? $"_{letter}" : $"{letter}")).ToUpperInvariant();
 
     /// <summary>Clients choose the names, and must not be able to forge lines with them.</summary>
-    private static string Printable(string text) => string.Concat(text.Take(LongestName).Select(static character => char.IsControl(character) ? '?' : character));
+    private static string Printable(string text) => string.Concat(text.Take(MaxName).Select(static character => char.IsControl(character) ? '?' : character));
 
     [LoggerMessage(
         Message = "Principal = {Principal} is {Outcome} operation = {Operation} from host = {Host} on resource = {Type}:LITERAL:{Resource} for request = {Api} "

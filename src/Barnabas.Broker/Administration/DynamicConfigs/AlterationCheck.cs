@@ -21,8 +21,8 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
     /// <summary>Whether this is the controller's check, which leaves the validation of broker values to each broker.</summary>
     public bool IsOfController { get; init; }
 
-    /// <inheritdoc cref="CurrentConfiguration.FaultOf"/>
-    public required Func<BrokerConfiguration, string?> FaultOf { get; init; }
+    /// <inheritdoc cref="CurrentConfiguration.ErrorOf"/>
+    public required Func<BrokerConfiguration, string?> ErrorOf { get; init; }
 
     /// <summary>Returns an error for each alteration, or <see cref="ApiError.None"/> if the controller should get it.</summary>
     public ApiError[] Check(RequestContext context, IReadOnlyList<ConfigAlteration> alterations)
@@ -46,8 +46,8 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
 
     private static ApiError CheckPlugins(ConfigAlteration alteration) => alteration.Changes
         .Where(static change => change.Operation == ConfigOperation.Set)
-        .Select(static change => ProtectiveSettings.FaultOf(change.Name, change.Value!))
-        .FirstOrDefault(static fault => fault is not null) is { } refusal ? new(ErrorCode.InvalidRequest, refusal) : ApiError.None;
+        .Select(static change => ProtectiveSettings.ErrorOf(change.Name, change.Value!))
+        .FirstOrDefault(static reason => reason is not null) is { } refusal ? new(ErrorCode.InvalidRequest, refusal) : ApiError.None;
 
     private ApiError Check(RequestContext context, ConfigAlteration alteration)
     {
@@ -91,8 +91,8 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
             }
         }
 
-        string? fault = DynamicBrokerRules.Validate(values, isPerBroker) ?? FaultOfWhole(dynamic, values, isPerBroker);
-        return fault is null ? ApiError.None : new(ErrorCode.InvalidRequest, fault);
+        string? reason = DynamicBrokerRules.Validate(values, isPerBroker) ?? ErrorOfWhole(dynamic, values, isPerBroker);
+        return reason is null ? ApiError.None : new(ErrorCode.InvalidRequest, reason);
     }
 
     private static ApiError Apply(ConfigChange change, ref ImmutableSortedDictionary<string, string> values)
@@ -128,7 +128,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
     }
 
     /// <summary>Finds conflicts between keys.</summary>
-    private string? FaultOfWhole(ConfigurationsImage dynamic, IReadOnlyDictionary<string, string> values, bool isPerBroker)
+    private string? ErrorOfWhole(ConfigurationsImage dynamic, IReadOnlyDictionary<string, string> values, bool isPerBroker)
     {
         var current = configuration();
         var changed = isPerBroker
@@ -136,8 +136,8 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
             : current.WithDynamic(values, dynamic.Of(ConfigResource.Broker(identity.NodeId)));
         return changed.Errors.Except(current.Errors).FirstOrDefault()
             ?? DynamicBrokerRules.FaultOfThreads(current, changed)
-            ?? ProtectiveSettings.FaultOfListeners(current, changed)
-            ?? (isPerBroker ? FaultOf(changed) : null);
+            ?? ProtectiveSettings.ErrorOfListeners(current, changed)
+            ?? (isPerBroker ? ErrorOf(changed) : null);
     }
 
     private ApiError CheckBrokerLogger(ConfigAlteration alteration)

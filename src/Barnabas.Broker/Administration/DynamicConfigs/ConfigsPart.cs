@@ -29,7 +29,7 @@ internal sealed class ConfigsPart(NodeContext node, Func<MetadataImage> image) :
         var check = new AlterationCheck(node.Identity, image, Current, _loggers)
         {
             IsOfController = site.IsOfController,
-            FaultOf = node.Current.FaultOf,
+            ErrorOf = node.Current.ErrorOf,
         };
         return new ConfigAlterer(check, Current, _loggers, node.Time);
     }

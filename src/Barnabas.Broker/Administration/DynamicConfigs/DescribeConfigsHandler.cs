@@ -111,9 +111,9 @@ public sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<Metadat
 
     private (ApiError Error, IEnumerable<ConfigEntry> Entries) FindTopic(string name)
     {
-        if (TopicName.Fault(name) is { } fault)
+        if (TopicName.Fault(name) is { } reason)
         {
-            return Failed(ErrorCode.InvalidTopicException, fault);
+            return Failed(ErrorCode.InvalidTopicException, reason);
         }
 
         var current = image();

@@ -16,7 +16,7 @@ internal sealed class CleanerLoop(LogManager logs, TombstoneHolds holds, Current
     private const long ShortestBackoffMs = 10;
 
     /// <summary>About 25 days. A much longer delay would exceed the limit of a timer.</summary>
-    private const long LongestBackoffMs = int.MaxValue;
+    private const long MaxBackoffMs = int.MaxValue;
 
     public void Start() => tasks.StartLoop("compacting the logs", () => tasks.Threads.Run(RunAsync));
 
@@ -24,7 +24,7 @@ internal sealed class CleanerLoop(LogManager logs, TombstoneHolds holds, Current
     {
         while (!tasks.IsStopping)
         {
-            long backoff = Math.Clamp(configuration.Value.LogCleanerBackoffMs, ShortestBackoffMs, LongestBackoffMs);
+            long backoff = Math.Clamp(configuration.Value.LogCleanerBackoffMs, ShortestBackoffMs, MaxBackoffMs);
             await tasks.DelayAsync(TimeSpan.FromMilliseconds(backoff)).ConfigureAwait(false);
             await CompactAsync(configuration.Value).ConfigureAwait(false);
         }

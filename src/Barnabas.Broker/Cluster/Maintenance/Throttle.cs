@@ -6,8 +6,8 @@ namespace Barnabas.Broker.Maintenance;
 internal sealed class Throttle(double bytesPerSecond, Threads threads, TimeProvider time)
 {
     /// <summary>In seconds. Shorter waits are skipped.</summary>
-    private const double Shortest = 0.02;
-    private const double Longest = 60;
+    private const double MinSeconds = 0.02;
+    private const double MaxSeconds = 60;
 
     private readonly long _started = time.GetTimestamp();
     private long _bytes;
@@ -17,9 +17,9 @@ internal sealed class Throttle(double bytesPerSecond, Threads threads, TimeProvi
     public void Add(long bytes, CancellationToken stopped)
     {
         double due = Interlocked.Add(ref _bytes, bytes) / bytesPerSecond;
-        while (due - time.GetElapsedTime(_started).TotalSeconds is > Shortest and double ahead)
+        while (due - time.GetElapsedTime(_started).TotalSeconds is > MinSeconds and double ahead)
         {
-            threads.Delay(TimeSpan.FromSeconds(Math.Min(ahead, Longest)), time, stopped).GetAwaiter().GetResult();
+            threads.Delay(TimeSpan.FromSeconds(Math.Min(ahead, MaxSeconds)), time, stopped).GetAwaiter().GetResult();
         }
     }
 }

@@ -167,11 +167,11 @@ internal sealed partial class BrokerMembership : IDisposable
         _machine.Start(Now);
         while (_machine.State != MembershipState.Left)
         {
-            TimeSpan pause = await AskAsync().ConfigureAwait(false);
-            Report(pause);
-            if (pause != TimeSpan.Zero)
+            TimeSpan backoff = await AskAsync().ConfigureAwait(false);
+            Report(backoff);
+            if (backoff != TimeSpan.Zero)
             {
-                _timer.Change(pause, Timeout.InfiniteTimeSpan);
+                _timer.Change(backoff, Timeout.InfiniteTimeSpan);
                 await _wake.Task.WaitAsync(_tasks.Stopping).ConfigureAwait(false);
             }
 
@@ -204,12 +204,12 @@ internal sealed partial class BrokerMembership : IDisposable
             };
             var answer = await _tasks.UntilStopping(_controller.HeartbeatAsync(heartbeat)).ConfigureAwait(false);
             Interlocked.Add(ref _heartbeats, answer.ErrorCode == ErrorCode.None ? 1 : 0);
-            TimeSpan pause = _machine.OnHeartbeat(answer, Now, IsIdRegistered());
+            TimeSpan backoff = _machine.OnHeartbeat(answer, Now, IsIdRegistered());
 
             // Only right after an accepted heartbeat, which shows that no other process has taken the id.
             return answer.ErrorCode == ErrorCode.None && _machine.State == MembershipState.Active && !_hasAmended && LacksDirectories()
-                ? await AmendAsync(pause).ConfigureAwait(false)
-                : pause;
+                ? await AmendAsync(backoff).ConfigureAwait(false)
+                : backoff;
         }
         catch (Exception failure) when (!_tasks.IsStop(failure))
         {
@@ -218,12 +218,12 @@ internal sealed partial class BrokerMembership : IDisposable
     }
 
     /// <summary>Registers the same incarnation again, which keeps its epoch and its partitions. After a refusal, the next heartbeat tries again.</summary>
-    private async Task<TimeSpan> AmendAsync(TimeSpan pause)
+    private async Task<TimeSpan> AmendAsync(TimeSpan backoff)
     {
         _registration.LogDirs = [.. _registration.LogDirs.Except(LostDirectories())];
         var response = await _tasks.UntilStopping(_controller.RegisterBrokerAsync(_registration)).ConfigureAwait(false);
         _hasAmended = response.ErrorCode == ErrorCode.None;
-        return _hasAmended && response.BrokerEpoch != _machine.BrokerEpoch ? _machine.OnRegistration(response, Now) : pause;
+        return _hasAmended && response.BrokerEpoch != _machine.BrokerEpoch ? _machine.OnRegistration(response, Now) : backoff;
     }
 
     /// <summary>Passes on the changes that other threads have requested meanwhile. Returns false if the loop has to stop.</summary>
@@ -253,7 +253,7 @@ internal sealed partial class BrokerMembership : IDisposable
         return true;
     }
 
-    private void Report(TimeSpan pause)
+    private void Report(TimeSpan backoff)
     {
         if (_machine.BrokerEpoch != _brokerEpoch)
         {
@@ -268,7 +268,7 @@ internal sealed partial class BrokerMembership : IDisposable
         }
 
         // A problem that the first retry solves is not worth a warning, and one warning is enough for the rest.
-        bool isStuck = _machine.Problem is not null && pause != TimeSpan.Zero && !_isDisposed;
+        bool isStuck = _machine.Problem is not null && backoff != TimeSpan.Zero && !_isDisposed;
         if (isStuck && !_hasWarned)
         {
             LogProblem(_registration.BrokerId, GoalOf(_machine.State), _machine.Problem!);

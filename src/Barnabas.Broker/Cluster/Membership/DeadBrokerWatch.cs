@@ -17,12 +17,12 @@ internal sealed partial class DeadBrokerWatch(
     int nodeId, string listenerName, IBrokerDialer dialer, Func<int, long, Task<bool>> fence, NodeTasks tasks, ILogger logger) : IMetadataPublisher
 {
     /// <summary>A proxy in front of a dead broker accepts every connection and closes it.</summary>
-    private const int MostShortConnections = 3;
+    private const int MaxShortConnections = 3;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The dead broker may have been the active controller too, and this node may be about to succeed it.</summary>
-    private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan BackoffAfterRefusal = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<int, (long Epoch, CancellationTokenSource Ending)> _watched = [];
 
@@ -76,7 +76,7 @@ internal sealed partial class DeadBrokerWatch(
         int shortInARow = 0;
         while (!ending.IsCancellationRequested)
         {
-            TimeSpan pause = Pause;
+            TimeSpan backoff = Backoff;
             try
             {
                 var connection = await dialer.ConnectAsync(endpoint.Host, endpoint.Port, new() { Threads = tasks.Threads }, ending).ConfigureAwait(false);
@@ -85,10 +85,10 @@ internal sealed partial class DeadBrokerWatch(
                     hasWorked = true;
                     long connected = tasks.Time.GetTimestamp();
                     await connection.Ended.WaitAsync(ending).ConfigureAwait(false);
-                    shortInARow = tasks.Time.GetElapsedTime(connected) < Pause ? shortInARow + 1 : 0;
+                    shortInARow = tasks.Time.GetElapsedTime(connected) < Backoff ? shortInARow + 1 : 0;
                 }
 
-                if (shortInARow <= MostShortConnections)
+                if (shortInARow <= MaxShortConnections)
                 {
                     continue;
                 }
@@ -101,7 +101,7 @@ internal sealed partial class DeadBrokerWatch(
                     return;
                 }
 
-                pause = PauseAfterRefusal;
+                backoff = BackoffAfterRefusal;
             }
             catch (IOException)
             {
@@ -112,7 +112,7 @@ internal sealed partial class DeadBrokerWatch(
                 return;
             }
 
-            await tasks.Threads.Delay(pause, tasks.Time, ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await tasks.Threads.Delay(backoff, tasks.Time, ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

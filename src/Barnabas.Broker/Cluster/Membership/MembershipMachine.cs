@@ -13,8 +13,8 @@ internal sealed class MembershipMachine(MembershipOptions options)
     /// <summary>Brokers that do not follow the metadata are fenced before this many requests.</summary>
     private const int MaxLeavingRequests = 20;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
 
     private bool _isReady;
     private bool _hasJoined;
@@ -71,7 +71,7 @@ internal sealed class MembershipMachine(MembershipOptions options)
                 return TimeSpan.Zero;
             case ErrorCode.BrokerIdNotRegistered or ErrorCode.StaleBrokerEpoch when !isIdRegistered:
                 State = MembershipState.Unregistered;
-                return Pause();
+                return NextBackoff();
             default:
                 return Fail($"The controller refused a heartbeat: {response.ErrorCode}.", now);
         }
@@ -109,7 +109,7 @@ internal sealed class MembershipMachine(MembershipOptions options)
             return TimeSpan.Zero;
         }
 
-        return _attempts < MaxLeavingRequests ? Pause() : GiveUp("Not every broker knows the new leaders yet.");
+        return _attempts < MaxLeavingRequests ? NextBackoff() : GiveUp("Not every broker knows the new leaders yet.");
     }
 
     private TimeSpan Fail(string reason, TimeSpan now, bool isFinal = false)
@@ -117,7 +117,7 @@ internal sealed class MembershipMachine(MembershipOptions options)
         Problem = reason;
         TimeSpan waited = now - _lastProgress;
         bool isOver = State == MembershipState.Leaving ? isFinal || waited >= options.LeaveLimit : !_hasJoined && (isFinal || waited >= options.JoinLimit);
-        return isOver ? GiveUp(reason) : Pause();
+        return isOver ? GiveUp(reason) : NextBackoff();
     }
 
     private TimeSpan GiveUp(string reason)
@@ -127,9 +127,9 @@ internal sealed class MembershipMachine(MembershipOptions options)
     }
 
     /// <summary>The first retry is immediate, because most problems have cleared by then.</summary>
-    private TimeSpan Pause()
+    private TimeSpan NextBackoff()
     {
         _attempts++;
-        return _attempts == 1 ? TimeSpan.Zero : ExponentialBackoff.After(_attempts - 1, FirstPause, LongestPause);
+        return _attempts == 1 ? TimeSpan.Zero : ExponentialBackoff.After(_attempts - 1, FirstBackoff, MaxBackoff);
     }
 }

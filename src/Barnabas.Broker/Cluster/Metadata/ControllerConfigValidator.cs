@@ -61,9 +61,9 @@ public sealed class ControllerConfigValidator(BrokerConfiguration configuration)
             return Refuse("Default topic resources are not allowed.");
         }
 
-        if (TopicName.Fault(name) is { } fault)
+        if (TopicName.Fault(name) is { } problem)
         {
-            return new ApiError(ErrorCode.InvalidTopicException, fault);
+            return new ApiError(ErrorCode.InvalidTopicException, problem);
         }
 
         if (TopicConfigurationRules.Validate(values.ToDictionary(v => v.Key, v => (string?)v.Value)) is { } error)

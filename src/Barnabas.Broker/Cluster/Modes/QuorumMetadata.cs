@@ -189,7 +189,7 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     public async Task JoinAsync(BrokerRegistrationRequest? broker, Action listen, CancellationToken cancellation)
     {
-        if (_options.Configuration.IsSingleNode && BootstrapServers.AreInDoubt(_options.Configuration))
+        if (_options.Configuration.IsSingleNode && BootstrapServers.MayNameOtherNodes(_options.Configuration))
         {
             Loop.Post(ReportSingleNode);
         }

@@ -33,7 +33,7 @@ namespace Barnabas.Broker.Modes;
 /// </summary>
 internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(250);
 
     private readonly BrokerOptions _options;
     private readonly int _brokerId;
@@ -217,7 +217,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
                 return;
             }
 
-            await _options.Threads.Delay(RetryPause, _options.Time, CancellationToken.None).ConfigureAwait(false);
+            await _options.Threads.Delay(RetryBackoff, _options.Time, CancellationToken.None).ConfigureAwait(false);
         }
     }
 }

@@ -7,7 +7,7 @@ namespace Barnabas.Broker.Partitions;
 /// </summary>
 internal sealed class FollowerReminders(Action<int> hurry, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<int, Queue<Leadership>> _waiting = [];
@@ -46,7 +46,7 @@ internal sealed class FollowerReminders(Action<int> hurry, TimeProvider time) : 
         }
     }
 
-    private ITimer StartTimer() => time.CreateTimer(static reminders => ((FollowerReminders)reminders!).Remind(), this, Pause, Timeout.InfiniteTimeSpan);
+    private ITimer StartTimer() => time.CreateTimer(static reminders => ((FollowerReminders)reminders!).Remind(), this, Interval, Timeout.InfiniteTimeSpan);
 
     private void Remind()
     {

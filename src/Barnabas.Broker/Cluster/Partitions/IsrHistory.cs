@@ -11,10 +11,10 @@ internal static class IsrHistory
     {
         foreach (var follower in leader.Leaving)
         {
-            string trouble = follower.End == Follower.Unknown ? "has not fetched from this leader"
+            string error = follower.End == Follower.Unknown ? "has not fetched from this leader"
                 : follower.CaughtUpMs == Follower.Never ? "has never caught up with this leader"
                 : $"is {(nowMs - follower.CaughtUpMs) / 1000} s behind, at offset {follower.End} of {leader.End}";
-            history.Add(id, $"asks to shrink the ISR because follower {follower.BrokerId} {trouble} (replica.lag.time.max.ms is {maxLagMs})", $"follower {follower.BrokerId}");
+            history.Add(id, $"asks to shrink the ISR because follower {follower.BrokerId} {error} (replica.lag.time.max.ms is {maxLagMs})", $"follower {follower.BrokerId}");
         }
     }
 }

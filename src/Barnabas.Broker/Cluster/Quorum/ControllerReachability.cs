@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Quorum;
 internal sealed partial class ControllerReachability(TimeProvider time, ILogger logger)
 {
     /// <summary>After this long without an attempt, the controller may have been back in the meantime.</summary>
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<int, Absence> _lost = [];
     private readonly ConcurrentDictionary<int, string> _foreign = [];
@@ -54,7 +54,7 @@ internal sealed partial class ControllerReachability(TimeProvider time, ILogger 
 
         long now = time.GetTimestamp();
         string name = NameOf(nodeId, address);
-        if (!_lost.TryGetValue(nodeId, out var absence) || time.GetElapsedTime(absence.LastAttempt, now) > LongestPause)
+        if (!_lost.TryGetValue(nodeId, out var absence) || time.GetElapsedTime(absence.LastAttempt, now) > MaxInterval)
         {
             _lost[nodeId] = new(name, now, now);
             LogLost(name, reason);

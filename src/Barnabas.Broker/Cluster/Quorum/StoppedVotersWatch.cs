@@ -16,7 +16,7 @@ internal sealed class StoppedVotersWatch(Func<IReadOnlyList<NodeAddress?>> other
     /// <summary>Several rounds, because a restarting node also refuses connections for a moment.</summary>
     private const int Rounds = 2;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Completes when the others have stopped; never for a node that is the only voter.</summary>
     /// <exception cref="OperationCanceledException">The caller no longer needs the result.</exception>
@@ -24,7 +24,7 @@ internal sealed class StoppedVotersWatch(Func<IReadOnlyList<NodeAddress?>> other
     {
         for (int refused = 0; refused < Rounds;)
         {
-            await threads.Delay(Pause, time, cancellation).ConfigureAwait(false);
+            await threads.Delay(Interval, time, cancellation).ConfigureAwait(false);
             refused = await AllRefuseAsync(cancellation).ConfigureAwait(false) ? refused + 1 : 0;
         }
     }

@@ -17,12 +17,12 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     private const int FirstEpoch = 0;
 
     /// <summary>The limit may change in the meantime.</summary>
-    private const long LongestRestMs = 500;
+    private const long MaxDelayMs = 500;
 
     private const long MinFlushCheckMs = 5;
 
     private readonly Dictionary<(Guid TopicId, int Index), FollowedPartition> _partitions = [];
-    private readonly PriorityQueue<FollowedPartition, long> _paused = new();
+    private readonly PriorityQueue<FollowedPartition, long> _delayed = new();
     private readonly List<FollowedPartition> _changed = [];
     private readonly List<FollowedPartition> _forgotten = [];
     private int _inSession;
@@ -36,7 +36,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     public int Count => _partitions.Count;
 
     /// <summary>When the first paused partition may be fetched again, or null.</summary>
-    public long? NextDueMs => _paused.TryPeek(out _, out long due) ? due : null;
+    public long? NextDueMs => _delayed.TryPeek(out _, out long due) ? due : null;
 
     public FollowedPartition? Find(Guid topicId, int index) => _partitions.GetValueOrDefault((topicId, index));
 
@@ -79,8 +79,8 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     public void Pause(FollowedPartition partition, long nowMs)
     {
         LeaveSession(partition);
-        long pause = ExponentialBackoff.After(Math.Min(++partition.Failures, MaxCountedFailures), options.FirstBackoffMs, options.BackoffMs);
-        _paused.Enqueue(partition, nowMs + pause);
+        long backoff = ExponentialBackoff.After(Math.Min(++partition.Failures, MaxCountedFailures), options.FirstBackoffMs, options.BackoffMs);
+        _delayed.Enqueue(partition, nowMs + backoff);
     }
 
     /// <summary>Suspends a throttled or withdrawn partition until <see cref="Next"/> finds that it may be fetched again.</summary>
@@ -88,7 +88,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     {
         LeaveSession(partition);
         partition.IsResting = true;
-        _paused.Enqueue(partition, nowMs + Math.Min(restMs, LongestRestMs));
+        _delayed.Enqueue(partition, nowMs + Math.Min(restMs, MaxDelayMs));
     }
 
     /// <summary>
@@ -97,9 +97,9 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     /// </summary>
     public FetchRequest? Next(long nowMs, Func<FollowedPartition, long>? restMsOf = null, Func<FollowedPartition, bool>? isFlushing = null)
     {
-        while (_paused.TryPeek(out var waiting, out long due) && due <= nowMs)
+        while (_delayed.TryPeek(out var waiting, out long due) && due <= nowMs)
         {
-            _paused.Dequeue();
+            _delayed.Dequeue();
             if (waiting.IsResting && IsFollowed(waiting) && restMsOf?.Invoke(waiting) is > 0 and var restMs)
             {
                 Rest(waiting, nowMs, restMs);
@@ -201,8 +201,8 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     {
         LeaveSession(partition);
         long since = partition.FlushingSinceMs ??= nowMs;
-        long due = nowMs + Math.Clamp((nowMs - since) / 4, MinFlushCheckMs, LongestRestMs);
-        _paused.Enqueue(partition, due);
+        long due = nowMs + Math.Clamp((nowMs - since) / 4, MinFlushCheckMs, MaxDelayMs);
+        _delayed.Enqueue(partition, due);
         _lastFlushCheckMs = Math.Max(_lastFlushCheckMs, due);
     }
 

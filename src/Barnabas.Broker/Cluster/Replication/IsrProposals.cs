@@ -15,7 +15,7 @@ namespace Barnabas.Broker.Replication;
 /// </summary>
 internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch, IClusterController controller, NodeTasks tasks, ILogger logger)
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _gate = new();
     private Dictionary<Partition, IsrChange> _waiting = [];
@@ -58,7 +58,7 @@ internal sealed partial class IsrProposals(int brokerId, Func<long> brokerEpoch,
 
             if (!await TrySendAsync(sent).ConfigureAwait(false))
             {
-                await tasks.DelayAsync(RetryPause).ConfigureAwait(false);
+                await tasks.DelayAsync(RetryBackoff).ConfigureAwait(false);
             }
         }
     }

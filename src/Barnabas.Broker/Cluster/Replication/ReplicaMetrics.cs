@@ -73,8 +73,8 @@ internal sealed class ReplicaMetrics(int brokerId, PartitionTable partitions, Fu
         Led.Select(partition => Instruments.Series(read(partition), "topic", partition.Id.Topic, "partition", partition.Id.Partition));
 
     /// <summary>Trouble comes first, so that the limit on series does not hide it.</summary>
-    private IEnumerable<Measurement<long>> Flags(Func<Partition, bool> isTroubled) =>
-        EachLed(partition => isTroubled(partition) ? 1 : 0).OrderByDescending(static series => series.Value);
+    private IEnumerable<Measurement<long>> Flags(Func<Partition, bool> isUnhealthy) =>
+        EachLed(partition => isUnhealthy(partition) ? 1 : 0).OrderByDescending(static series => series.Value);
 
     /// <summary>As in Kafka, replicas that a reassignment is still adding do not count.</summary>
     private bool IsUnderReplicated(Partition partition) => StateOf(partition) is { } state && state.Isr.Length < state.Replicas.Length - state.AddingReplicas.Length;

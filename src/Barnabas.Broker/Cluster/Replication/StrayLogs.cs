@@ -46,7 +46,7 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         }
 
         Load();
-        SettleNamesakes(topics);
+        ResolveNamesakes(topics);
         foreach (var log in logs.Logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal).ToArray())
         {
             var (topic, index) = (log.TopicPartition.Topic, log.TopicPartition.Partition);
@@ -79,7 +79,7 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
     }
 
     /// <summary>Leaves each partition that is in several log directories its current log, or none if that is not certain.</summary>
-    private void SettleNamesakes(TopicsImage topics)
+    private void ResolveNamesakes(TopicsImage topics)
     {
         HashSet<PartitionLog> outdated = [];
         List<PartitionLog> uncertain = [];

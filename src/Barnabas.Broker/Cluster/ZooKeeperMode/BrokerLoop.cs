@@ -189,10 +189,10 @@ internal sealed class BrokerLoop
     {
         await Store.RefreshAsync(syncs).ConfigureAwait(false);
         RequireOwnCluster();
-        if (_published is null && Store.Faults is [var fault, ..])
+        if (_published is null && Store.Errors is [var error, ..])
         {
             // Falling back to the defaults for a topic's settings could delete records, and missing ACLs would expose them to everyone.
-            throw new BrokerStartException($"{fault} Correct it with zookeeper-shell.");
+            throw new BrokerStartException($"{error} Correct it with zookeeper-shell.");
         }
 
         if (Store.Reader.Controller.IsOfQuorum && _quorumImage is null)

@@ -147,11 +147,11 @@ internal sealed class MigrationDriver : IMetadataPublisher, IAsyncDisposable
 
         await _store.RefreshAsync().ConfigureAwait(false);
         bool isWaiting = image.Features.Migration == MigrationState.Waiting;
-        if (MigrationObstacles.Find(_store, image, _identity.ClusterId, _claim, _wasInCharge) is { } obstacle)
+        if (MigrationErrors.Find(_store, image, _identity.ClusterId, _claim, _wasInCharge) is { } reason)
         {
-            Report(LogLevel.Error, $"stopped. {obstacle}");
+            Report(LogLevel.Error, $"stopped. {reason}");
         }
-        else if (isWaiting && !_store.Reader.Controller.IsOfQuorum && MigrationObstacles.FindAwaited(_store, image, _loop.Quorum) is { } awaited)
+        else if (isWaiting && !_store.Reader.Controller.IsOfQuorum && MigrationErrors.FindAwaited(_store, image, _loop.Quorum) is { } awaited)
         {
             Report(LogLevel.Information, $"waiting for {awaited}.");
         }

@@ -32,14 +32,14 @@ internal sealed class BrokerSasl : IDisposable
             AuthenticationLog.NotAscii(_logger, key);
         }
 
-        if (Read(options.Configuration, isTrial: false) is { } fault)
+        if (Read(options.Configuration, isTrial: false) is { } error)
         {
             Dispose();
-            throw new ConfigurationException(fault);
+            throw new ConfigurationException(error);
         }
 
-        var others = current.FaultOf;
-        current.FaultOf = changed => others(changed) ?? FaultOf(changed);
+        var others = current.ErrorOf;
+        current.ErrorOf = changed => others(changed) ?? ErrorOf(changed);
         current.Changed += Follow;
     }
 
@@ -56,22 +56,22 @@ internal sealed class BrokerSasl : IDisposable
     public SaslListener? Find(string name) => _listeners.GetValueOrDefault(name);
 
     /// <summary>Says why the SASL settings in a configuration cannot be used; null if they can.</summary>
-    public string? FaultOf(BrokerConfiguration changed) => Read(changed, isTrial: true);
+    public string? ErrorOf(BrokerConfiguration changed) => Read(changed, isTrial: true);
 
     public void Dispose() => _meter?.Dispose();
 
     private void Follow(BrokerConfiguration changed)
     {
-        if (Read(changed, isTrial: false) is { } fault)
+        if (Read(changed, isTrial: false) is { } error)
         {
-            AuthenticationLog.NotChanged(_logger, fault);
+            AuthenticationLog.NotChanged(_logger, error);
         }
     }
 
     /// <summary>Sets up the listeners that are new, or whose settings differ from those in use. Returns the first error in them, or null.</summary>
     private string? Read(BrokerConfiguration configuration, bool isTrial)
     {
-        string? fault = null;
+        string? error = null;
         var open = ProtectiveSettings.FixedListeners(configuration.WithListenersOfFile()).UnionBy(configuration.Listeners, static endpoint => endpoint.Name);
         foreach (ListenerEndpoint endpoint in open.Where(static endpoint => endpoint.SecurityProtocol.HasSasl))
         {
@@ -82,11 +82,11 @@ internal sealed class BrokerSasl : IDisposable
             }
             catch (Exception e) when (e is SettingException or ConfigurationException)
             {
-                fault ??= e.Message;
+                error ??= e.Message;
             }
         }
 
-        return fault;
+        return error;
     }
 
     private void Read(ListenerSasl settings, string name, bool isTrial)

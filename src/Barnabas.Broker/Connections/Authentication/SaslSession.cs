@@ -15,7 +15,7 @@ namespace Barnabas.Broker.Authentication;
 internal sealed class SaslSession(SaslListener listener, ConnectionContext connection)
 {
     /// <summary>A client may have to try a few times to find a version of ApiVersions that the broker knows.</summary>
-    private const int MostVersionRequests = 3;
+    private const int MaxVersionRequests = 3;
     private const long ShortestRenewalIntervalMs = 1000;
 
     private Stage _stage;
@@ -60,7 +60,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
                 (_stage, _renewalMs) = (Stage.Handshake, Now);
                 break;
             case Stage.LoggedIn when Now - _loggedInMs <= _lifetimeMs:
-            case Stage.Handshake when key == ApiKey.ApiVersions && ++_versionRequests <= MostVersionRequests:
+            case Stage.Handshake when key == ApiKey.ApiVersions && ++_versionRequests <= MaxVersionRequests:
                 return true;
             case Stage.LoggedIn:
                 _stage = Stage.Ended;
@@ -90,7 +90,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
             await ((_stage, key) switch
             {
                 // The listener applies this limit only to the first login.
-                _ when request.Frame.Length > listener.LargestFrame => FailAsync(request, null, "a request exceeds sasl.server.max.receive.size"),
+                _ when request.Frame.Length > listener.MaxFrame => FailAsync(request, null, "a request exceeds sasl.server.max.receive.size"),
                 (Stage.Handshake, ApiKey.SaslHandshake) => ShakeHandsAsync(request),
                 (Stage.Messages, ApiKey.SaslAuthenticate) => AuthenticateAsync(request),
                 (Stage.BareMessages, _) => ExchangeAsync(request, null, request.Frame.ToArray()),

@@ -33,8 +33,8 @@ internal sealed partial class DynamicListeners
         (_node, _tls, _sasl, _logger) = (node, tls, sasl, node.Logging.CreateLogger<DynamicListeners>());
         _fixed = [.. ProtectiveSettings.FixedListeners(node.Configuration)];
         _open = [.. Changeable(node.Configuration)];
-        var others = node.Current.FaultOf;
-        node.Current.FaultOf = changed => FaultOf(changed) ?? others(changed);
+        var others = node.Current.ErrorOf;
+        node.Current.ErrorOf = changed => ErrorOf(changed) ?? others(changed);
     }
 
     /// <summary>Takes over a server that has bound the file's listeners and accepts no connections yet.</summary>
@@ -48,7 +48,7 @@ internal sealed partial class DynamicListeners
     private IEnumerable<ListenerEndpoint> Changeable(BrokerConfiguration configuration) => configuration.Listeners
         .Where(listener => !configuration.ControllerListenerNames.Contains(listener.Name) && Array.TrueForAll(_fixed, other => other.Name != listener.Name));
 
-    private string? FaultOf(BrokerConfiguration changed)
+    private string? ErrorOf(BrokerConfiguration changed)
     {
         var present = _node.Current.Value.Listeners;
         if (_server is not { } server || changed.Listeners.SequenceEqual(present))
@@ -61,16 +61,16 @@ internal sealed partial class DynamicListeners
             return $"Security protocol cannot be updated for existing listener {altered.Name}. Add a listener with another name.";
         }
 
-        return Changeable(changed).Except(_open).Select(added => FaultOfNew(added, changed) ?? FaultOfPort(added, server))
+        return Changeable(changed).Except(_open).Select(added => ErrorOfNew(added, changed) ?? ErrorOfPort(added, server))
             .FirstOrDefault(static fault => fault is not null);
     }
 
-    private string? FaultOfNew(ListenerEndpoint listener, BrokerConfiguration changed) =>
-        (listener.SecurityProtocol.HasTls ? _tls.FaultOfNew(listener.Name, changed) : null)
-            ?? (listener.SecurityProtocol.HasSasl ? _sasl.FaultOf(changed) : null);
+    private string? ErrorOfNew(ListenerEndpoint listener, BrokerConfiguration changed) =>
+        (listener.SecurityProtocol.HasTls ? _tls.ErrorOfNew(listener.Name, changed) : null)
+            ?? (listener.SecurityProtocol.HasSasl ? _sasl.ErrorOf(changed) : null);
 
     /// <summary>Binds the port on trial, unless the same change frees it.</summary>
-    private string? FaultOfPort(ListenerEndpoint listener, SocketServer server)
+    private string? ErrorOfPort(ListenerEndpoint listener, SocketServer server)
     {
         try
         {
@@ -109,7 +109,7 @@ internal sealed partial class DynamicListeners
 
             foreach (ListenerEndpoint listener in wanted.Except(_open))
             {
-                if (((configuration.Errors is [var error, ..] ? error : null) ?? FaultOfNew(listener, configuration) ?? Open(listener, server)) is { } fault)
+                if (((configuration.Errors is [var error, ..] ? error : null) ?? ErrorOfNew(listener, configuration) ?? Open(listener, server)) is { } fault)
                 {
                     LogNotOpened(listener, fault);
                 }

@@ -16,7 +16,7 @@ namespace Barnabas.Broker.Peers;
 internal sealed class ControllerChannel(
     QuorumLinks links, Func<(int Id, NodeAddress? Address)> activeController, TimeSpan timeout, Threads threads, TimeProvider time) : IControllerChannel
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(200);
 
     public async Task<TResponse> AskAsync<TResponse>(ApiKey key, Func<short, IRequest<TResponse>> request, CancellationToken cancellation = default)
@@ -42,7 +42,7 @@ internal sealed class ControllerChannel(
                 }
             }
 
-            await threads.Delay(RetryPause, time, cancellation).ConfigureAwait(false);
+            await threads.Delay(RetryBackoff, time, cancellation).ConfigureAwait(false);
         }
 
         throw new ControllerUnavailableException(links.IsDisposed

@@ -25,10 +25,10 @@ internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
     public KafkaConnectionOptions Connection => new()
     {
         Threads = options.Threads,
-        ConnectTimeout = TimeSpan.FromMilliseconds(Math.Min(TimeoutMs(options.Configuration.SocketConnectionSetupTimeoutMs), LongestConnectMs)),
+        ConnectTimeout = TimeSpan.FromMilliseconds(Math.Min(TimeoutMs(options.Configuration.SocketConnectionSetupTimeoutMs), MaxConnectMs)),
     };
 
-    private int LongestConnectMs => TimeoutMs(options.Configuration.SocketConnectionSetupTimeoutMaxMs);
+    private int MaxConnectMs => TimeoutMs(options.Configuration.SocketConnectionSetupTimeoutMaxMs);
 
     /// <summary>The options of links to a listener of other nodes. Callers add their own limits.</summary>
     public BrokerLinkOptions To(string listenerName, string clientId, ILogger logger) => new()
@@ -39,7 +39,7 @@ internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
         Login = _logins[listenerName],
         Logger = logger,
         Connection = Connection,
-        ConnectTimeoutMaxMs = LongestConnectMs,
+        ConnectTimeoutMaxMs = MaxConnectMs,
     };
 
     /// <summary>Creates links for the requests between a controller and brokers in ZooKeeper mode. Callers log their own failures.</summary>

@@ -93,21 +93,21 @@ internal sealed class ListenerTls
     /// <summary>
     /// Why a node with the stores of <paramref name="peer"/> would reject this one; null if it would not, or if nodes do not use this listener.
     /// </summary>
-    public string? FaultBefore(ListenerTls peer)
+    public string? ErrorBefore(ListenerTls peer)
     {
-        string? fault = Identity is null || !IsBetweenNodes ? null
+        string? error = Identity is null || !IsBetweenNodes ? null
             : (Server is null ? null : peer._trust.FaultOf(Identity, TlsRole.Server)) ?? (peer.ClientAuth == ClientAuth.None ? null : peer._trust.FaultOf(Identity, TlsRole.Client));
-        return fault is null ? null : $"Nodes would refuse each other on listener {_listener.Name}, because the certificate {Identity} {fault}.";
+        return error is null ? null : $"Nodes would refuse each other on listener {_listener.Name}, because the certificate {Identity} {error}.";
     }
 
     /// <summary>Why these stores cannot replace the ones in use; null if they can.</summary>
-    public string? FaultAfter(ListenerTls previous)
+    public string? ErrorAfter(ListenerTls previous)
     {
         if (previous.Identity?.Certificate is { } before && Identity?.Certificate is { } after && !before.Equals(after))
         {
-            if (after.FaultOfDates() is { } fault)
+            if (after.FaultOfDates() is { } error)
             {
-                return $"The certificate {Identity} {fault}.";
+                return $"The certificate {Identity} {error}.";
             }
 
             if (DistinguishedName.Format(before.SubjectName) != DistinguishedName.Format(after.SubjectName)
@@ -123,16 +123,16 @@ internal sealed class ListenerTls
             }
         }
 
-        return previous.FaultBefore(previous) is null ? FaultBefore(this) : null;
+        return previous.ErrorBefore(previous) is null ? ErrorBefore(this) : null;
     }
 
     /// <summary>Settings that are probably mistakes, but may work for some clients.</summary>
     public IEnumerable<string> Warnings()
     {
         TlsRole role = Server is null ? TlsRole.Client : TlsRole.Server;
-        if ((Identity?.FaultAs(role) is { } own ? $"The certificate {Identity} {own}." : FaultBefore(this)) is { } fault)
+        if ((Identity?.FaultAs(role) is { } own ? $"The certificate {Identity} {own}." : ErrorBefore(this)) is { } error)
         {
-            yield return fault;
+            yield return error;
         }
 
         if (_configuration.AdvertisedListeners.FirstOrDefault(listener => listener.Name == _listener.Name)?.Host is { } host

@@ -24,7 +24,7 @@ internal sealed partial class NodeTls
         _current = current;
         _logger = logger;
         current.Changed += Reload;
-        current.FaultOf = FaultOf;
+        current.ErrorOf = ErrorOf;
     }
 
     /// <exception cref="ConfigurationException">The listener's stores cannot be used.</exception>
@@ -42,7 +42,7 @@ internal sealed partial class NodeTls
     }
 
     /// <summary>Says why a listener that is not open yet cannot use its stores; null if it can.</summary>
-    public string? FaultOfNew(string name, BrokerConfiguration changed)
+    public string? ErrorOfNew(string name, BrokerConfiguration changed)
     {
         try
         {
@@ -65,7 +65,7 @@ internal sealed partial class NodeTls
     }
 
     /// <summary>Reloads a listener's stores if the change requires it. Returns the new stores, why they are rejected, or neither.</summary>
-    private static (ListenerTls? Next, string? Fault) Successor(string name, ListenerTls present, BrokerConfiguration changed)
+    private static (ListenerTls? Next, string? Error) Successor(string name, ListenerTls present, BrokerConfiguration changed)
     {
         changed = ProtectiveSettings.ConfigurationOf(name, changed);
         if (present.Server is not null && changed.Listeners.All(listener => listener.Name != name))
@@ -77,7 +77,7 @@ internal sealed partial class NodeTls
         try
         {
             ListenerTls? next = present.IsOutdatedBy(changed) ? new(changed, name, present.Properties) : null;
-            return next?.FaultAfter(present) is { } fault ? (null, fault) : (next, null);
+            return next?.ErrorAfter(present) is { } fault ? (null, fault) : (next, null);
         }
         catch (Exception e) when (e is SettingException or ConfigurationException)
         {
@@ -90,7 +90,7 @@ internal sealed partial class NodeTls
         try
         {
             var tls = new ListenerTls(ProtectiveSettings.ConfigurationOf(name, _current.Value), name, _properties);
-            return tls.IsBetweenBrokers && tls.FaultBefore(tls) is { } fault ? throw new ConfigurationException(fault) : Announce(name, tls);
+            return tls.IsBetweenBrokers && tls.ErrorBefore(tls) is { } fault ? throw new ConfigurationException(fault) : Announce(name, tls);
         }
         catch (SettingException e)
         {
@@ -98,11 +98,11 @@ internal sealed partial class NodeTls
         }
     }
 
-    private string? FaultOf(BrokerConfiguration changed) => _listeners
+    private string? ErrorOf(BrokerConfiguration changed) => _listeners
         .Select(listener => Successor(listener.Key, listener.Value, changed) switch
         {
             // Nodes change one at a time, so old and new stores must accept each other, unless the old ones are already unusable.
-            ({ } next, _) when listener.Value is var present && present.FaultBefore(present) is null => next.FaultBefore(present) ?? present.FaultBefore(next),
+            ({ } next, _) when listener.Value is var present && present.ErrorBefore(present) is null => next.ErrorBefore(present) ?? present.ErrorBefore(next),
             (_, var fault) => fault,
         })
         .FirstOrDefault(static fault => fault is not null);

@@ -8,7 +8,7 @@ namespace Barnabas.Broker.Coordinators;
 internal sealed class PartitionCoordinatorLog(Partition partition) : ICoordinatorLog
 {
     /// <summary>The size that is assumed for a coordinator's next batch. Nearly all are smaller.</summary>
-    private const int MostBytesOfADecision = 64 * 1024;
+    private const int MaxBytesOfADecision = 64 * 1024;
 
     public string Name { get; } = partition.Id.ToString();
 
@@ -28,7 +28,7 @@ internal sealed class PartitionCoordinatorLog(Partition partition) : ICoordinato
         }
     }
 
-    public bool MayWaitForDisk => partition.Log.MayWaitToAppend(MostBytesOfADecision);
+    public bool MayWaitForDisk => partition.Log.MayWaitToAppend(MaxBytesOfADecision);
 
     public int MaxBatchBytes
     {

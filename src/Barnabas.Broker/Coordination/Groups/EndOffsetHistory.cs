@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Groups;
 /// </summary>
 internal sealed class EndOffsetHistory
 {
-    private const int MostPoints = 24;
+    private const int MaxPoints = 24;
 
     /// <summary>In ascending order of both offset and time.</summary>
     private readonly List<Point> _points = [];
@@ -21,10 +21,10 @@ internal sealed class EndOffsetHistory
             return;
         }
 
-        if (_points.Count == MostPoints)
+        if (_points.Count == MaxPoints)
         {
             // Drops the point that leaves the smallest gap for its age, so that the error stays proportional to the lag.
-            _points.RemoveAt(Enumerable.Range(1, MostPoints - 2)
+            _points.RemoveAt(Enumerable.Range(1, MaxPoints - 2)
                 .MinBy(i => (double)(_points[i + 1].FirstSeenMs - _points[i - 1].LastSeenMs) / (nowMs - _points[i].FirstSeenMs + 1)));
         }
 

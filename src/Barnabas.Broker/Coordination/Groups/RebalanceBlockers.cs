@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Groups;
 /// <summary>Names the members that a group's rebalance is waiting for. Runs on the shard's loop.</summary>
 internal static class RebalanceBlockers
 {
-    private const int MostNamed = 5;
+    private const int MaxNamed = 5;
 
     /// <summary>One line for each member. Empty if the group is not rebalancing.</summary>
     public static List<string> Of(Group? group)
@@ -23,7 +23,7 @@ internal static class RebalanceBlockers
             StreamsGroup { State: StreamsGroupState.Reconciling } streams => Of(streams),
             _ => [],
         };
-        List<string> lines = [.. awaited.Take(MostNamed).Select(static what => $"the rebalance is waiting for {what}")];
+        List<string> lines = [.. awaited.Take(MaxNamed).Select(static what => $"the rebalance is waiting for {what}")];
         return awaited.Count() - lines.Count is > 0 and int others ? [.. lines, $"the rebalance is waiting for {others} more"] : lines;
     }
 

@@ -18,7 +18,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
 {
     private readonly PartitionTable _partitions;
     private readonly ShareStateMetrics _metrics;
-    private readonly Action<Action> _elsewhere;
+    private readonly Action<Action> _offload;
     private readonly NodeTasks _tasks;
     private readonly ILogger _logger;
 
@@ -37,7 +37,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         _tasks = tasks;
         _logger = logger;
         int threadCount = configuration.Get(ShareCoordinatorThreads);
-        _elsewhere = threads.Pool("share coordinator", () => threadCount);
+        _offload = threads.Pool("share coordinator", () => threadCount);
         WriteTimeout = TimeSpan.FromMilliseconds(configuration.Get(ShareCoordinatorWriteTimeoutMs));
         ShareStateSettings settings = new()
         {
@@ -53,7 +53,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
                 LoadBufferSize = configuration.Get(ShareCoordinatorLoadBufferSize),
                 CommitTimeoutMs = (int)WriteTimeout.TotalMilliseconds,
                 Compression = GroupConfigurationRules.ShareStateCodec(configuration),
-                RunElsewhere = _elsewhere,
+                RunElsewhere = _offload,
                 Loaded = metrics.OnLoaded,
                 Answers = threads,
             },
@@ -115,7 +115,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         // Otherwise a power failure could keep the deletion, and lose the snapshots that replace the deleted records.
         var flushed = await partition.Log.FlushAsync().ConfigureAwait(false);
         var pruned = new Completion(_tasks.Threads);
-        _elsewhere(() =>
+        _offload(() =>
         {
             try
             {

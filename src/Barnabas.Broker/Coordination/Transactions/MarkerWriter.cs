@@ -26,7 +26,7 @@ internal sealed class MarkerWriter(PartitionTable partitions, GroupCoordinator g
     private static readonly TimeSpan ReplicationTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Not the thread pool, which must not wait for a disk.</summary>
-    private readonly Action<Action> _elsewhere = threads.Pool("transaction markers", static () => MaxThreads);
+    private readonly Action<Action> _offload = threads.Pool("transaction markers", static () => MaxThreads);
 
     /// <summary>Writes a marker, and waits until it is committed.</summary>
     public async Task<ErrorCode> WriteAsync(TransactionPartition to, TransactionOutcome outcome)
@@ -49,7 +49,7 @@ internal sealed class MarkerWriter(PartitionTable partitions, GroupCoordinator g
         }
 
         var appended = partition.Log.MayWaitToAppend(MarkerBytes)
-            ? await AppendElsewhereAsync(partition, outcome).ConfigureAwait(false)
+            ? await OffloadAppendAsync(partition, outcome).ConfigureAwait(false)
             : Append(partition, outcome);
         return appended.ErrorCode == ErrorCode.None
             ? await partition.WhenCommittedAsync(appended, ReplicationTimeout).ConfigureAwait(false)
@@ -59,10 +59,10 @@ internal sealed class MarkerWriter(PartitionTable partitions, GroupCoordinator g
     private AppendResult Append(Partition partition, TransactionOutcome outcome) => partition.AppendAsCoordinator(
         outcome.ToBatch(time.GetUtcNow().ToUnixTimeMilliseconds()), partition.LeaderEpoch, outcome.EndsEpoch ? AppendOrigin.EpochEnd : AppendOrigin.Coordinator);
 
-    private Task<AppendResult> AppendElsewhereAsync(Partition partition, TransactionOutcome outcome)
+    private Task<AppendResult> OffloadAppendAsync(Partition partition, TransactionOutcome outcome)
     {
         var appended = new Completion<AppendResult>(threads);
-        _elsewhere(() =>
+        _offload(() =>
         {
             try
             {

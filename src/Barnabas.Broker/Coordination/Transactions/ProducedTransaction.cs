@@ -13,7 +13,7 @@ namespace Barnabas.Broker.Transactions;
 internal sealed class ProducedTransaction(string transactionalId, bool adds)
 {
     /// <summary>A verification is void if a marker was written in the meantime, often that of the previous transaction, so it is retried.</summary>
-    private const int MostAttempts = 3;
+    private const int MaxAttempts = 3;
 
     private readonly List<(Partition Partition, int FirstSequence, long Ticket)> _asked = [];
     private readonly Dictionary<Partition, ErrorCode> _errors = [];
@@ -45,7 +45,7 @@ internal sealed class ProducedTransaction(string transactionalId, bool adds)
     /// <summary>Verifies the partitions with the coordinator. Afterwards, the logs of the verified partitions accept the records.</summary>
     public async Task AskAsync(AskCoordinator ask)
     {
-        for (int attempt = 0; attempt < MostAttempts && NeedsVerification; attempt++)
+        for (int attempt = 0; attempt < MaxAttempts && NeedsVerification; attempt++)
         {
             var asked = _asked.ToArray();
             _asked.Clear();

@@ -40,13 +40,13 @@ internal sealed class TransactionGate(
             var answer = await AskOnceAsync(request, adds).ConfigureAwait(false);
 
             // The markers of the producer's previous transaction are still being written. Our coordinators wait for that themselves, but Apache Kafka's do not.
-            if (!adds || answer.Error != ErrorCode.ConcurrentTransactions || time.GetElapsedTime(began) >= settings().LongestRetry)
+            if (!adds || answer.Error != ErrorCode.ConcurrentTransactions || time.GetElapsedTime(began) >= settings().MaxRetryTime)
             {
                 metrics.OnVerified(time.GetElapsedTime(began), answer.Error == ErrorCode.None ? answer.Missing.Count : request.Partitions.Count);
                 return answer;
             }
 
-            await threads.Delay(settings().RetryPause, time, CancellationToken.None).ConfigureAwait(false);
+            await threads.Delay(settings().RetryBackoff, time, CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -61,11 +61,11 @@ internal sealed class TransactionGate(
         }
 
         return peers.To(leader, current.Cluster) is { } link
-            ? await AskElsewhereAsync(link, request, adds).ConfigureAwait(false)
+            ? await AskRemoteAsync(link, request, adds).ConfigureAwait(false)
             : PartitionsAnswer.Refused(ErrorCode.CoordinatorNotAvailable);
     }
 
-    private static async Task<PartitionsAnswer> AskElsewhereAsync(BrokerLink link, EnlistRequest request, bool adds)
+    private static async Task<PartitionsAnswer> AskRemoteAsync(BrokerLink link, EnlistRequest request, bool adds)
     {
         var message = new AddPartitionsToTxnRequest
         {

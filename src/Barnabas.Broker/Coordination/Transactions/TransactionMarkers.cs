@@ -96,7 +96,7 @@ internal sealed partial class TransactionMarkers(
     }
 
     private async Task<IEnumerable<TransactionPartition>> WriteHereAsync(TransactionPartition to, TransactionOutcome outcome) =>
-        IsSettled(await tasks.UntilStopping(writer.WriteAsync(to, outcome)).ConfigureAwait(false), to, outcome) ? [] : [to];
+        IsFinal(await tasks.UntilStopping(writer.WriteAsync(to, outcome)).ConfigureAwait(false), to, outcome) ? [] : [to];
 
     private async Task<IEnumerable<TransactionPartition>> WriteThereAsync(BrokerLink leader, TransactionPartition[] partitions, TransactionOutcome outcome, short version)
     {
@@ -126,7 +126,7 @@ internal sealed partial class TransactionMarkers(
                           from topic in marker.Topics
                           from partition in topic.Partitions
                           select (new TransactionPartition(topic.Name, partition.PartitionIndex), partition.ErrorCode)).ToDictionary();
-            return [.. partitions.Where(to => !errors.TryGetValue(to, out var error) || !IsSettled(error, to, outcome))];
+            return [.. partitions.Where(to => !errors.TryGetValue(to, out var error) || !IsFinal(error, to, outcome))];
         }
         catch (BrokerLinkException)
         {
@@ -135,7 +135,7 @@ internal sealed partial class TransactionMarkers(
     }
 
     /// <summary>Whether there is nothing more to do for a partition: it has the marker, or the producer has moved on to a later epoch.</summary>
-    private bool IsSettled(ErrorCode error, TransactionPartition to, TransactionOutcome outcome)
+    private bool IsFinal(ErrorCode error, TransactionPartition to, TransactionOutcome outcome)
     {
         if (error == ErrorCode.InvalidProducerEpoch)
         {

@@ -20,7 +20,7 @@ internal sealed class TransactionMetrics : IDisposable
     private readonly Histogram<double> _verificationTime;
     private readonly Counter<long> _verificationFailures;
 
-    public TransactionMetrics(string clusterId, int brokerId, PartitionTable partitions, int longestTimeoutMs, TimeProvider time)
+    public TransactionMetrics(string clusterId, int brokerId, PartitionTable partitions, int maxTimeoutMs, TimeProvider time)
     {
         _meter = new(MeterName, version: null, [new("cluster.id", clusterId), new("node.id", brokerId)]);
         _loadTime = _meter.CreateHistogram<long>(
@@ -47,7 +47,7 @@ internal sealed class TransactionMetrics : IDisposable
         IEnumerable<Partition> Hosted() => partitions.Topics.SelectMany(static topic => topic.Hosted);
 
         bool IsLate(ActiveProducer producer) =>
-            producer is { CurrentTransactionStartOffset: >= 0, LastTimestamp: > 0 } && time.GetUtcNow().ToUnixTimeMilliseconds() - producer.LastTimestamp > longestTimeoutMs + GraceMs;
+            producer is { CurrentTransactionStartOffset: >= 0, LastTimestamp: > 0 } && time.GetUtcNow().ToUnixTimeMilliseconds() - producer.LastTimestamp > maxTimeoutMs + GraceMs;
     }
 
     public void OnLoaded(long milliseconds) => _loadTime.Record(milliseconds);

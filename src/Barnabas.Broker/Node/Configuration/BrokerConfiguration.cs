@@ -45,7 +45,7 @@ public sealed class BrokerConfiguration
 
     internal UndeclaredKeys Unknown => new(_layers.File);
 
-    internal string? FaultOfStoredValues() => ProtectiveSettings.FaultOfStored(this, _layers);
+    internal string? ErrorOfStoredValues() => ProtectiveSettings.ErrorOfStored(this, _layers);
 
     /// <summary>Keys in the file that have a value other than the default, but no effect yet.</summary>
     public IReadOnlyList<string> KeysNotActedOn =>
@@ -287,7 +287,7 @@ public sealed class BrokerConfiguration
     public short TransactionStateLogReplicationFactor =>
         !_layers.File.ContainsKey(TransactionsConfigs.TransactionStateLogReplicationFactor.Name)
         && !ExpectsOtherNodes
-        && !BootstrapServers.AreInDoubt(this)
+        && !BootstrapServers.MayNameOtherNodes(this)
             ? (short)1
             : Get(TransactionsConfigs.TransactionStateLogReplicationFactor);
 
@@ -310,7 +310,7 @@ public sealed class BrokerConfiguration
     {
         BrokerConfiguration configuration = Unchecked(properties, out var unresolved);
         string[] errors =
-            [.. unresolved.Where(fault => ProvidedValues.IsNeeded(fault.Key, configuration)).Select(static fault => fault.Value), .. configuration.Errors];
+            [.. unresolved.Where(error => ProvidedValues.IsNeeded(error.Key, configuration)).Select(static error => error.Value), .. configuration.Errors];
         return errors.Length == 0 ? configuration : throw new ConfigurationException(string.Join(Environment.NewLine, errors));
     }
 

@@ -14,7 +14,7 @@ internal static class ClientMetricsConfigs
     private const string Interval = "interval.ms";
     private const string Match = "match";
     private const int LeastIntervalMs = 100;
-    private const int MostIntervalMs = 3_600_000;
+    private const int MaxIntervalMs = 3_600_000;
 
     private static readonly ThemeBuilder Theme = new("Client metrics");
 
@@ -52,9 +52,9 @@ internal static class ClientMetricsConfigs
                     return new(ErrorCode.InvalidConfig, error);
                 }
 
-                if (FaultOf(definition.Name, text, value!) is { IsFailure: true } fault)
+                if (ErrorOf(definition.Name, text, value!) is { IsFailure: true } reason)
                 {
-                    return fault;
+                    return reason;
                 }
             }
         }
@@ -87,11 +87,11 @@ internal static class ClientMetricsConfigs
         }
     }
 
-    private static ApiError FaultOf(string name, string text, object value)
+    private static ApiError ErrorOf(string name, string text, object value)
     {
-        if (name == Interval && (int)value is < LeastIntervalMs or > MostIntervalMs)
+        if (name == Interval && (int)value is < LeastIntervalMs or > MaxIntervalMs)
         {
-            return new(ErrorCode.InvalidRequest, $"Invalid value {text} for {Interval}, interval must be between {LeastIntervalMs} and {MostIntervalMs} (1 hour)");
+            return new(ErrorCode.InvalidRequest, $"Invalid value {text} for {Interval}, interval must be between {LeastIntervalMs} and {MaxIntervalMs} (1 hour)");
         }
 
         if (name == Match)

@@ -20,7 +20,7 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
     public BrokerConfiguration Value => _value;
 
     /// <summary>Returns why the running broker could not apply a dynamic change; null if it could.</summary>
-    internal Func<BrokerConfiguration, string?> FaultOf { get; set; } = static _ => null;
+    internal Func<BrokerConfiguration, string?> ErrorOf { get; set; } = static _ => null;
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -41,9 +41,9 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
     /// <exception cref="BrokerStartException">A dynamic value asks for protection that this node cannot give.</exception>
     internal void RequireProtection()
     {
-        if (_value.FaultOfStoredValues() is { } fault)
+        if (_value.ErrorOfStoredValues() is { } error)
         {
-            throw new BrokerStartException(fault);
+            throw new BrokerStartException(error);
         }
     }
 }

@@ -70,9 +70,9 @@ public static class DynamicBrokerRules
                 return error;
             }
 
-            if (ProtectiveSettings.FaultOf(name, text) is { } fault)
+            if (ProtectiveSettings.ErrorOf(name, text) is { } reason)
             {
-                return fault;
+                return reason;
             }
 
             if (NeverZero.Contains(definition.Name) && value is 0)

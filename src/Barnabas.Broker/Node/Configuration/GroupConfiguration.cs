@@ -30,9 +30,9 @@ internal static class GroupConfiguration
                     return new(ErrorCode.InvalidConfig, error);
                 }
 
-                if (value is int number && OutOfBounds(definition, number, broker) is { } fault)
+                if (value is int number && OutOfBounds(definition, number, broker) is { } reason)
                 {
-                    return new(ErrorCode.InvalidConfig, fault);
+                    return new(ErrorCode.InvalidConfig, reason);
                 }
             }
         }

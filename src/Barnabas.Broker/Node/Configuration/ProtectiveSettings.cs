@@ -30,9 +30,9 @@ internal static class ProtectiveSettings
     {
         foreach ((string key, string text) in layers.File.Concat(layers.ClusterWide).Concat(layers.PerBroker))
         {
-            if (IsRead(key, configuration) && FaultOf(key, text) is { } fault)
+            if (IsRead(key, configuration) && ErrorOf(key, text) is { } error)
             {
-                yield return fault;
+                yield return error;
             }
         }
 
@@ -61,7 +61,7 @@ internal static class ProtectiveSettings
     }
 
     /// <summary>Returns null unless the setting names a Java class other than Apache Kafka's default.</summary>
-    public static string? FaultOf(string key, string text) =>
+    public static string? ErrorOf(string key, string text) =>
         ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition) && Plugins.TryGetValue(definition.Name, out string? consequence)
         && text.Trim() is { Length: > 0 } value && value != definition.DefaultText
             ? $"{key} is {SecretText.Redact(value)}, but Barnabas cannot load Java classes, {consequence}."
@@ -71,12 +71,12 @@ internal static class ProtectiveSettings
     /// Returns why a node must not start with the dynamic values that are already in the metadata; null if it may. Deleting such a value requires a running
     /// node, so the file can override it by naming the default class under the same key.
     /// </summary>
-    public static string? FaultOfStored(BrokerConfiguration configuration, ConfigLayers layers) => (
+    public static string? ErrorOfStored(BrokerConfiguration configuration, ConfigLayers layers) => (
         from pair in layers.PerBroker.Concat(layers.ClusterWide)
         where IsRead(pair.Key, configuration) && !layers.File.ContainsKey(pair.Key)
-        let fault = FaultOf(pair.Key, pair.Value)
-        where fault is not null && pair.Key.EndsWith(PrincipalBuilderClass.Name, StringComparison.Ordinal)
-        select $"{fault} It was set dynamically: start with --override {pair.Key}={PrincipalBuilderClass.Default}, "
+        let error = ErrorOf(pair.Key, pair.Value)
+        where error is not null && pair.Key.EndsWith(PrincipalBuilderClass.Name, StringComparison.Ordinal)
+        select $"{error} It was set dynamically: start with --override {pair.Key}={PrincipalBuilderClass.Default}, "
             + "and delete it with kafka-configs.sh.").FirstOrDefault();
 
     /// <summary>The listeners that stay as the file has them, because the node has registered their addresses: advertised ones, and the controller's.</summary>
@@ -91,7 +91,7 @@ internal static class ProtectiveSettings
         current.WithListenersOfFile() is var file && FixedListeners(file).Any(listener => listener.Name == listenerName) ? file : current;
 
     /// <summary>Refuses a dynamic change that should close a fixed listener, because the listener would stay open. Returns null for any other change.</summary>
-    public static string? FaultOfListeners(BrokerConfiguration current, BrokerConfiguration next)
+    public static string? ErrorOfListeners(BrokerConfiguration current, BrokerConfiguration next)
     {
         var open = FixedListeners(current.WithDynamic(ImmutableDictionary<string, string>.Empty, ImmutableDictionary<string, string>.Empty));
         return open.Intersect(current.Listeners).Except(next.Listeners).Select(static listener =>

@@ -10,8 +10,8 @@ internal static class ProvidedValues
     private const string Unresolved = "[unresolved]";
 
     /// <summary>Returns the values, and the errors of unresolved references by key.</summary>
-    public static Dictionary<string, string> OfFile(IReadOnlyDictionary<string, string> file, out Dictionary<string, string> faults) =>
-        Resolve(file, file, static key => !ConfigProviders.Owns(key), out faults);
+    public static Dictionary<string, string> OfFile(IReadOnlyDictionary<string, string> file, out Dictionary<string, string> reasons) =>
+        Resolve(file, file, static key => !ConfigProviders.Owns(key), out reasons);
 
     /// <summary>Whether a broker needs the value of a key. Files are often shared with plug-ins and with other clusters, whose secrets are not here.</summary>
     public static bool IsNeeded(string key, BrokerConfiguration configuration) =>
@@ -28,15 +28,15 @@ internal static class ProvidedValues
     /// </summary>
     public static Dictionary<string, string> OfDynamic(IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> file, List<string> errors)
     {
-        var resolved = Resolve(values, file, static key => ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition) && definition.IsSensitive, out var faults);
-        errors.AddRange(faults.Values);
+        var resolved = Resolve(values, file, static key => ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition) && definition.IsSensitive, out var reasons);
+        errors.AddRange(reasons.Values);
         return resolved;
     }
 
     private static Dictionary<string, string> Resolve(
-        IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> file, Func<string, bool> isMeant, out Dictionary<string, string> faults)
+        IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> file, Func<string, bool> isMeant, out Dictionary<string, string> reasons)
     {
-        faults = [];
+        reasons = [];
         var providers = new ConfigProviders(file.GetValueOrDefault);
         Dictionary<string, string> resolved = new(StringComparer.Ordinal);
         foreach ((string key, string value) in values)
@@ -47,7 +47,7 @@ internal static class ProvidedValues
             }
             catch (SettingException e)
             {
-                (resolved[key], faults[key]) = (Unresolved, e.Message);
+                (resolved[key], reasons[key]) = (Unresolved, e.Message);
             }
         }
 

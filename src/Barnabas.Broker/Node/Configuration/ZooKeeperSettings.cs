@@ -73,13 +73,13 @@ internal readonly struct ZooKeeperSettings(ConfigLayers layers)
             yield return "With zookeeper.connect and without process.roles, listeners must have none of controller.listener.names. For a KRaft node, set process.roles.";
         }
 
-        if (IsMigrating && FaultOfMigration(configuration) is { } fault)
+        if (IsMigrating && ErrorOfMigration(configuration) is { } error)
         {
-            yield return $"{ZooKeeperMetadataMigrationEnable} is true, so {fault}.";
+            yield return $"{ZooKeeperMetadataMigrationEnable} is true, so {error}.";
         }
     }
 
-    private string? FaultOfMigration(BrokerConfiguration configuration) =>
+    private string? ErrorOfMigration(BrokerConfiguration configuration) =>
         Connect.Length == 0 ? "zookeeper.connect must name the cluster to migrate"
         : Roles.Count > 1 ? "process.roles must be controller alone, or be left out for a broker"
         : ProtocolVersion is not { SupportsMetadataTransactions: true, SupportsZkMigrationRecords: true }

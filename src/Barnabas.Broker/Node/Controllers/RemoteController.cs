@@ -36,12 +36,12 @@ internal sealed class RemoteController(IControllerChannel channel, MetadataWaitL
     private const sbyte Upgrade = 1;
     private const sbyte SafeDowngrade = 2;
 
-    private static readonly TimeSpan LongestLag = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(2);
 
     /// <summary>Enough for several elections.</summary>
-    private static readonly TimeSpan LongestVacancy = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MaxVacancy = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(50);
 
     public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request) => AskAsync(
         ApiKey.CreateTopics,
@@ -226,16 +226,16 @@ internal sealed class RemoteController(IControllerChannel channel, MetadataWaitL
         TResponse? response = await TryAskAsync().ConfigureAwait(false);
         while (response is null || errorOf(response) == ErrorCode.NotController)
         {
-            if (time.GetElapsedTime(began) >= LongestVacancy)
+            if (time.GetElapsedTime(began) >= MaxVacancy)
             {
-                throw new ControllerUnavailableException($"For {LongestVacancy.TotalSeconds} s there has been no active controller.");
+                throw new ControllerUnavailableException($"For {MaxVacancy.TotalSeconds} s there has been no active controller.");
             }
 
-            await Task.Delay(RetryPause, time).ConfigureAwait(false);
+            await Task.Delay(RetryBackoff, time).ConfigureAwait(false);
             response = await TryAskAsync().ConfigureAwait(false);
         }
 
-        await metadata.WaitAsync(image => isApplied(image, response), LongestLag).ConfigureAwait(false);
+        await metadata.WaitAsync(image => isApplied(image, response), MaxLag).ConfigureAwait(false);
         return response;
 
         async Task<TResponse?> TryAskAsync()

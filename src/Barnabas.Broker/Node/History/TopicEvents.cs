@@ -84,15 +84,15 @@ internal static class TopicEvents
 
         if (old.Isr.Except(now.Isr).ToArray() is [_, ..] left)
         {
-            yield return $"the ISR shrank to {List(now.Isr)} because {string.Join(" and ", left.Select(id => TroubleOf(id) ?? $"broker {id} fell behind"))}";
+            yield return $"the ISR shrank to {List(now.Isr)} because {string.Join(" and ", left.Select(id => ErrorOf(id) ?? $"broker {id} fell behind"))}";
         }
 
         if (now.Leader != old.Leader)
         {
-            yield return now.Leader == PartitionRegistration.NoLeader ? $"there is no leader because {TroubleOf(old.Leader) ?? $"broker {old.Leader} left"} and no other replica is in sync"
+            yield return now.Leader == PartitionRegistration.NoLeader ? $"there is no leader because {ErrorOf(old.Leader) ?? $"broker {old.Leader} left"} and no other replica is in sync"
                 : IsUncleanElection(old, now) ? $"broker {now.Leader} leads after an unclean election: it was not known to be in sync, so records may be lost"
                 : old.Leader == PartitionRegistration.NoLeader ? $"broker {now.Leader} is available again and leads"
-                : $"broker {now.Leader} leads because {TroubleOf(old.Leader) ?? (now.Leader == now.Replicas[0] ? "it is the preferred leader" : $"broker {old.Leader} left")}";
+                : $"broker {now.Leader} leads because {ErrorOf(old.Leader) ?? (now.Leader == now.Replicas[0] ? "it is the preferred leader" : $"broker {old.Leader} left")}";
         }
 
         foreach (int joined in now.Isr.Where(id => id != now.Leader && !old.Isr.Contains(id)))
@@ -100,7 +100,7 @@ internal static class TopicEvents
             yield return $"the ISR grew to {List(now.Isr)} because broker {joined} caught up";
         }
 
-        string? TroubleOf(int id) => cluster.Broker(id) switch
+        string? ErrorOf(int id) => cluster.Broker(id) switch
         {
             _ when !now.Replicas.Contains(id) => $"the replica on broker {id} was reassigned",
             null => $"broker {id} was unregistered",

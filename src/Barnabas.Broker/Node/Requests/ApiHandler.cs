@@ -24,7 +24,7 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
             return new(refusal);
         }
 
-        var answer = MayWaitForDisk(context, request) ? AnswerAsideAsync(context, request) : AnswerAsync(context, request);
+        var answer = MayWaitForDisk(context, request) ? OffloadAnswerAsync(context, request) : AnswerAsync(context, request);
         return answer.IsCompletedSuccessfully ? new(answer.Result) : AwaitAsync(answer);
     }
 
@@ -45,7 +45,7 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
     private protected virtual TResponse? Authorize(RequestContext context, TRequest request) =>
         context.Authorizer!.IsSuperUser(context.Connection) ? null : throw new ConnectionRefusedException("only super users may send this request");
 
-    private async ValueTask<TResponse?> AnswerAsideAsync(RequestContext context, TRequest request) =>
+    private async ValueTask<TResponse?> OffloadAnswerAsync(RequestContext context, TRequest request) =>
         await (await context.Offload(() => AnswerAsync(context, request)).ConfigureAwait(false)).ConfigureAwait(false);
 
     private static async ValueTask<IResponse?> AwaitAsync(ValueTask<TResponse?> answer) => await answer.ConfigureAwait(false);

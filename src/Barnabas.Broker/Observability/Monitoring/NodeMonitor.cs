@@ -25,11 +25,11 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
     public ClientInstances Clients => clients;
 
     /// <summary>Names the disks that do not answer, or null. The node stays ready as long as it has another.</summary>
-    public string? DiskTrouble => disks.Description;
+    public string? DiskError => disks.Description;
 
     /// <summary>Why the node should get no traffic now, or null if it is ready. A broker keeps serving without a controller, so it stays ready.</summary>
     public string? WhyNotReady => !node.IsRunning ? "the node is stopping"
-        : DiskTrouble is { } stalled && disks.StopAllWrites ? stalled
+        : DiskError is { } stalled && disks.StopAllWrites ? stalled
         : Configuration.IsBroker ? metadata.Image.Cluster.IsActive(node.Id) ? null : "the controller has fenced this broker"
         : metadata.Quorum.Leader.LeaderId < 0 ? "the quorum has no leader"
         : null;

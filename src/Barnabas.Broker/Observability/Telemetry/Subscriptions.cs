@@ -36,9 +36,9 @@ internal sealed partial class Subscriptions
 
     private ClientMetricsSubscription? Parse(string name, IReadOnlyDictionary<string, string> values)
     {
-        if (ClientMetricsConfigs.Validate(name, values) is { IsFailure: true } fault)
+        if (ClientMetricsConfigs.Validate(name, values) is { IsFailure: true } error)
         {
-            LogInvalid(name, fault.Message);
+            LogInvalid(name, error.Message);
             return null;
         }
 

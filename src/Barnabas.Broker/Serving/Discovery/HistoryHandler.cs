@@ -12,8 +12,8 @@ namespace Barnabas.Broker.Discovery;
 /// <summary>Answers DescribeCluster requests that carry a <see cref="HistoryQuery"/> with the events of all brokers, and passes on the others. Thread-safe.</summary>
 internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory history, PeerQuestions peers) : IApiHandler
 {
-    private const int MostEvents = 500;
-    private const int MostQueues = 10_000;
+    private const int MaxEvents = 500;
+    private const int MaxQueues = 10_000;
 
     public ApiKey Key => describeCluster.Key;
 
@@ -47,7 +47,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
     private static List<HistoryEvent> Newest(IEnumerable<HistoryEvent> events)
     {
         HashSet<HistoryEvent> decisions = [];
-        return [.. events.Where(happened => happened.MetadataOffset < 0 || decisions.Add(happened with { TimeMs = 0 })).OrderBy(static happened => happened.TimeMs).TakeLast(MostEvents)];
+        return [.. events.Where(happened => happened.MetadataOffset < 0 || decisions.Add(happened with { TimeMs = 0 })).OrderBy(static happened => happened.TimeMs).TakeLast(MaxEvents)];
     }
 
     /// <summary>
@@ -63,7 +63,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
 
     /// <summary>If there are too many share partitions, those in trouble are kept.</summary>
     private static List<QueueStatus> MostUrgent(IEnumerable<QueueStatus> queues) =>
-        [.. queues.OrderByDescending(static queue => (queue.DeadLetterProblem is not null, queue.IsFull, !queue.IsIdle)).Take(MostQueues)];
+        [.. queues.OrderByDescending(static queue => (queue.DeadLetterProblem is not null, queue.IsFull, !queue.IsIdle)).Take(MaxQueues)];
 
     private async ValueTask<IResponse?> AnswerAsync(RequestContext context, HistoryQuery query)
     {

@@ -13,10 +13,10 @@ namespace Barnabas.Broker.Fetching;
 public sealed partial class FetchContext
 {
     /// <summary>The partitions of a cluster bound the size of a session, but a client can invent any number of others.</summary>
-    private const int MostUnknownPartitions = 10_000;
+    private const int MaxUnknownPartitions = 10_000;
 
     /// <summary>A client that is over its quota can go on adding partitions, which are not read and so not found to be unknown.</summary>
-    private const int MostDuePartitions = 1_000_000;
+    private const int MaxDuePartitions = 1_000_000;
 
     private readonly FetchSessionCache _cache;
     private readonly FetchSession? _session;
@@ -126,7 +126,7 @@ public sealed partial class FetchContext
                 }
             }
 
-            if (HasTooManyUnknown(results) || Watch.DueCount > MostDuePartitions)
+            if (HasTooManyUnknown(results) || Watch.DueCount > MaxDuePartitions)
             {
                 _cache.Remove(session.Id);
                 return FetchSession.InvalidId;
@@ -199,9 +199,9 @@ public sealed partial class FetchContext
     }
 
     private static bool HasTooManyUnknown(List<(FetchedPartition Partition, FetchPartitionResult Result)> results) =>
-        results.Count > MostUnknownPartitions
+        results.Count > MaxUnknownPartitions
         && results.Count(static entry => entry.Result.Error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.TopicAuthorizationFailed)
-            > MostUnknownPartitions;
+            > MaxUnknownPartitions;
 
     /// <summary>Session ids can be guessed, and anyone who could change a follower's session could report offsets in its name.</summary>
     private static FetchSession? FindOwn(FetchSessionCache cache, FetchSessionRequest request) =>

@@ -111,14 +111,14 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
                 var round = fetch.Watch.BeginRead();
                 if (_reader.TryRead(round.Partitions, limits, out var outcome) is not { } read)
                 {
-                    (read, outcome) = await ReadAsideAsync(context, round, limits).ConfigureAwait(false);
+                    (read, outcome) = await OffloadReadAsync(context, round, limits).ConfigureAwait(false);
                 }
 
                 var results = fetch.EndRead(round, read);
                 if (isExpired || outcome.HasError || outcome.Bytes >= limits.MinBytes)
                 {
                     return FetchDownConverter.Converts(context.ApiVersion)
-                        ? await ConcludeAsideAsync(context, fetch, results).ConfigureAwait(false)
+                        ? await OffloadConclusionAsync(context, fetch, results).ConfigureAwait(false)
                         : Conclude(context, fetch, results);
                 }
 
@@ -155,12 +155,12 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
             : limits.MinBytes - outcome.Bytes;
 
     /// <summary>Reads records that are not in memory, on a thread that may wait for the disk.</summary>
-    private Task<(List<(FetchedPartition, FetchPartitionResult)> Results, FetchOutcome Outcome)> ReadAsideAsync(
+    private Task<(List<(FetchedPartition, FetchPartitionResult)> Results, FetchOutcome Outcome)> OffloadReadAsync(
         RequestContext context, FetchRound round, FetchLimits limits) =>
         context.RunUnordered(() => (_reader.Read(round.Partitions, limits, out var outcome), outcome));
 
     /// <summary>Down-conversion for old clients is slow, so it runs off the thread that serves the connections.</summary>
-    private Task<FetchResponse> ConcludeAsideAsync(RequestContext context, FetchContext fetch, List<(FetchedPartition, FetchPartitionResult)> results) =>
+    private Task<FetchResponse> OffloadConclusionAsync(RequestContext context, FetchContext fetch, List<(FetchedPartition, FetchPartitionResult)> results) =>
         context.RunUnordered(() => Conclude(context, fetch, results));
 
     private FetchResponse Conclude(RequestContext context, FetchContext fetch, List<(FetchedPartition Partition, FetchPartitionResult Result)> results)

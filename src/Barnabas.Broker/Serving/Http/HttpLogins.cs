@@ -18,10 +18,10 @@ namespace Barnabas.Broker.Http;
 internal sealed partial class HttpLogins(NodeContext node, Func<MetadataImage> image)
 {
     /// <summary>Each check of a password costs this node the hashes that a SCRAM client would compute.</summary>
-    private const int MostChecksAtOnce = 2;
+    private const int MaxChecksAtOnce = 2;
 
     private readonly PasswordCache _passwords = new(node.Time);
-    private readonly SemaphoreSlim _checks = new(MostChecksAtOnce);
+    private readonly SemaphoreSlim _checks = new(MaxChecksAtOnce);
     private readonly ILogger _logger = node.Logging.CreateLogger<HttpLogins>();
 
     /// <summary>The kinds of credentials that the listeners accept, for messages.</summary>
@@ -91,7 +91,7 @@ internal sealed partial class HttpLogins(NodeContext node, Func<MetadataImage> i
                 return new LoginStep.Accepted([], checkedMeanwhile);
             }
 
-            List<string> faults = [];
+            List<string> errors = [];
             foreach (OfferedMechanism mechanism in mechanisms)
             {
                 LoginStep verdict = await LogInAsync(mechanism, user, password).ConfigureAwait(false);
@@ -101,10 +101,10 @@ internal sealed partial class HttpLogins(NodeContext node, Func<MetadataImage> i
                     return accepted;
                 }
 
-                faults.Add($"{mechanism.Name}: {((LoginStep.Refused)verdict).Detail}");
+                errors.Add($"{mechanism.Name}: {((LoginStep.Refused)verdict).Detail}");
             }
 
-            return LoginStep.Refused.Openly(faults is [] ? "no listener accepts passwords" : string.Join("; ", faults));
+            return LoginStep.Refused.Openly(errors is [] ? "no listener accepts passwords" : string.Join("; ", errors));
         }
         finally
         {

@@ -11,14 +11,14 @@ internal sealed class RegistryBodies(TimeProvider time)
     /// <summary>Nearly all schemas are smaller. This much is read before a request needs a place, so that slow clients cannot keep others waiting.</summary>
     private const int SmallBytes = 64 << 10;
 
-    private const int MostLargeAtOnce = 4;
+    private const int MaxLargeAtOnce = 4;
 
     /// <summary>Parsing takes the processor, and a write may wait for a leader.</summary>
-    private const int MostSmallAtOnce = 32;
+    private const int MaxSmallAtOnce = 32;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
-    private readonly SemaphoreSlim _small = new(MostSmallAtOnce), _large = new(MostLargeAtOnce);
+    private readonly SemaphoreSlim _small = new(MaxSmallAtOnce), _large = new(MaxLargeAtOnce);
 
     /// <summary>Passes the whole body to <paramref name="serve"/>, or returns an error.</summary>
     public async Task<RegistryResponse> ServeAsync(Stream input, Func<ReadOnlyMemory<byte>, Task<RegistryResponse>> serve, CancellationToken cancellation)

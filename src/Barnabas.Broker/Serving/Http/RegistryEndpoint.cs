@@ -89,9 +89,9 @@ internal sealed class RegistryEndpoint(NodeContext node, NodeTls tls, BrokerSasl
     private async Task<(KafkaPrincipal? Principal, RegistryResponse? Refusal)> AuthenticateAsync(HttpCall call, CancellationToken cancellation)
     {
         RegistryListeners listeners = Listeners;
-        if (listeners.FaultOf(call) is { } fault)
+        if (listeners.ErrorOf(call) is { } error)
         {
-            return (null, RegistryErrors.Forbidden(fault));
+            return (null, RegistryErrors.Forbidden(error));
         }
 
         ListenerEndpoint[] open = listeners.OpenTo(call.Peer);

@@ -43,7 +43,7 @@ internal sealed class RegistryListeners
         (listener == _withCertificates ? call.Certified : null) ?? (ClientAuthOf(listener) == ClientAuth.Required ? null : KafkaPrincipal.Anonymous);
 
     /// <summary>Why the registry does not answer on this connection, whatever the credentials; null if it does.</summary>
-    public string? FaultOf(HttpCall call)
+    public string? ErrorOf(HttpCall call)
     {
         if (Name is not null && Chosen is [])
         {

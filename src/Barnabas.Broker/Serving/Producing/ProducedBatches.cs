@@ -76,8 +76,8 @@ internal sealed class ProducedBatches
         answer.LogAppendTimeMs = result.LogAppendTime;
         answer.LogStartOffset = TellsLogStart(result.ErrorCode) ? partition.Log.LogStartOffset : UnknownOffset;
         answer.ErrorMessage = result.ErrorMessage;
-        answer.RecordErrors = result.RecordErrors is { } faults
-            ? [.. faults.Select(static fault => new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = fault.BatchIndex, BatchIndexErrorMessage = fault.Message })]
+        answer.RecordErrors = result.RecordErrors is { } errors
+            ? [.. errors.Select(static reason => new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = reason.BatchIndex, BatchIndexErrorMessage = reason.Message })]
             : [];
         if (replicated is not null && result.ErrorCode == ErrorCode.None)
         {

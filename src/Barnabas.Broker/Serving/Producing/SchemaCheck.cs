@@ -64,8 +64,8 @@ internal ref struct SchemaCheck(RegistryState registry, string topic, SchemaRule
         using var records = opener.Open(batch);
         foreach (var record in records)
         {
-            string? fault = rules.Key is { } key && record.HasKey ? FaultOf(record, isKey: true, key) : null;
-            fault ??= rules.Value is { } value && record.HasValue ? FaultOf(record, isKey: false, value) : null;
+            string? fault = rules.Key is { } key && record.HasKey ? ErrorOf(record, isKey: true, key) : null;
+            fault ??= rules.Value is { } value && record.HasValue ? ErrorOf(record, isKey: false, value) : null;
             if (fault is not null)
             {
                 (errors ??= []).Add(new(index, fault));
@@ -82,7 +82,7 @@ internal ref struct SchemaCheck(RegistryState registry, string topic, SchemaRule
             : AppendResult.Failed(ErrorCode.InvalidRecord, $"Topic {topic} validates schemas, and refuses record {errors[0].BatchIndex} of the batch: {errors[0].Message}", errors);
     }
 
-    private string? FaultOf(in Record record, bool isKey, SubjectStrategy strategy)
+    private string? ErrorOf(in Record record, bool isKey, SubjectStrategy strategy)
     {
         string part = isKey ? "key" : "value";
         if (!FramedData.TryRead(isKey ? record.KeySpan : record.ValueSpan, HeaderOf(record, isKey), out var framed))

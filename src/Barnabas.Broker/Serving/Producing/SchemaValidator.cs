@@ -38,18 +38,18 @@ internal sealed class SchemaValidator(SchemasPart schemas)
 
         if (batches.TakesLong || schemas.Loaded is not { } registry || !Check(batches, registry.Follower.Known))
         {
-            return ValidateAsideAsync(context, batches, timeoutMs);
+            return OffloadValidationAsync(context, batches, timeoutMs);
         }
 
-        Conclude(context.Connection, batches, doubt: null);
+        Conclude(context.Connection, batches, error: null);
         return null;
     }
 
-    private async Task ValidateAsideAsync(RequestContext context, ValidatedBatches batches, int timeoutMs)
+    private async Task OffloadValidationAsync(RequestContext context, ValidatedBatches batches, int timeoutMs)
     {
         bool isDecided = await context.RunUnordered(() => Check(batches, schemas.Registry.Follower.Known)).ConfigureAwait(false);
-        string? doubt = isDecided ? null : await CatchUpAsync(context, batches, timeoutMs).ConfigureAwait(false);
-        Conclude(context.Connection, batches, doubt);
+        string? error = isDecided ? null : await CatchUpAsync(context, batches, timeoutMs).ConfigureAwait(false);
+        Conclude(context.Connection, batches, error);
     }
 
     /// <summary>Checks the undecided batches against the current registry. Returns why that was not possible, or null.</summary>
@@ -61,24 +61,24 @@ internal sealed class SchemaValidator(SchemasPart schemas)
         var limit = TimeSpan.FromMilliseconds(Math.Clamp(timeoutMs, TimeSpan.MillisecondsPerSecond, RegistryTimeouts.Validation.TotalMilliseconds));
         using var timeout = new CancellationTokenSource(limit, shared.Node.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, shared.Stopping);
-        string? doubt = "it is loading";
+        string? error = "it is loading";
         try
         {
             for (int attempt = 0; ; attempt++)
             {
-                (var snapshot, doubt) = await follower.CatchUpAsync().WaitAsync(either.Token).ConfigureAwait(false);
-                var state = doubt is null ? snapshot.State : follower.Known;
-                if (await context.RunUnordered(() => Check(batches, state)).ConfigureAwait(false) || doubt is null)
+                (var snapshot, error) = await follower.CatchUpAsync().WaitAsync(either.Token).ConfigureAwait(false);
+                var state = error is null ? snapshot.State : follower.Known;
+                if (await context.RunUnordered(() => Check(batches, state)).ConfigureAwait(false) || error is null)
                 {
                     return null;
                 }
 
-                await shared.PauseAsync(attempt, either.Token).ConfigureAwait(false);
+                await shared.BackOffAsync(attempt, either.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested)
         {
-            return doubt;
+            return error;
         }
     }
 
@@ -105,15 +105,15 @@ internal sealed class SchemaValidator(SchemasPart schemas)
         return areDecided;
     }
 
-    private void Conclude(ClientConnection connection, ValidatedBatches batches, string? doubt)
+    private void Conclude(ClientConnection connection, ValidatedBatches batches, string? error)
     {
         foreach (var batch in batches.All)
         {
-            bool isPostponed = doubt is not null && !batch.IsDecided;
+            bool isPostponed = error is not null && !batch.IsDecided;
             if (isPostponed)
             {
                 // Every client retries this error, and knows that nothing was written.
-                batch.Refusal = AppendResult.Failed(ErrorCode.NotEnoughReplicas, $"The schema registry cannot say whether the records' schema is registered: {doubt}.");
+                batch.Refusal = AppendResult.Failed(ErrorCode.NotEnoughReplicas, $"The schema registry cannot say whether the records' schema is registered: {error}.");
             }
             else if (batch.Refusal?.RecordErrors is not null)
             {

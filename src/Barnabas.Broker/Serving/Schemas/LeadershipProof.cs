@@ -11,7 +11,7 @@ namespace Barnabas.Broker.Schemas;
 internal sealed class LeadershipProof(RegistryPeers peers, ApacheBrokers apache, NodeTasks tasks)
 {
     /// <summary>Returns null once <paramref name="needed"/> of the followers know no newer epoch, and otherwise the reason for doubt.</summary>
-    public Task<string?> DoubtAsync(Guid topicId, int leaderEpoch, IReadOnlyList<int> followers, int needed)
+    public Task<string?> FindErrorAsync(Guid topicId, int leaderEpoch, IReadOnlyList<int> followers, int needed)
     {
         if (needed <= 0)
         {
@@ -29,10 +29,10 @@ internal sealed class LeadershipProof(RegistryPeers peers, ApacheBrokers apache,
 
         async Task CountAsync(int follower)
         {
-            string? doubt = await AskAsync(follower, topicId, leaderEpoch).ConfigureAwait(false);
-            if (doubt is null ? Interlocked.Decrement(ref needed) == 0 : Interlocked.Decrement(ref spare) == -1)
+            string? error = await AskAsync(follower, topicId, leaderEpoch).ConfigureAwait(false);
+            if (error is null ? Interlocked.Decrement(ref needed) == 0 : Interlocked.Decrement(ref spare) == -1)
             {
-                outcome.Complete(doubt);
+                outcome.Complete(error);
             }
         }
     }

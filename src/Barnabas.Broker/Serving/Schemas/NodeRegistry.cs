@@ -42,7 +42,7 @@ internal sealed class NodeRegistry
     /// <inheritdoc cref="SchemasPart.ServeAsync"/>
     public async Task<RegistryResponse> ServeAsync(RegistryRequest request, KafkaPrincipal principal, IPAddress client, CancellationToken cancellation)
     {
-        var response = _context.Topic.Fault() is { } fault ? RegistryRefusals.Unusable(Warn(fault)) : null;
+        var response = _context.Topic.FindError() is { } error ? RegistryRefusals.Unusable(Warn(error)) : null;
         Call call = new(request, principal, client, RegistryAccess.Of(_context, principal, client));
         if (response is null && RegistryDecider.IsQuick(request))
         {
@@ -118,12 +118,12 @@ internal sealed class NodeRegistry
                     return response;
                 }
 
-                await _context.PauseAsync(attempt, any.Token).ConfigureAwait(false);
+                await _context.BackOffAsync(attempt, any.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            string reason = _context.Stopping.IsCancellationRequested ? "the broker is stopping" : Warn(call.Obstacle);
+            string reason = _context.Stopping.IsCancellationRequested ? "the broker is stopping" : Warn(call.WaitReason);
             return call.Committed ?? (call.MayBeWritten ? RegistryRefusals.Uncertain(reason) : RegistryRefusals.Unavailable(reason));
         }
         finally
@@ -141,7 +141,7 @@ internal sealed class NodeRegistry
         }
 
         var (snapshot, doubt) = await Follower.CatchUpAsync().WaitAsync(cancellation).ConfigureAwait(false);
-        call.Obstacle = doubt ?? call.Obstacle;
+        call.WaitReason = doubt ?? call.WaitReason;
         var decision = await DecideAsync(call, doubt is null ? snapshot.State : Follower.Known, cancellation).ConfigureAwait(false);
         if (decision.Records.Count == 0)
         {
@@ -155,7 +155,7 @@ internal sealed class NodeRegistry
 
         if (_context.Topic.Current is not { } topic)
         {
-            call.Obstacle = await _creation.NextAsync().WaitAsync(cancellation).ConfigureAwait(false) ?? call.Obstacle;
+            call.WaitReason = await _creation.NextAsync().WaitAsync(cancellation).ConfigureAwait(false) ?? call.WaitReason;
             return _context.Topic.Current is null ? null : await AttemptAsync(call, cancellation).ConfigureAwait(false);
         }
 
@@ -197,10 +197,10 @@ internal sealed class NodeRegistry
         }
 
         bool isUncertain = reply.Error is ErrorCode.RequestTimedOut or ErrorCode.NetworkException;
-        (call.Obstacle, call.MayBeWritten) = (reply.Message!, wasUncertain || isUncertain);
+        (call.WaitReason, call.MayBeWritten) = (reply.Message!, wasUncertain || isUncertain);
 
         // Registering and setting can be repeated. Deleting the latest version twice would delete two.
-        return isUncertain && request.Method == "DELETE" ? RegistryRefusals.Uncertain(Warn(call.Obstacle)) : null;
+        return isUncertain && request.Method == "DELETE" ? RegistryRefusals.Uncertain(Warn(call.WaitReason)) : null;
     }
 
     private bool TryEnter(int bytes)
@@ -239,7 +239,7 @@ internal sealed class NodeRegistry
 
         public RegistryDecision Decision { get; set; }
 
-        public string Obstacle { get; set; } = $"it is busy, or waits for the leader of {SchemasTopic.Name}";
+        public string WaitReason { get; set; } = $"it is busy, or waits for the leader of {SchemasTopic.Name}";
 
         public bool MayBeWritten { get; set; }
 

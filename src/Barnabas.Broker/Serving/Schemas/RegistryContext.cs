@@ -39,5 +39,5 @@ internal sealed class RegistryContext
 
     public CancellationToken Stopping => Tasks.Stopping;
 
-    public Task PauseAsync(int attempt, CancellationToken cancellation) => Node.Threads.Delay(RegistryTimeouts.Backoff(attempt), Node.Time, cancellation);
+    public Task BackOffAsync(int attempt, CancellationToken cancellation) => Node.Threads.Delay(RegistryTimeouts.Backoff(attempt), Node.Time, cancellation);
 }

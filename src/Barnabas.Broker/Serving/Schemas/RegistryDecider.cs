@@ -17,7 +17,7 @@ internal sealed class RegistryDecider(RegistryContext context)
         && !parameters.Contains("format", StringComparison.Ordinal) && !parameters.Contains('%');
 
     public ValueTask<RegistryDecision> DecideAsync(RegistryState state, RegistryRequest request, IRegistryAccess access, CancellationToken cancellation) =>
-        IsQuick(request) ? new(Decide(state, request, access)) : new(DecideAsideAsync(state, request, access, cancellation));
+        IsQuick(request) ? new(Decide(state, request, access)) : new(OffloadDecisionAsync(state, request, access, cancellation));
 
     /// <summary>Decides on the caller's thread.</summary>
     public RegistryDecision Decide(RegistryState state, RegistryRequest request, IRegistryAccess access) =>
@@ -40,7 +40,7 @@ internal sealed class RegistryDecider(RegistryContext context)
         }
     }
 
-    private async Task<RegistryDecision> DecideAsideAsync(RegistryState state, RegistryRequest request, IRegistryAccess access, CancellationToken cancellation)
+    private async Task<RegistryDecision> OffloadDecisionAsync(RegistryState state, RegistryRequest request, IRegistryAccess access, CancellationToken cancellation)
     {
         // The caller may have left, and reused its buffer, by the time a thread is free.
         request = request with { Body = request.Body.ToArray() };

@@ -31,7 +31,7 @@ internal sealed class RegistryFollower
     /// <summary>Tries once to get every write that any broker has acknowledged so far.</summary>
     public Task<CatchUp> CatchUpAsync() =>
         _snapshot is var snapshot && _context.Topic.Current is { } topic && topic.Id == snapshot.TopicId && _context.Replica.EndsAt(topic, snapshot.End)
-            ? Task.FromResult(new CatchUp(snapshot, snapshot.Doubt))
+            ? Task.FromResult(new CatchUp(snapshot, snapshot.Error))
             : _rounds.NextAsync();
 
     /// <summary>Keeps the copy fresh until the broker stops, so that a deletion also reaches the answers that do not wait for the leader.</summary>
@@ -77,8 +77,8 @@ internal sealed class RegistryFollower
             Publish(RegistrySnapshot.Empty);
         }
 
-        return topic is null ? new(RegistrySnapshot.Empty, await _context.Topic.DoubtAbsenceAsync().WaitAsync(_context.Stopping).ConfigureAwait(false))
-            : _context.Topic.Fault() is { } fault ? Behind(fault)
+        return topic is null ? new(RegistrySnapshot.Empty, await _context.Topic.CheckAbsenceAsync().WaitAsync(_context.Stopping).ConfigureAwait(false))
+            : _context.Topic.FindError() is { } error ? Behind(error)
             : topic.Partitions[0].Leader < 0 ? Behind($"{SchemasTopic.Name} has no leader")
             : await ReadAsync(topic).ConfigureAwait(false);
     }
@@ -130,7 +130,7 @@ internal sealed class RegistryFollower
         }
 
         Publish(copy with { End = Math.Max(Math.Max(copy.End, copy.Next), end), ReadAtMs = nowMs });
-        return new(_snapshot, doubt ?? copy.Doubt);
+        return new(_snapshot, doubt ?? copy.Error);
     }
 
     private async Task<RegistryReply> ReadPageAsync(TopicImage topic, RegistrySnapshot copy, bool needsProof)
@@ -145,7 +145,7 @@ internal sealed class RegistryFollower
 
         // Apache Kafka does not prove that it still leads, so this broker asks the followers itself.
         int[] followers = needsProof ? [.. partition.Isr.Remove(partition.Leader)] : [];
-        string? doubt = await _context.Proof.DoubtAsync(topic.Id, partition.LeaderEpoch, followers, followers.Length).ConfigureAwait(false);
+        string? doubt = await _context.Proof.FindErrorAsync(topic.Id, partition.LeaderEpoch, followers, followers.Length).ConfigureAwait(false);
         reply = await _context.Apache.ReadAsync(partition.Leader, query).ConfigureAwait(false);
         return reply with { Message = reply.Message ?? doubt };
     }

@@ -42,12 +42,12 @@ internal sealed class RegistryReplica(int nodeId, PartitionTable partitions, Fun
             return NotLeader;
         }
 
-        string? doubt = query.NeedsProof ? await DoubtAsync(partition, query).ConfigureAwait(false) : null;
+        string? reason = query.NeedsProof ? await FindErrorAsync(partition, query).ConfigureAwait(false) : null;
         long end = partition.HighWatermark;
         var reply = IsTruncated(partition.Log, query) ? new(ErrorCode.OffsetOutOfRange, $"{SchemasTopic.Name} has been truncated")
             : query.Offset >= end ? new RegistryReply()
             : await disk.Run(() => Read(partition.Log, query.Offset, end)).ConfigureAwait(false);
-        return !Leads(partition, query.LeaderEpoch) ? NotLeader : reply with { Number = end, Message = reply.Message ?? doubt };
+        return !Leads(partition, query.LeaderEpoch) ? NotLeader : reply with { Number = end, Message = reply.Message ?? reason };
     }
 
     private static bool Leads(Partition partition, int leaderEpoch) => partition.Role is { IsLeader: true } role && role.LeaderEpoch == leaderEpoch;
@@ -66,7 +66,7 @@ internal sealed class RegistryReplica(int nodeId, PartitionTable partitions, Fun
         }
     }
 
-    private async Task<string?> DoubtAsync(Partition partition, RegistryQuery query)
+    private async Task<string?> FindErrorAsync(Partition partition, RegistryQuery query)
     {
         // A new or restarted leader has all committed records, but does not know yet which they are.
         var role = partition.Role;
@@ -81,7 +81,7 @@ internal sealed class RegistryReplica(int nodeId, PartitionTable partitions, Fun
         }
 
         return partition.PossibleSuccessors() is var (followers, needed)
-            ? await proof.DoubtAsync(query.TopicId, query.LeaderEpoch, followers, needed).ConfigureAwait(false)
+            ? await proof.FindErrorAsync(query.TopicId, query.LeaderEpoch, followers, needed).ConfigureAwait(false)
             : NotLeader.Message;
     }
 

@@ -26,7 +26,7 @@ internal sealed record RegistrySnapshot(Guid TopicId, RegistryState State)
     public long ReadAtMs { get; init; }
 
     /// <summary>Why the state lacks records below <see cref="End"/>; null if it has them all.</summary>
-    public string? Doubt => Held.IsEmpty ? null
+    public string? Error => Held.IsEmpty ? null
         : $"a producer has an open transaction in {SchemasTopic.Name}. If it hangs, abort it with kafka-transactions.sh";
 
     private HeldBatches Held { get; init; } = HeldBatches.None;

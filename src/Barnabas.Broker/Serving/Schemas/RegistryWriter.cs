@@ -62,10 +62,10 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
             return context.Replica.NotLeader;
         }
 
-        var (snapshot, doubt) = await follower.CatchUpAsync().WaitAsync(cancellation).ConfigureAwait(false);
-        if (doubt is not null || snapshot.TopicId != query.TopicId)
+        var (snapshot, error) = await follower.CatchUpAsync().WaitAsync(cancellation).ConfigureAwait(false);
+        if (error is not null || snapshot.TopicId != query.TopicId)
         {
-            return doubt is null ? context.Replica.NotLeader : new(ErrorCode.LeaderNotAvailable, doubt);
+            return error is null ? context.Replica.NotLeader : new(ErrorCode.LeaderNotAvailable, error);
         }
 
         var decision = await decider.DecideAsync(snapshot.State, request, access, cancellation).ConfigureAwait(false);

@@ -39,7 +39,7 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
     }
 
     /// <summary>Says why the topic cannot hold a registry; null if it can, or does not exist.</summary>
-    public string? Fault() => Current is not { } topic ? null
+    public string? FindError() => Current is not { } topic ? null
         : topic.Partitions.Length != 1
             ? $"the topic {Name} has {topic.Partitions.Length} partitions, but a registry needs exactly one. Copy its records into a new topic of that name"
         : Log.CleanupPolicy != CleanupPolicy.Compact ? $"retention would delete schemas from the topic {Name}. Set its cleanup.policy to compact"
@@ -58,7 +58,7 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
     /// Returns null if the topic really does not exist, and otherwise why it might. This broker's metadata may be behind. The controller knows better, unless it
     /// has been deposed, and so does the broker that took the first write, unless this one has not heard of it. So both are asked.
     /// </summary>
-    public async Task<string?> DoubtAbsenceAsync()
+    public async Task<string?> CheckAbsenceAsync()
     {
         List<(int Id, Task<RegistryReply> Reply)> probes =
         [
@@ -67,7 +67,7 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
                orderby broker.Id
                select (broker.Id, peers.AskAsync(broker.Id, new(RegistryQueryKind.Probe))),
         ];
-        string? doubt = (await AskControllerAsync(validateOnly: true).ConfigureAwait(false)).ErrorCode switch
+        string? error = (await AskControllerAsync(validateOnly: true).ConfigureAwait(false)).ErrorCode switch
         {
             ErrorCode.TopicAlreadyExists => $"the controller knows the topic {Name}, but this broker does not yet",
             ErrorCode.RequestTimedOut or ErrorCode.NotController => $"no controller says whether the topic {Name} exists",
@@ -76,11 +76,11 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
         foreach (var (id, probe) in probes)
         {
             var reply = await probe.ConfigureAwait(false);
-            doubt ??= reply.IsIgnored || reply.Error == ErrorCode.UnknownTopicOrPartition ? null
+            error ??= reply.IsIgnored || reply.Error == ErrorCode.UnknownTopicOrPartition ? null
                 : reply.Message ?? $"broker {id} knows the topic {Name}, but this broker does not yet";
         }
 
-        return doubt;
+        return error;
     }
 
     private async Task<CreateTopicsResponse.CreatableTopicResult> AskControllerAsync(bool validateOnly)

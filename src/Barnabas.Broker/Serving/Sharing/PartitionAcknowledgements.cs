@@ -27,9 +27,9 @@ internal sealed class PartitionAcknowledgements(Guid topicId, int index, bool ma
             return;
         }
 
-        if (FaultOf(first, last, types) is { } fault)
+        if (ErrorOf(first, last, types) is { } reason)
         {
-            Error = new(ErrorCode.InvalidRequest, $"The acknowledgement of offsets {first} to {last} {fault}.");
+            Error = new(ErrorCode.InvalidRequest, $"The acknowledgement of offsets {first} to {last} {reason}.");
             return;
         }
 
@@ -67,7 +67,7 @@ internal sealed class PartitionAcknowledgements(Guid topicId, int index, bool ma
         }
     }
 
-    private string? FaultOf(long first, long last, List<sbyte> types) =>
+    private string? ErrorOf(long first, long last, List<sbyte> types) =>
         first > last ? "ends before it begins"
         : first < (_ranges.Count > 0 ? _ranges[^1].Last : -1) ? "is out of order"
         : types.Count == 0 || (types.Count > 1 && last - first != types.Count - 1) ? "needs one type, or one for each offset"

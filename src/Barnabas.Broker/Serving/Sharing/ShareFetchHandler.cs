@@ -76,9 +76,9 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
             return error;
         }
 
-        if (FaultOf(request, acknowledges) is { } fault)
+        if (ErrorOf(request, acknowledges) is { } reason)
         {
-            return new(ErrorCode.InvalidRequest, fault);
+            return new(ErrorCode.InvalidRequest, reason);
         }
 
         if (request.ShareSessionEpoch != ShareSessions.OpeningEpoch)
@@ -99,7 +99,7 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
         return error;
     }
 
-    private static string? FaultOf(ShareFetchRequest request, bool acknowledges) => request switch
+    private static string? ErrorOf(ShareFetchRequest request, bool acknowledges) => request switch
     {
         { IsRenewAck: true } and not { MaxBytes: 0, MinBytes: 0, MaxRecords: 0, MaxWaitMs: 0 } =>
             "A fetch with IsRenewAck must set MaxBytes, MinBytes, MaxRecords and MaxWaitMs to 0.",

@@ -54,7 +54,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
                 bool isLast = _isExpired;
                 if (!TryRead(isLast))
                 {
-                    await request.RunUnordered(() => Read(isLast, isAside: true)).ConfigureAwait(false);
+                    await request.RunUnordered(() => Read(isLast, isOffloaded: true)).ConfigureAwait(false);
                 }
 
                 EndTurns();
@@ -138,7 +138,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
         {
             try
             {
-                return Read(isLast, isAside: false);
+                return Read(isLast, isOffloaded: false);
             }
             catch (DiskWaitException)
             {
@@ -147,7 +147,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
         }
     }
 
-    private bool Read(bool isLast, bool isAside)
+    private bool Read(bool isLast, bool isOffloaded)
     {
         if (!isLast && _records == 0 && limits.MinBytes > 1 && !HasMinBytes())
         {
@@ -159,7 +159,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
             bool again = partition.Deliveries is null;
             while (again && !_isCancelled)
             {
-                if (_emptyReads >= MaxEmptyReads && !isAside)
+                if (_emptyReads >= MaxEmptyReads && !isOffloaded)
                 {
                     return false;
                 }

@@ -15,7 +15,7 @@ internal sealed class ShareSessions(SharePartitions leaders, SharingContext cont
     public const int OpeningEpoch = 0, FinalEpoch = -1;
 
     /// <summary>The length of a UUID with hyphens, which is what Apache Kafka allows.</summary>
-    private const int LongestMemberId = 36;
+    private const int MaxMemberId = 36;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Group, string Member), ShareSession> _sessions = [];
@@ -38,7 +38,7 @@ internal sealed class ShareSessions(SharePartitions leaders, SharingContext cont
             ? new(ErrorCode.UnsupportedVersion, "Share groups are switched off in this cluster. They need KRaft mode and the feature share.version=1.")
         : groupId is null ? new(ErrorCode.InvalidRequest, "The request has no group id.")
         : !request.May(Right.ReadGroup, groupId) ? Refusals.OfGroup
-        : memberId is not { Length: > 0 and <= LongestMemberId } ? new(ErrorCode.InvalidRequest, $"The member id must have 1 to {LongestMemberId} characters.")
+        : memberId is not { Length: > 0 and <= MaxMemberId } ? new(ErrorCode.InvalidRequest, $"The member id must have 1 to {MaxMemberId} characters.")
         : default;
 
     /// <summary>

@@ -68,7 +68,7 @@ internal sealed partial class CallRunner(ClusterClient cluster, AdminOptions opt
                     state.GiveUp();
                 }
 
-                if (mayWarn && options.Time.GetElapsedTime(started) >= WarnAfter && state.Obstacle is { } obstacle)
+                if (mayWarn && options.Time.GetElapsedTime(started) >= WarnAfter && state.WaitReason is { } obstacle)
                 {
                     mayWarn = false;
                     LogWaiting(_logger, call.Name, (long)timeout.TotalSeconds, obstacle.Message);

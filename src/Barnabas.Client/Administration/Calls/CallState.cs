@@ -17,7 +17,7 @@ internal sealed class CallState<TKey, TValue>
     public HashSet<TKey> Pending { get; }
 
     /// <summary>Why a pending key has failed, other than by a quota; null if none has.</summary>
-    public KafkaException? Obstacle =>
+    public KafkaException? WaitReason =>
         Pending.Select(_failures.GetValueOrDefault).FirstOrDefault(static failure => failure is { Code: not ErrorCode.ThrottlingQuotaExceeded });
 
     public Outcome<TValue> OutcomeOf(TKey key) => _outcomes[key];

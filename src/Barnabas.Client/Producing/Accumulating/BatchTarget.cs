@@ -26,12 +26,12 @@ internal sealed class BatchTarget(int batchSize)
 
     /// <summary>
     /// Updates the estimate from a batch that was compressed from <paramref name="recordBytes"/> to <paramref name="encodedBytes"/>. A batch may take up to
-    /// <paramref name="mostBytes"/> of memory.
+    /// <paramref name="maxBytes"/> of memory.
     /// </summary>
-    public void Learn(int recordBytes, int encodedBytes, long mostBytes)
+    public void Learn(int recordBytes, int encodedBytes, long maxBytes)
     {
         double seen = Math.Min(1, (double)encodedBytes / recordBytes);
         _ratio = seen > _ratio ? seen : _ratio + (Step * (seen - _ratio));
-        _more = (int)Math.Clamp((batchSize / (_ratio * Margin)) - batchSize, 0, Math.Max(0, Math.Min(MaxExpectedBytes, mostBytes) - batchSize));
+        _more = (int)Math.Clamp((batchSize / (_ratio * Margin)) - batchSize, 0, Math.Max(0, Math.Min(MaxExpectedBytes, maxBytes) - batchSize));
     }
 }

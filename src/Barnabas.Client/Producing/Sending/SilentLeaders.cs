@@ -28,14 +28,14 @@ internal sealed class SilentLeaders
         foreach (BrokerSender broker in brokers)
         {
             // The broker stays suspect after a timeout: the next connection or request does not restart the grace period.
-            bool isDoubted = broker.SuspectedAtMs + SuspectAfterMs > nowMs;
-            bool isAwaited = broker.Unanswered.TryPeek(out ProduceCall? oldest) || (isDoubted && broker.IsConnecting);
+            bool isUnconfirmed = broker.SuspectedAtMs + SuspectAfterMs > nowMs;
+            bool isAwaited = broker.Unanswered.TryPeek(out ProduceCall? oldest) || (isUnconfirmed && broker.IsConnecting);
             if (broker.IsAbandoned || !isAwaited)
             {
                 continue;
             }
 
-            if (!isDoubted && oldest!.SentAtMs + SuspectAfterMs > nowMs)
+            if (!isUnconfirmed && oldest!.SentAtMs + SuspectAfterMs > nowMs)
             {
                 actions.WakeBy(oldest.SentAtMs + SuspectAfterMs);
             }

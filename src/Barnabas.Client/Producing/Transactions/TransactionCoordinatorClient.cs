@@ -26,7 +26,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
     private const short LastTxnOffsetCommitByName = 5;
 
     /// <summary>The markers of the last transaction take a few milliseconds.</summary>
-    private static readonly TimeSpan ConcurrentPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan ConcurrentBackoff = TimeSpan.FromMilliseconds(20);
 
     private readonly Backoff _backoff = new(options.RetryBackoffMs, options.RetryBackoffMaxMs, random);
     private readonly string _id = options.TransactionalId!;
@@ -45,7 +45,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
             catch (KafkaException failure) when (failure.IsRetriable)
             {
                 cluster.ForgetCoordinator(CoordinatorType.Transaction, _id);
-                await PauseAsync(ErrorCode.NetworkException, ++failures).ConfigureAwait(false);
+                await BackOffAsync(ErrorCode.NetworkException, ++failures).ConfigureAwait(false);
             }
         }
     }
@@ -163,7 +163,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
                 cluster.ForgetCoordinator(type, of);
             }
 
-            await PauseAsync(error, ++failures).ConfigureAwait(false);
+            await BackOffAsync(error, ++failures).ConfigureAwait(false);
             if (isAborting?.Invoke() == true)
             {
                 throw new TransactionException(ErrorCode.TransactionAbortable, $"{key} of {of}: the transaction was aborted.", isFatal: false);
@@ -171,6 +171,6 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
         }
     }
 
-    private Task PauseAsync(ErrorCode error, int failures) =>
-        Task.Delay(error == ErrorCode.ConcurrentTransactions ? ConcurrentPause : TimeSpan.FromMilliseconds(_backoff.After(failures)), options.Time, closing);
+    private Task BackOffAsync(ErrorCode error, int failures) =>
+        Task.Delay(error == ErrorCode.ConcurrentTransactions ? ConcurrentBackoff : TimeSpan.FromMilliseconds(_backoff.After(failures)), options.Time, closing);
 }

@@ -7,13 +7,13 @@ namespace Barnabas.Client.Records.Serialization;
 internal sealed class Utf8Serializer : ISerializer<string?>
 {
     /// <summary>Up to this length, reserving room for the worst case is cheaper than counting the bytes first.</summary>
-    private const int LongestUncounted = 1024;
+    private const int MaxUncounted = 1024;
 
     public bool IsNull(string? value) => value is null;
 
     public void Serialize(string? value, IBufferWriter<byte> target, string topic, Headers? headers)
     {
-        int room = value!.Length <= LongestUncounted ? Encoding.UTF8.GetMaxByteCount(value.Length) : Encoding.UTF8.GetByteCount(value);
+        int room = value!.Length <= MaxUncounted ? Encoding.UTF8.GetMaxByteCount(value.Length) : Encoding.UTF8.GetByteCount(value);
         target.Advance(Encoding.UTF8.GetBytes(value, target.GetSpan(room)));
     }
 }

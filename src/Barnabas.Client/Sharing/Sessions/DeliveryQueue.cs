@@ -24,9 +24,9 @@ internal sealed class DeliveryQueue(int maxRecords)
     /// <summary>How many records to acquire.</summary>
     public int Wanted(long nowMs) => nowMs < _timedOutUntilMs ? maxRecords : (int)Math.Min(_wanted, maxRecords);
 
-    /// <summary>Returns up to <paramref name="most"/> records; null if there are none.</summary>
+    /// <summary>Returns up to <paramref name="max"/> records; null if there are none.</summary>
     /// <exception cref="KafkaException">A failure that no reader has seen yet.</exception>
-    public List<RecordLock>? Take(int most, long nowMs)
+    public List<RecordLock>? Take(int max, long nowMs)
     {
         if (_failure is { } failure)
         {
@@ -34,13 +34,13 @@ internal sealed class DeliveryQueue(int maxRecords)
             throw failure;
         }
 
-        return TakeRecords(most, nowMs);
+        return TakeRecords(max, nowMs);
     }
 
     /// <summary>Adds a reader that <see cref="Take"/> has left without records.</summary>
-    public Reader Wait(int wanted, int most)
+    public Reader Wait(int wanted, int max)
     {
-        var reader = new Reader(wanted, most);
+        var reader = new Reader(wanted, max);
         reader.Place = _readers.AddLast(reader);
         _wanted += wanted;
         return reader;
@@ -106,21 +106,21 @@ internal sealed class DeliveryQueue(int maxRecords)
 
     private void Serve(long nowMs)
     {
-        while (_readers.First?.Value is { } reader && TakeRecords(reader.Most, nowMs) is { } locks)
+        while (_readers.First?.Value is { } reader && TakeRecords(reader.MaxRecords, nowMs) is { } locks)
         {
             Remove(reader).SetResult(locks);
         }
     }
 
-    private List<RecordLock>? TakeRecords(int most, long nowMs)
+    private List<RecordLock>? TakeRecords(int max, long nowMs)
     {
         List<RecordLock>? taken = null;
-        while ((taken?.Count ?? 0) < most && (_putBack.TryPop(out RecordLock? held) || _records.TryDequeue(out held)))
+        while ((taken?.Count ?? 0) < max && (_putBack.TryPop(out RecordLock? held) || _records.TryDequeue(out held)))
         {
             if (held.IsOpen && held.ExpiresMs > nowMs)
             {
                 (held.IsDelivered, LastReadMs) = (true, nowMs);
-                (taken ??= new(Math.Min(most, _records.Count + 1))).Add(held);
+                (taken ??= new(Math.Min(max, _records.Count + 1))).Add(held);
             }
         }
 
@@ -136,12 +136,12 @@ internal sealed class DeliveryQueue(int maxRecords)
 
     /// <summary>A call that waits for records.</summary>
     /// <param name="wanted">How many records to acquire for it.</param>
-    /// <param name="most">How many of them it takes at once.</param>
-    internal sealed class Reader(int wanted, int most) : TaskCompletionSource<List<RecordLock>?>(TaskCreationOptions.RunContinuationsAsynchronously)
+    /// <param name="max">How many of them it takes at once.</param>
+    internal sealed class Reader(int wanted, int max) : TaskCompletionSource<List<RecordLock>?>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public int Wanted => wanted;
 
-        public int Most => most;
+        public int MaxRecords => max;
 
         public LinkedListNode<Reader>? Place { get; set; }
     }

@@ -26,7 +26,7 @@ internal sealed class SessionPartition(ShareSession session, PartitionId id, Top
     public int Failures { get; set; }
 
     /// <summary>A partition with an error is left out for a while, because the broker would answer every fetch at once.</summary>
-    public long PausedUntilMs { get; set; } = long.MinValue;
+    public long BackoffUntilMs { get; set; } = long.MinValue;
 
     public IReadOnlyCollection<RecordLock> Locks => _locks.Values;
 
@@ -34,7 +34,7 @@ internal sealed class SessionPartition(ShareSession session, PartitionId id, Top
 
     public bool HasRenewals => _renewals.Count > 0;
 
-    public bool IsFetchable(long nowMs) => IsWanted && PausedUntilMs <= nowMs;
+    public bool IsFetchable(long nowMs) => IsWanted && BackoffUntilMs <= nowMs;
 
     /// <summary>Returns the earlier lock of the same offset, which the broker has evidently ended.</summary>
     public RecordLock? Add(RecordLock held)

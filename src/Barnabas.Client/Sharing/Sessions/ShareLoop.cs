@@ -53,10 +53,10 @@ internal sealed class ShareLoop : IAsyncDisposable
 
     /// <summary>Returns records as soon as there are any; none after the timeout; null if the consumer is closed.</summary>
     /// <param name="wanted">How many records to acquire if there are none.</param>
-    /// <param name="most">How many to return.</param>
+    /// <param name="max">How many to return.</param>
     /// <param name="timeout">May be infinite.</param>
     /// <param name="cancellation">Cancels the wait.</param>
-    public ValueTask<List<RecordLock>?> TakeAsync(int wanted, int most, TimeSpan timeout, CancellationToken cancellation)
+    public ValueTask<List<RecordLock>?> TakeAsync(int wanted, int max, TimeSpan timeout, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         DeliveryQueue.Reader reader;
@@ -77,12 +77,12 @@ internal sealed class ShareLoop : IAsyncDisposable
                 throw new InvalidOperationException("The share consumer is not subscribed to any topic. Call Subscribe first.");
             }
 
-            if (_machine.Queue.Take(most, Now) is { } locks)
+            if (_machine.Queue.Take(max, Now) is { } locks)
             {
                 return new(locks);
             }
 
-            reader = _machine.Queue.Wait(wanted, most);
+            reader = _machine.Queue.Wait(wanted, max);
         }
 
         _wake.Signal();

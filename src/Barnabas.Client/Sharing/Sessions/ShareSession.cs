@@ -108,7 +108,7 @@ internal sealed class ShareSession(int broker, ShareContext context)
         }
 
         next = Math.Min(next, Math.Min(_settlementsDueMs, HoldsLocks ? _lastReplyMs + ProbeMs : long.MaxValue));
-        return Partitions.Select(static partition => partition.PausedUntilMs).Append(_notBeforeMs).Where(ms => ms > nowMs).Append(next).Min();
+        return Partitions.Select(static partition => partition.BackoffUntilMs).Append(_notBeforeMs).Where(ms => ms > nowMs).Append(next).Min();
     }
 
     /// <summary>Applies the response to the request in flight, and adds the newly acquired records to <paramref name="acquired"/>.</summary>
@@ -262,7 +262,7 @@ internal sealed class ShareSession(int broker, ShareContext context)
             if (reply.FetchFailures.TryGetValue(partition, out KafkaException? failure))
             {
                 ShareLog.FetchRefused(context.Logger, partition.Name, broker, failure.Code);
-                partition.PausedUntilMs = nowMs + context.Backoff.After(++partition.Failures);
+                partition.BackoffUntilMs = nowMs + context.Backoff.After(++partition.Failures);
                 Locks.LoseIfLeaderIsGone(partition, failure);
                 continue;
             }

@@ -5,7 +5,7 @@ namespace Barnabas.WebConsole.Records.Decoding;
 /// <summary>The record that a search is looking at. It borrows the record's bytes, and is reused for the next one. Owned by one search.</summary>
 internal sealed class RecordView
 {
-    private static readonly TimeSpan LongestDecoding = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxDecoding = TimeSpan.FromSeconds(5);
 
     private Record _record;
     private TimeSpan _decoding;
@@ -32,10 +32,10 @@ internal sealed class RecordView
     public void ChargeDecoding(TimeSpan spent)
     {
         _decoding += spent;
-        if (_decoding > LongestDecoding)
+        if (_decoding > MaxDecoding)
         {
             throw new InvalidRecordsException(
-                $"Decoding the records up to offset {_record.Offset} has taken more than {LongestDecoding.TotalSeconds} s. Search from another offset.");
+                $"Decoding the records up to offset {_record.Offset} has taken more than {MaxDecoding.TotalSeconds} s. Search from another offset.");
         }
     }
 

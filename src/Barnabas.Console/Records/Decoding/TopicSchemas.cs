@@ -15,12 +15,12 @@ namespace Barnabas.WebConsole.Records.Decoding;
 /// </summary>
 internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimeProvider time, CancellationToken cancellation)
 {
-    public const int MostMisses = 8;
+    public const int MaxMisses = 8;
 
-    private const int MostSchemas = 256;
+    private const int MaxSchemas = 256;
     private const string NoRegistry = "The bytes seem to name a schema, but this console has no schema registry.";
 
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
     private readonly RegistryClient? _client = registry is null ? null : new(registry);
     private readonly Dictionary<SchemaId, KnownSchema> _known = [];
@@ -46,7 +46,7 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
         }
 
         var subject = isKey ? _keys : _values;
-        if (_halt is null && subject.Misses >= MostMisses && !(subject.Ids ??= IdsOf(subject.Name)).Contains(id))
+        if (_halt is null && subject.Misses >= MaxMisses && !(subject.Ids ??= IdsOf(subject.Name)).Contains(id))
         {
             return new(id, subject.NotLookedUp);
         }
@@ -59,7 +59,7 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
         _known[id] = known = Fetch(id);
         subject.Misses += known.Remote is null ? 1 : 0;
         _characters += known.Remote?.Size ?? 0;
-        if (_known.Count >= MostSchemas || _characters > SchemaLimits.MaxTotalSize)
+        if (_known.Count >= MaxSchemas || _characters > SchemaLimits.MaxTotalSize)
         {
             _halt ??= "The schema was not looked up, because this page has needed too many others. Search from this offset on.";
         }
@@ -152,7 +152,7 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
     private T Ask<T>(Func<CancellationToken, Task<T>> call)
     {
         long began = time.GetTimestamp();
-        using CancellationTokenSource timeout = new(Waited < LongestWait ? LongestWait - Waited : TimeSpan.Zero, time);
+        using CancellationTokenSource timeout = new(Waited < MaxWait ? MaxWait - Waited : TimeSpan.Zero, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {
@@ -161,7 +161,7 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
         }
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {
-            _halt = $"The schema registry has not responded within {LongestWait.TotalSeconds} s.";
+            _halt = $"The schema registry has not responded within {MaxWait.TotalSeconds} s.";
             throw new RegistryException((int)HttpStatusCode.GatewayTimeout, 0, _halt, e);
         }
         catch (RegistryException e) when (e.IsRetriable)
@@ -183,7 +183,7 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
         public string Name => name;
 
         public string NotLookedUp { get; } =
-            $"The bytes seem to name a schema that is not under the subject {name}. It was not looked up, because {MostMisses} other ids were unknown.";
+            $"The bytes seem to name a schema that is not under the subject {name}. It was not looked up, because {MaxMisses} other ids were unknown.";
 
         public int Misses { get; set; }
 

@@ -70,9 +70,9 @@ internal sealed class FilterTarget(string name, bool isKey, string? header, Json
             bool holds = part.IsNull ? holdsForNull : holdsForPart(part);
 
             // Encoded bytes contain their strings, but never equal them.
-            if (!holds && sign is not (":" or "!=") && !meansNull && part.Fault is { } fault && !JsonEscapes.IsContainer(part.Json))
+            if (!holds && sign is not (":" or "!=") && !meansNull && part.Fault is { } error && !JsonEscapes.IsContainer(part.Json))
             {
-                record.WhyUnreadable = fault;
+                record.WhyUnreadable = error;
                 return Verdict.Unknown;
             }
 

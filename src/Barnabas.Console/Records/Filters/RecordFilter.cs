@@ -10,7 +10,7 @@ namespace Barnabas.WebConsole.Records.Filters;
 /// </summary>
 internal sealed class RecordFilter
 {
-    private const int LongestText = 1000, MostConditions = 16, MostDepth = 16;
+    private const int MaxText = 1000, MaxConditions = 16, MaxDepth = 16;
 
     private readonly string _text;
     private readonly Queue<FilterToken> _tokens;
@@ -20,8 +20,8 @@ internal sealed class RecordFilter
     public RecordFilter(string text)
     {
         _text = text;
-        _tokens = new(text.Length > LongestText ? throw TooLarge() : FilterLexer.Read(text));
-        if (_tokens.Count(static token => token.Condition is not null) > MostConditions)
+        _tokens = new(text.Length > MaxText ? throw TooLarge() : FilterLexer.Read(text));
+        if (_tokens.Count(static token => token.Condition is not null) > MaxConditions)
         {
             throw TooLarge();
         }
@@ -38,7 +38,7 @@ internal sealed class RecordFilter
 
     public Verdict Judge(RecordView record) => _root?.Judge(record) ?? Verdict.Yes;
 
-    private static Refusal TooLarge() => new($"A filter may have at most {MostConditions} conditions and {LongestText} characters.");
+    private static Refusal TooLarge() => new($"A filter may have at most {MaxConditions} conditions and {MaxText} characters.");
 
     private Condition ReadOr(FilterToken? after, int depth)
     {
@@ -69,9 +69,9 @@ internal sealed class RecordFilter
             throw Refuse(after!, $"A condition must follow {after!.Text}. To search for the text itself, put it in quotes.");
         }
 
-        if (depth > MostDepth)
+        if (depth > MaxDepth)
         {
-            throw Refuse(token, $"Parentheses and NOT may nest at most {MostDepth} deep.");
+            throw Refuse(token, $"Parentheses and NOT may nest at most {MaxDepth} deep.");
         }
 
         switch (token.Kind)

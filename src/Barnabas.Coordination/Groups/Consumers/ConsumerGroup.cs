@@ -145,13 +145,13 @@ public sealed class ConsumerGroup(string id) : Group(id)
     internal string? PreferredAssignor(ConsumerMember? old, ConsumerMember? member)
     {
         string? preferred = null;
-        int most = 0;
+        int max = 0;
         foreach (string name in _assignors.Keys.Append(member?.ServerAssignor).OfType<string>().Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal))
         {
             int count = _assignors.GetValueOrDefault(name) - (old?.ServerAssignor == name ? 1 : 0) + (member?.ServerAssignor == name ? 1 : 0);
-            if (count > most)
+            if (count > max)
             {
-                (preferred, most) = (name, count);
+                (preferred, max) = (name, count);
             }
         }
 

@@ -44,9 +44,9 @@ internal sealed class ConsumerReport(Decision decision, ClientOrigin origin, Con
             return new(ErrorCode.FencedMemberEpoch, $"Member {memberId} is in a state of a newer version; it must give up all partitions and join again.");
         }
 
-        return RegexResolution.IsUsable(group, old, Update(old), out string fault)
+        return RegexResolution.IsUsable(group, old, Update(old), out string error)
             ? null
-            : new(ErrorCode.InvalidRegularExpression, $"SubscribedTopicRegex {request.SubscribedTopicRegex} is not valid: {fault}.");
+            : new(ErrorCode.InvalidRegularExpression, $"SubscribedTopicRegex {request.SubscribedTopicRegex} is not valid: {error}.");
     }
 
     /// <summary>Returns the recorded member. If a static member has returned, its predecessor's records are moved to it.</summary>

@@ -37,11 +37,11 @@ internal sealed partial class RegexResolution(GroupTable groups, IGroupConfigura
     public void OnLoaded(ITopicCatalog topics) => (_topics, _newTopicsOffset) = (topics, topics.Offset);
 
     /// <summary>Checks a member's new expression. One that other members already use was checked when they subscribed.</summary>
-    public static bool IsUsable(ConsumerGroup group, ConsumerMember old, ConsumerMember updated, out string fault)
+    public static bool IsUsable(ConsumerGroup group, ConsumerMember old, ConsumerMember updated, out string error)
     {
-        fault = "";
+        error = "";
         bool isNew = updated.HasRegex && old.SubscribedRegex != updated.SubscribedRegex && !group.Subscriptions.Regexes.ContainsKey(updated.SubscribedRegex!);
-        return !isNew || TopicPattern.TryParse(updated.SubscribedRegex!, out _, out fault);
+        return !isNew || TopicPattern.TryParse(updated.SubscribedRegex!, out _, out error);
     }
 
     /// <summary>

@@ -120,25 +120,25 @@ internal sealed class GroupConversion(IGroupConfiguration configuration, Classic
     private Refusal? CheckUpgrade(ClassicGroup former, ITopicCatalog topics, out ConsumerGroup? group)
     {
         group = null;
-        string? obstacle = null;
+        string? error = null;
         if (!configuration.Broker.MigrationPolicy.HasFlag(ConsumerMigrationPolicy.Upgrade))
         {
-            obstacle = "group.consumer.migration.policy does not allow it";
+            error = "group.consumer.migration.policy does not allow it";
         }
         else if (!former.IsOfConsumers)
         {
-            obstacle = "its members are not consumers";
+            error = "its members are not consumers";
         }
         else if (former.Members.Count > configuration.Broker.ConsumerMaxSize)
         {
-            obstacle = "it has more members than group.consumer.max.size";
+            error = "it has more members than group.consumer.max.size";
         }
         else
         {
-            obstacle = Upgraded(former, topics, out group);
+            error = Upgraded(former, topics, out group);
         }
 
-        return obstacle is null ? null : new(ErrorCode.GroupIdNotFound, $"Group {former.Id} is a classic group and cannot become a consumer group: {obstacle}.");
+        return error is null ? null : new(ErrorCode.GroupIdNotFound, $"Group {former.Id} is a classic group and cannot become a consumer group: {error}.");
     }
 
     private string? Upgraded(ClassicGroup former, ITopicCatalog topics, out ConsumerGroup? group)
@@ -149,9 +149,9 @@ internal sealed class GroupConversion(IGroupConfiguration configuration, Classic
         foreach (ClassicMember member in former.Members)
         {
             string protocol = former.ProtocolName ?? former.ProtocolOfNextGeneration();
-            if (ClassicConversion.ToConsumer(member, protocol, former.Generation, topics, out ConsumerMember? consumer) is { } obstacle)
+            if (ClassicConversion.ToConsumer(member, protocol, former.Generation, topics, out ConsumerMember? consumer) is { } error)
             {
-                return obstacle;
+                return error;
             }
 
             upgraded.Put(consumer!);

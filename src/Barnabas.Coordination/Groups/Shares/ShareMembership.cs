@@ -14,7 +14,7 @@ namespace Barnabas.Coordination.Groups.Shares;
 internal sealed class ShareMembership
 {
     /// <summary>The length of a UUID with dashes.</summary>
-    private const int LongestMemberId = 36;
+    private const int MaxMemberId = 36;
 
     private const long RetryMs = 500;
 
@@ -108,7 +108,7 @@ internal sealed class ShareMembership
     {
         _ when string.IsNullOrWhiteSpace(request.MemberId) || string.IsNullOrWhiteSpace(request.GroupId) || request.RackId?.Trim() is "" =>
             new(ErrorCode.InvalidRequest, "MemberId, GroupId and RackId must not be empty."),
-        { MemberId.Length: > LongestMemberId } => new(ErrorCode.InvalidRequest, $"MemberId must not be longer than {LongestMemberId} characters."),
+        { MemberId.Length: > MaxMemberId } => new(ErrorCode.InvalidRequest, $"MemberId must not be longer than {MaxMemberId} characters."),
         { MemberEpoch: HeartbeatRules.JoinEpoch, SubscribedTopicNames: null or [] } =>
             new(ErrorCode.InvalidRequest, "A member that joins must subscribe to topics."),
         { MemberEpoch: < HeartbeatRules.LeaveEpoch } => new(ErrorCode.InvalidRequest, $"MemberEpoch {request.MemberEpoch} is not valid."),

@@ -11,11 +11,11 @@ namespace Barnabas.Coordination.Groups.Streams;
 internal static class StreamsHeartbeatRules
 {
     public static Refusal? Check(StreamsGroupHeartbeatRequest request) =>
-        (Fault(request) ?? FaultOfLists(request)) is { } fault ? new(ErrorCode.InvalidRequest, fault)
+        (Error(request) ?? ErrorOfLists(request)) is { } error ? new(ErrorCode.InvalidRequest, error)
         : request.Topology is { } topology ? TopologyRules.Check(topology)
         : null;
 
-    private static string? Fault(StreamsGroupHeartbeatRequest request) => request switch
+    private static string? Error(StreamsGroupHeartbeatRequest request) => request switch
     {
         _ when IsBlank(request.MemberId) || IsBlank(request.GroupId) || IsBlank(request.InstanceId) || IsBlank(request.RackId) =>
             "MemberId, GroupId, InstanceId and RackId must not be empty.",
@@ -29,7 +29,7 @@ internal static class StreamsHeartbeatRules
         _ => null,
     };
 
-    private static string? FaultOfLists(StreamsGroupHeartbeatRequest request)
+    private static string? ErrorOfLists(StreamsGroupHeartbeatRequest request)
     {
         List<StreamsGroupHeartbeatRequest.TaskIds>?[] roles = [request.ActiveTasks, request.StandbyTasks, request.WarmupTasks];
         if (roles.Count(static tasks => tasks is null) is 1 or 2)

@@ -110,7 +110,7 @@ internal sealed class StreamsRebalance(
 
         decision.Append(StreamsRecords.NextEpoch(_group, configured.MetadataHash, validated, configs));
         events.Logger.EpochBegins(_group.Id, _group.Epoch + 1, configured.MetadataHash);
-        if (configured.Obstacle is var (_, detail) && (!hasSameTopics || _group.IsEmpty))
+        if (configured.NotReadyReason is var (_, detail) && (!hasSameTopics || _group.IsEmpty))
         {
             events.Report(new StreamsGroupEvent.NotReady(_group.Id, detail));
         }
@@ -186,7 +186,7 @@ internal sealed class StreamsRebalance(
 
     private StreamsGroupHeartbeatResponse Respond(StreamsMember member)
     {
-        if (configured.Obstacle is var (status, detail))
+        if (configured.NotReadyReason is var (status, detail))
         {
             Tell(status, detail);
         }

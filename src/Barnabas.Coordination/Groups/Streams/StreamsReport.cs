@@ -65,9 +65,9 @@ internal sealed class StreamsReport(ClientOrigin origin, StreamsGroupHeartbeatRe
     /// <summary>A member may still report a task that it was given before a source topic was recreated with fewer partitions.</summary>
     public Refusal? CheckTasks(ConfiguredTopology configured)
     {
-        if (configured.Fault is { } fault)
+        if (configured.Error is { } error)
         {
-            return new(ErrorCode.StreamsInvalidTopology, fault);
+            return new(ErrorCode.StreamsInvalidTopology, error);
         }
 
         foreach (var owned in configured.IsReady ? Owned?.All ?? [] : [])

@@ -22,13 +22,13 @@ internal static class ClientQuotaControl
         {
             var (entity, changes) = (entries.Key, entries.First().Ops);
             var before = image.ClientQuotas.Entities.GetValueOrDefault(entity);
-            string? fault = entries.Count() > 1 ? "The request names the entity more than once." : (before is null ? FaultOf(entity) : null) ?? FaultOf(entity, changes);
-            if (fault is null)
+            string? reason = entries.Count() > 1 ? "The request names the entity more than once." : (before is null ? ErrorOf(entity) : null) ?? ErrorOf(entity, changes);
+            if (reason is null)
             {
                 records.AddRange(changes.Where(change => !IsApplied(before, change)).Select(change => ToRecord(entity, change)));
             }
 
-            response.Entries.Add(ResultOf(entity, fault is null ? ApiError.None : new(ErrorCode.InvalidRequest, fault)));
+            response.Entries.Add(ResultOf(entity, reason is null ? ApiError.None : new(ErrorCode.InvalidRequest, reason)));
         }
 
         return ControllerResults.InBatches(request.ValidateOnly ? [] : records, response);
@@ -49,7 +49,7 @@ internal static class ClientQuotaControl
     public static bool IsApplied(IReadOnlyDictionary<string, double>? quotas, AlterClientQuotasRequest.OpData change) =>
         quotas is not null && quotas.TryGetValue(change.Key, out double value) ? !change.Remove && value == change.Value : change.Remove;
 
-    private static string? FaultOf(ClientQuotaEntity entity) => entity.Parts switch
+    private static string? ErrorOf(ClientQuotaEntity entity) => entity.Parts switch
     {
         _ when entity.Parts.Any(static part => part.Value == "") => "The name of a quota entity must not be empty.",
         _ when entity.Parts.Any(static part => RecordText.IsTooLong(part.Value)) => RecordText.TooLong,
@@ -58,21 +58,21 @@ internal static class ClientQuotaControl
         _ => $"A quota entity must be a {User}, a {ClientId}, both of them, or an {Ip}.",
     };
 
-    private static string? FaultOf(ClientQuotaEntity entity, List<AlterClientQuotasRequest.OpData> changes) =>
+    private static string? ErrorOf(ClientQuotaEntity entity, List<AlterClientQuotasRequest.OpData> changes) =>
         changes.DistinctBy(static change => change.Key).Count() < changes.Count
             ? "The request names a quota of the entity more than once."
-            : changes.Where(static change => !change.Remove).Select(change => FaultOf(entity.Parts is [(Ip, _)], change.Key, change.Value)).OfType<string>().FirstOrDefault();
+            : changes.Where(static change => !change.Remove).Select(change => ErrorOf(entity.Parts is [(Ip, _)], change.Key, change.Value)).OfType<string>().FirstOrDefault();
 
-    private static string? FaultOf(bool isIp, string key, double value) => (isIp, key) switch
+    private static string? ErrorOf(bool isIp, string key, double value) => (isIp, key) switch
     {
-        (true, "connection_creation_rate") => FaultOfWhole(key, value, int.MaxValue),
+        (true, "connection_creation_rate") => ErrorOfWhole(key, value, int.MaxValue),
         (true, _) => $"{key} is not a quota for addresses, which have only connection_creation_rate.",
-        (_, "producer_byte_rate" or "consumer_byte_rate") => FaultOfWhole(key, value, long.MaxValue),
+        (_, "producer_byte_rate" or "consumer_byte_rate") => ErrorOfWhole(key, value, long.MaxValue),
         (_, "request_percentage" or "controller_mutation_rate") => value > 0 ? null : $"{key} must be greater than 0.",
         _ => $"{key} is not a quota for users and clients, which have producer_byte_rate, consumer_byte_rate, request_percentage and controller_mutation_rate.",
     };
 
-    private static string? FaultOfWhole(string key, double value, long highest) =>
+    private static string? ErrorOfWhole(string key, double value, long highest) =>
         value >= 1 && value <= highest && double.IsInteger(value) ? null : $"{key} must be a whole number from 1 to {highest}.";
 
     private static VersionedRecord ToRecord(ClientQuotaEntity entity, AlterClientQuotasRequest.OpData change) => new(

@@ -8,13 +8,13 @@ namespace Barnabas.Metadata.Control.Placement;
 internal sealed class StripedReplicaPlacer(Random random)
 {
     /// <returns>The broker ids of each new partition, preferred leader first, or the reason why placement is impossible.</returns>
-    public (IReadOnlyList<IReadOnlyList<int>> Assignments, string? Fault) Place(IEnumerable<UsableBroker> brokers, int partitions, int replicationFactor)
+    public (IReadOnlyList<IReadOnlyList<int>> Assignments, string? Error) Place(IEnumerable<UsableBroker> brokers, int partitions, int replicationFactor)
     {
         var racks = new RackStripe(brokers, random);
-        string? fault = Fault(racks, replicationFactor);
-        if (fault is not null)
+        string? error = Error(racks, replicationFactor);
+        if (error is not null)
         {
-            return ([], fault);
+            return ([], error);
         }
 
         var assignments = new List<IReadOnlyList<int>>(partitions);
@@ -26,7 +26,7 @@ internal sealed class StripedReplicaPlacer(Random random)
         return (assignments, null);
     }
 
-    private static string? Fault(RackStripe racks, int replicationFactor)
+    private static string? Error(RackStripe racks, int replicationFactor)
     {
         if (replicationFactor <= 0)
         {

@@ -24,9 +24,9 @@ internal sealed class AclControl(Random random)
         string? excess = request.Creations.Count > MaxCreationsPerRequest ? $"One request can create at most {MaxCreationsPerRequest} ACLs." : null;
         foreach (AclBinding binding in request.Creations.Select(AclBinding.Of))
         {
-            string? fault = excess ?? binding.Fault ?? FaultInZooKeeper(image, binding.Name);
-            bool exists = fault is null && image.Acls.Index.Contains(binding);
-            ApiError error = fault is not null ? new(ErrorCode.InvalidRequest, fault) : exists ? ApiError.None : CheckHost(image.Features, binding.Host);
+            string? reason = excess ?? binding.Error ?? ErrorInZooKeeper(image, binding.Name);
+            bool exists = reason is null && image.Acls.Index.Contains(binding);
+            ApiError error = reason is not null ? new(ErrorCode.InvalidRequest, reason) : exists ? ApiError.None : CheckHost(image.Features, binding.Host);
             response.Results.Add(error.IsFailure ? new() { ErrorCode = error.Code, ErrorMessage = error.Message } : new());
             if (!error.IsFailure && !exists && seen.Add(binding))
             {
@@ -75,7 +75,7 @@ internal sealed class AclControl(Random random)
             : ApiError.None;
     }
 
-    private static string? FaultInZooKeeper(MetadataImage image, string name) => image.Features.UsesZooKeeper && !KafkaPaths.IsName(name)
+    private static string? ErrorInZooKeeper(MetadataImage image, string name) => image.Features.UsesZooKeeper && !KafkaPaths.IsName(name)
         ? "The resource name cannot be the name of a znode, for example because it has a slash. Use a prefixed ACL."
         : null;
 

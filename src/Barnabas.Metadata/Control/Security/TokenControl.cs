@@ -75,7 +75,7 @@ internal sealed class TokenControl(MetadataImage image, TokenSettings settings, 
     private static VersionedRecord Removal(DelegationTokenRecord token) => new(new RemoveDelegationTokenRecord { TokenId = token.TokenId }, 0);
 
     /// <summary>A client that asks for no particular period gets the maximum.</summary>
-    private static long AtMost(long longestMs, long askedMs) => askedMs > 0 ? Math.Min(longestMs, askedMs) : longestMs;
+    private static long AtMost(long maxMs, long askedMs) => askedMs > 0 ? Math.Min(maxMs, askedMs) : maxMs;
 
     private bool IsExcessive(DelegationTokenRecord token) =>
         token.Renewers.Count > MaxRenewers

@@ -13,7 +13,7 @@ internal sealed class CaseInsensitiveNames(TopicsImage topics, Func<string, bool
         StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Why a new topic cannot have this name, worded for clients, or null if it can.</summary>
-    public string? Fault(string name)
+    public string? Error(string name)
     {
         if (isReserved(name))
         {

@@ -18,12 +18,12 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
     private readonly StripedReplicaPlacer _placer = new(random);
 
     /// <summary>Places <paramref name="count"/> new partitions, or returns the error for the request.</summary>
-    public ApiError Place(MetadataImage image, int count, short replicationFactor, string faultPrefix, out List<PartitionRegistration> partitions)
+    public ApiError Place(MetadataImage image, int count, short replicationFactor, string errorPrefix, out List<PartitionRegistration> partitions)
     {
         partitions = [];
         if (replicationFactor > maxReplicationFactor)
         {
-            return new ApiError(ErrorCode.InvalidReplicationFactor, faultPrefix + TooManyReplicas(replicationFactor));
+            return new ApiError(ErrorCode.InvalidReplicationFactor, errorPrefix + TooManyReplicas(replicationFactor));
         }
 
         // A broker stays marked as shutting down until it registers again, but once it is fenced it counts like any other that is down.
@@ -34,10 +34,10 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
                 .Select(static broker => new UsableBroker(broker.Id, broker.Rack, broker.Fenced)),
         ];
         IEnumerable<UsableBroker> brokers = usable.Concat(Reserve(image).Take(replicationFactor - usable.Length));
-        (IReadOnlyList<IReadOnlyList<int>> assignments, string? fault) = _placer.Place(brokers, count, replicationFactor);
-        if (fault is not null)
+        (IReadOnlyList<IReadOnlyList<int>> assignments, string? reason) = _placer.Place(brokers, count, replicationFactor);
+        if (reason is not null)
         {
-            return new ApiError(ErrorCode.InvalidReplicationFactor, faultPrefix + fault);
+            return new ApiError(ErrorCode.InvalidReplicationFactor, errorPrefix + reason);
         }
 
         foreach (IReadOnlyList<int> replicas in assignments)

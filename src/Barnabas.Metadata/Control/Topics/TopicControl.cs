@@ -78,7 +78,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
             return new ApiError(ErrorCode.InvalidTopicException, $"Topic '{name}' collides with existing topic: {colliding[0]}");
         }
 
-        return (TopicName.Fault(name) ?? names?.Fault(name)) is { } fault ? new ApiError(ErrorCode.InvalidTopicException, fault) : ApiError.None;
+        return (TopicName.Fault(name) ?? names?.Error(name)) is { } reason ? new ApiError(ErrorCode.InvalidTopicException, reason) : ApiError.None;
     }
 
     private long TotalPartitions(List<CreateTopicsRequest.CreatableTopic> topics) => topics.Sum(t =>

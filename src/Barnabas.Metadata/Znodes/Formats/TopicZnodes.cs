@@ -33,9 +33,9 @@ internal static class TopicZnodes
     {
         JsonObject json = ZnodeJson.Parse(data);
         JsonObject partitions = json.Need("partitions").AsObject();
-        if ((partitions.Count == 0 ? "The topic has no partitions." : TopicName.Fault(name)) is { } fault)
+        if ((partitions.Count == 0 ? "The topic has no partitions." : TopicName.Fault(name)) is { } error)
         {
-            throw new FormatException(fault);
+            throw new FormatException(error);
         }
 
         Guid id = json["topic_id"] is { } text ? KafkaUuid.Parse(text.ToString()) : Guid.Empty;

@@ -8,7 +8,7 @@ namespace Barnabas.Network.Sasl.OAuth;
 internal sealed class ProviderEndpoint
 {
     private const string AllowedUrls = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
-    private const int LargestResponse = 1024 * 1024;
+    private const int MaxResponse = 1024 * 1024;
     private const int DefaultTimeoutMs = 10_000;
 
     private readonly string _key;
@@ -62,11 +62,11 @@ internal sealed class ProviderEndpoint
     {
         // Requests are minutes or hours apart, so there is no connection worth keeping. Redirects could bypass the list of allowed URLs.
         SocketsHttpHandler handler = new() { ConnectTimeout = _connectTimeout, AllowAutoRedirect = false };
-        string? fault = null;
+        string? error = null;
         if (_tls is var (tls, trust))
         {
             handler.SslOptions = tls.CreateOptions();
-            handler.SslOptions.RemoteCertificateValidationCallback = (_, _, chain, errors) => (fault = chain is null ? "is missing"
+            handler.SslOptions.RemoteCertificateValidationCallback = (_, _, chain, errors) => (error = chain is null ? "is missing"
                 : chain.ChainElements[0].Certificate.IsForOtherHost(_url.Host, errors) ? $"is not for {_url.Host}: use one of its names in the URL"
                 : trust.FaultOf(chain, TlsRole.Server)) is null;
         }
@@ -74,7 +74,7 @@ internal sealed class ProviderEndpoint
         using HttpClient client = new(handler)
         {
             Timeout = _connectTimeout + _readTimeout,
-            MaxResponseContentBufferSize = LargestResponse,
+            MaxResponseContentBufferSize = MaxResponse,
         };
         request.RequestUri = _url;
         request.Headers.Accept.Add(new("application/json"));
@@ -85,8 +85,8 @@ internal sealed class ProviderEndpoint
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
-            throw new IOException(fault is not null
-                ? $"The certificate of {this} {fault}."
+            throw new IOException(error is not null
+                ? $"The certificate of {this} {error}."
                 : $"{this} cannot be reached: {(e is HttpRequestException ? e.GetBaseException().Message.TrimEnd('.') : "no response in time")}.");
         }
     }

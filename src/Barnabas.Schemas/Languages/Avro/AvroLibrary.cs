@@ -95,11 +95,11 @@ internal sealed class AvroLibrary
         {
             parse();
         }
-        catch (Exception fault) when (fault is AvroException or JsonException or InvalidCastException)
+        catch (Exception error) when (error is AvroException or JsonException or InvalidCastException)
         {
             // The library's position is one in the outline, which the user has never seen.
-            string reason = JsonText.Shorten(fault.Message.Split(" at '")[0]);
-            throw new InvalidSchemaException($"In {place}: {reason.TrimEnd('.')}.", fault);
+            string reason = JsonText.Shorten(error.Message.Split(" at '")[0]);
+            throw new InvalidSchemaException($"In {place}: {reason.TrimEnd('.')}.", error);
         }
     }
 }

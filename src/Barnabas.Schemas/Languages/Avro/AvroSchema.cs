@@ -33,9 +33,9 @@ internal sealed class AvroSchema : ParsedSchema
             {
                 parser.Parse(reference.Text, isReference: true);
             }
-            catch (InvalidSchemaException fault)
+            catch (InvalidSchemaException error)
             {
-                throw new InvalidSchemaException($"The reference '{JsonText.Shorten(reference.Name)}' is invalid. {fault.Message}", fault);
+                throw new InvalidSchemaException($"The reference '{JsonText.Shorten(reference.Name)}' is invalid. {error.Message}", error);
             }
         }
 

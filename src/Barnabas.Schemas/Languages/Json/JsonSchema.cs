@@ -47,9 +47,9 @@ internal sealed class JsonSchema : ParsedSchema
         foreach (SchemaPattern pattern in _patterns.DistinctBy(static pattern => pattern.Text).TakeWhile(_ => length < MaxCheckedPatternLength))
         {
             length += pattern.Text.Length;
-            if (pattern.FindFault() is { } fault)
+            if (pattern.FindError() is { } error)
             {
-                throw new InvalidSchemaException($"The pattern {pattern} {fault}.");
+                throw new InvalidSchemaException($"The pattern {pattern} {error}.");
             }
         }
     }

@@ -36,9 +36,9 @@ internal sealed class JsonSchemaParser
             {
                 _byName[reference.Name] = AddDocument(ParseSchema(reference.Text, JsonCommentHandling.Disallow), reference.Name, isReferenced: true);
             }
-            catch (InvalidSchemaException fault)
+            catch (InvalidSchemaException error)
             {
-                throw new InvalidSchemaException($"The reference '{Shorten(reference.Name)}' is invalid. {fault.Message}", fault);
+                throw new InvalidSchemaException($"The reference '{Shorten(reference.Name)}' is invalid. {error.Message}", error);
             }
         }
 

@@ -36,18 +36,18 @@ internal sealed class SchemaPattern(string text)
     }
 
     /// <summary>Why no dialect would take the pattern, or null. Clients may know syntax that .NET does not, such as Java's <c>\p{Alpha}</c>.</summary>
-    public string? FindFault()
+    public string? FindError()
     {
         try
         {
             _ = _cost.Value > MaxSteps ? null : Compile();
             return null;
         }
-        catch (RegexParseException fault)
+        catch (RegexParseException error)
         {
-            return fault.Error is RegexParseError.InsufficientClosingParentheses or RegexParseError.InsufficientOpeningParentheses
+            return error.Error is RegexParseError.InsufficientClosingParentheses or RegexParseError.InsufficientOpeningParentheses
                 or RegexParseError.QuantifierAfterNothing or RegexParseError.ReversedQuantifierRange or RegexParseError.UnescapedEndingBackslash
-                ? $"is not a regular expression: {fault.Error} at offset {fault.Offset}"
+                ? $"is not a regular expression: {error.Error} at offset {error.Offset}"
                 : null;
         }
     }

@@ -70,11 +70,11 @@ internal static class StringLiterals
     }
 
     /// <summary>Returns -1 if there are too few digits.</summary>
-    private static long Digits(ReadOnlySpan<byte> text, ref int position, uint radix, int least, int most)
+    private static long Digits(ReadOnlySpan<byte> text, ref int position, uint radix, int least, int max)
     {
         long value = 0;
         int start = position;
-        while (position < text.Length && position - start < most && DigitValue((char)text[position]) < radix)
+        while (position < text.Length && position - start < max && DigitValue((char)text[position]) < radix)
         {
             value = (value * radix) + DigitValue((char)text[position++]);
         }

@@ -23,7 +23,7 @@ internal static partial class WellKnownTypes
 {
     private const long FirstSecond = -62_135_596_800;
     private const long LastSecond = 253_402_300_799;
-    private const long LongestDuration = 315_576_000_000;
+    private const long MaxDuration = 315_576_000_000;
 
     public static WellKnownKind KindOf(ProtoMessage type) => type.Parent is not ProtoFile { IsBuiltIn: true } file ? WellKnownKind.None : file.Name switch
     {
@@ -62,7 +62,7 @@ internal static partial class WellKnownTypes
                 : null;
         }
 
-        return seconds is >= -LongestDuration and <= LongestDuration && digits.Length == 9 && Math.Sign(seconds) * Math.Sign(nanos) >= 0
+        return seconds is >= -MaxDuration and <= MaxDuration && digits.Length == 9 && Math.Sign(seconds) * Math.Sign(nanos) >= 0
             ? FormattableString.Invariant($"{(seconds < 0 || nanos < 0 ? "-" : "")}{Math.Abs(seconds)}{fraction}s")
             : null;
     }
@@ -92,7 +92,7 @@ internal static partial class WellKnownTypes
             return null;
         }
 
-        return Math.Abs(seconds) > LongestDuration
+        return Math.Abs(seconds) > MaxDuration
             ? null
             : new DynamicMessage(type).With("seconds", seconds == 0 ? null : seconds).With("nanos", nanos == 0 ? null : nanos);
     }

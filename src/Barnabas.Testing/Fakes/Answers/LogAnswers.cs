@@ -98,8 +98,8 @@ internal sealed class LogAnswers(FakeCluster cluster)
             var answers = new FetchResponse.FetchableTopicResponse { Topic = topic.Key.Topic, TopicId = topic.Key.TopicId };
             foreach (var (_, wanted, partition) in topic)
             {
-                int most = left;
-                var answer = partition is null ? Fetch(asked, wanted, partition, most) : partition.Look(() => Fetch(asked, wanted, partition, most));
+                int max = left;
+                var answer = partition is null ? Fetch(asked, wanted, partition, max) : partition.Look(() => Fetch(asked, wanted, partition, max));
                 left = Math.Max(0, left - answer.Records.Length);
                 answers.Partitions.Add(answer);
             }

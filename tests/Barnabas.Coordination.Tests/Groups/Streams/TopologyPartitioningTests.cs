@@ -28,8 +28,8 @@ public sealed class TopologyPartitioningTests
         Assert.Equal("r1=2", Missing(Configure(Part("0", "five", "r1"), Joined(Part("1", "two r1", "")))));
         Assert.Equal("r1=5 r2=5", Missing(Configure(Part("0", "five", "r1"), Part("1", "two", "r2"), Joined(Part("2", "r1 r2", "")))));
         Assert.Equal("r1=3 r2=3", Missing(Configure(Part("0", "five", "r1 r2"), Joined(Part("1", "r1:3 r2", "")))));
-        Assert.Equal(StreamsStatus.IncorrectlyPartitionedTopics, Configure(Part("0", "five", "r1"), Joined(Part("1", "two r1:3", ""))).Obstacle?.Status);
-        Assert.Equal(StreamsStatus.IncorrectlyPartitionedTopics, Configure(Joined(Part("0", "two five", ""))).Obstacle?.Status);
+        Assert.Equal(StreamsStatus.IncorrectlyPartitionedTopics, Configure(Part("0", "five", "r1"), Joined(Part("1", "two r1:3", ""))).NotReadyReason?.Status);
+        Assert.Equal(StreamsStatus.IncorrectlyPartitionedTopics, Configure(Joined(Part("0", "two five", ""))).NotReadyReason?.Status);
     }
 
     [Fact]
@@ -53,12 +53,12 @@ public sealed class TopologyPartitioningTests
     [Fact]
     public void Loops_and_excessive_work_are_refused()
     {
-        Assert.Contains("no source topic leads", Configure(Part("0", "r1", "r2"), Part("1", "r2", "r1")).Fault);
-        Assert.Contains("the limit is 250000", Configure(Part("0", "two", "r1"), Part("1", $"r1:{int.MaxValue}", "")).Obstacle?.Detail);
+        Assert.Contains("no source topic leads", Configure(Part("0", "r1", "r2"), Part("1", "r2", "r1")).Error);
+        Assert.Contains("the limit is 250000", Configure(Part("0", "two", "r1"), Part("1", $"r1:{int.MaxValue}", "")).NotReadyReason?.Detail);
 
         // Ids of one character are visited in their order, so each pass decides only one topic.
         Assert.Contains(
-            "too long", Configure([.. Enumerable.Range(1, 4000).Select(static n => Part($"{(char)n}", n == 4000 ? "two" : $"r{n}", $"r{n - 1}"))]).Fault);
+            "too long", Configure([.. Enumerable.Range(1, 4000).Select(static n => Part($"{(char)n}", n == 4000 ? "two" : $"r{n}", $"r{n - 1}"))]).Error);
     }
 
     /// <summary>Inputs that begin with r are repartition topics, with their fixed count after a colon.</summary>

@@ -25,7 +25,7 @@ internal sealed class BrokerUpdater(
     /// <summary>Failed attempts that are not logged, because the broker may just be starting or stopping.</summary>
     private const int SilentAttempts = 20;
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _ended = new();
     private readonly Lock _gate = new();
@@ -118,7 +118,7 @@ internal sealed class BrokerUpdater(
                 logger.NotDelivered(broker.Id, request.ApiKey, reason);
             }
 
-            await options.Threads.Delay(RetryPause, options.Time, _ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await options.Threads.Delay(RetryBackoff, options.Time, _ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -42,12 +42,12 @@ internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int e
 
     public async Task StepAsync(long nowMs)
     {
-        await SettleAsync().ConfigureAwait(false);
+        await ApplyAllChangesAsync().ConfigureAwait(false);
         if (await _tools.ServeAsync(updaters, nowMs).ConfigureAwait(false)
             || (await control.DecideAsync(static (controller, context) => controller.ElectLeadersWhenDue(context)).ConfigureAwait(false)).Reply
             || (await control.DecideAsync(static (controller, context) => controller.RemoveExpiredTokensWhenDue(context)).ConfigureAwait(false)).Reply)
         {
-            await SettleAsync().ConfigureAwait(false);
+            await ApplyAllChangesAsync().ConfigureAwait(false);
         }
 
         await _purge.RunWhenDueAsync(nowMs).ConfigureAwait(false);
@@ -67,7 +67,7 @@ internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int e
         }
 
         _leaving[brokerId] = broker.Epoch;
-        await SettleAsync().ConfigureAwait(false);
+        await ApplyAllChangesAsync().ConfigureAwait(false);
         return ErrorCode.None;
     }
 
@@ -77,7 +77,7 @@ internal sealed class ZnodeTerm(ZnodeController control, ZnodeStore store, int e
     /// Reading a write back may reveal more changes, so this repeats until there are none. A broker must not be sent the partition states from before its
     /// restart.
     /// </summary>
-    private async Task SettleAsync()
+    private async Task ApplyAllChangesAsync()
     {
         ControllerResult<MetadataImage> repair;
         do

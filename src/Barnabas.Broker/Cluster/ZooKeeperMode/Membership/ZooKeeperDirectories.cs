@@ -28,13 +28,13 @@ internal sealed class ZooKeeperDirectories
         {
             BrokerId ??= meta!.NodeId;
             ClusterId ??= meta!.ClusterId;
-            string? fault = meta!.NodeId != BrokerId ? $"belongs to broker {meta.NodeId}, but this is broker {BrokerId}. Correct broker.id or log.dirs"
+            string? error = meta!.NodeId != BrokerId ? $"belongs to broker {meta.NodeId}, but this is broker {BrokerId}. Correct broker.id or log.dirs"
                 : meta.ClusterId != ClusterId ? $"belongs to cluster {meta.ClusterId}, but another of log.dirs to cluster {ClusterId}"
                 : !meta.IsOfZooKeeperMode && !configuration.ZooKeeper.IsMigrating ? "was formatted for KRaft. Remove zookeeper.connect, or use other log.dirs"
                 : null;
-            if (fault is not null)
+            if (error is not null)
             {
-                throw new BrokerStartException($"{directory} {fault}.");
+                throw new BrokerStartException($"{directory} {error}.");
             }
         }
     }

@@ -13,7 +13,7 @@ internal sealed class StepLoop(Threads threads, TimeProvider time, ILogger logge
     private const int QuickRetries = 5;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _gate = new();
     private Completion _wake = new(threads);
@@ -54,7 +54,7 @@ internal sealed class StepLoop(Threads threads, TimeProvider time, ILogger logge
                     logger.Interrupted(failure.Message);
                 }
 
-                await threads.Delay(failures < QuickRetries ? TimeSpan.Zero : RetryPause, time, CancellationToken.None).ConfigureAwait(false);
+                await threads.Delay(failures < QuickRetries ? TimeSpan.Zero : RetryBackoff, time, CancellationToken.None).ConfigureAwait(false);
             }
         }
     }

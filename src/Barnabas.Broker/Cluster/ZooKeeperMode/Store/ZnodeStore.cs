@@ -16,7 +16,7 @@ internal sealed class ZnodeStore
 {
     private readonly ZnodeMirror _mirror = new();
     private readonly ILogger _logger;
-    private string[] _faults = [];
+    private string[] _errors = [];
 
     public ZnodeStore(BrokerOptions options, Action changed)
     {
@@ -44,7 +44,7 @@ internal sealed class ZnodeStore
     public ZnodeReader Reader { get; }
 
     /// <summary>The znodes that currently cannot be read, and why.</summary>
-    public IReadOnlyList<string> Faults => _faults;
+    public IReadOnlyList<string> Errors => _errors;
 
     /// <summary>The version of <c>/controller_epoch</c>, which changes with each election; null before the first.</summary>
     public int? Election => Znodes[KafkaPaths.ControllerEpoch]?.Version;
@@ -58,10 +58,10 @@ internal sealed class ZnodeStore
     {
         await _mirror.RefreshAsync(Session, syncs).ConfigureAwait(false);
         Reader.Read();
-        (string[] told, _faults) = (_faults, [.. _mirror.Refusals, .. Reader.Faults]);
-        foreach (string fault in _faults.Except(told))
+        (string[] told, _errors) = (_errors, [.. _mirror.Refusals, .. Reader.Errors]);
+        foreach (string error in _errors.Except(told))
         {
-            _logger.Unreadable(fault);
+            _logger.Unreadable(error);
         }
     }
 

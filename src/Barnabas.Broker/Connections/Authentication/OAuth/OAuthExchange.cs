@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Authentication.OAuth;
 internal sealed class OAuthExchange(Func<string, ValueTask<LoginStep>> validate) : ILoginExchange
 {
     private const string Scheme = "auth=Bearer ";
-    private const int MostParts = 256;
+    private const int MaxParts = 256;
 
     private LoginStep? _refusal;
 
@@ -20,7 +20,7 @@ internal sealed class OAuthExchange(Func<string, ValueTask<LoginStep>> validate)
             return _refusal;
         }
 
-        if (Encoding.UTF8.GetString(message).Split('\u0001', MostParts) is not [var header, .. var pairs, "", ""]
+        if (Encoding.UTF8.GetString(message).Split('\u0001', MaxParts) is not [var header, .. var pairs, "", ""]
             || header.Split(',', 4) is not ["n" or "y", var role, ""]
             || Array.Find(pairs, static pair => pair.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)) is not { } authorization)
         {

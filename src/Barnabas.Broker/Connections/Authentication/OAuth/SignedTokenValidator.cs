@@ -43,9 +43,9 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
             return LoginStep.Refused.Openly("the token is not a signed JSON Web Token");
         }
 
-        if (TokenForm.FaultOf(header, claims, _rules.SubjectClaim) is { } fault)
+        if (TokenForm.ErrorOf(header, claims, _rules.SubjectClaim) is { } error)
         {
-            return LoginStep.Refused.Openly(fault);
+            return LoginStep.Refused.Openly(error);
         }
 
         if (header["alg"] is not { } algorithm || !Algorithms.Contains(algorithm))
@@ -56,10 +56,10 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
 
         string? id = header["kid"];
         SigningKey[] named = Array.FindAll(await keys.GetAsync(id).ConfigureAwait(false), key => id is null || key.Id == id);
-        SecurityKey[] usable = [.. named.Where(key => key.FaultFor(algorithm) is null).SelectMany(static key => key.Forms)];
+        SecurityKey[] usable = [.. named.Where(key => key.ErrorFor(algorithm) is null).SelectMany(static key => key.Forms)];
         return usable.Length > 0 ? await VerifyAsync(token, claims, usable).ConfigureAwait(false)
             : named is [var key, ..] ? LoginStep.Refused.Openly(
-                $"the key {TokenForm.Quote(key.Id)} at the broker's {SaslOAuthBearerJwksEndpointUrl} {key.FaultFor(algorithm)}")
+                $"the key {TokenForm.Quote(key.Id)} at the broker's {SaslOAuthBearerJwksEndpointUrl} {key.ErrorFor(algorithm)}")
             : LoginStep.Refused.Openly(
                 $"the token is not signed by a key at the broker's {SaslOAuthBearerJwksEndpointUrl}, which has no key {TokenForm.Quote(id)}");
     }

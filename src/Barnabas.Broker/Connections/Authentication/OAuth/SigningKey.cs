@@ -15,7 +15,7 @@ internal sealed class SigningKey
     {
         _description = description;
         Forms = [.. new JsonWebKeySet { Keys = { description } }.GetSigningKeys()];
-        Fault = description.Use is not (null or "" or "sig") ? "is not for signatures (use)"
+        Error = description.Use is not (null or "" or "sig") ? "is not for signatures (use)"
             : description.KeyOps.Count > 0 && !description.KeyOps.Contains("verify") ? "is not for verifying (key_ops)"
             : Forms.Length == 0 ? "is malformed, or neither an RSA nor an EC key"
             : description.Kty != "RSA" ? null
@@ -28,10 +28,10 @@ internal sealed class SigningKey
     /// <summary>The key as built from its parameters and from its certificate, whichever of the two it has.</summary>
     public SecurityKey[] Forms { get; }
 
-    private string? Fault { get; }
+    private string? Error { get; }
 
     /// <summary>Returns why this key cannot verify a signature of the algorithm, as a clause that follows "the key"; null if it can.</summary>
-    public string? FaultFor(string algorithm) => Fault ?? (algorithm, _description.Kty, _description.Crv) switch
+    public string? ErrorFor(string algorithm) => Error ?? (algorithm, _description.Kty, _description.Crv) switch
     {
         (['R' or 'P', ..], "RSA", _) or ("ES256", "EC", "P-256") or ("ES384", "EC", "P-384") or ("ES512", "EC", "P-521") => null,
         _ => $"does not fit the algorithm {algorithm}",

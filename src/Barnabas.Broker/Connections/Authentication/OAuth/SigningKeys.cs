@@ -23,7 +23,7 @@ internal sealed class SigningKeys
     private readonly double _refreshMs;
 
     /// <summary>The shortest time between two fetches, so that tokens with made-up key ids cannot flood the provider.</summary>
-    private readonly double _pauseMs;
+    private readonly double _backoffMs;
     private readonly Lock _gate = new();
 
     // Guarded by _gate.
@@ -40,7 +40,7 @@ internal sealed class SigningKeys
         _tasks = tasks;
         _endpoint = new(settings, SaslOAuthBearerJwksEndpointUrl.Name);
         _refreshMs = settings.Number(SaslOAuthBearerJwksEndpointRefreshMs.Name) ?? 0;
-        _pauseMs = settings.Number(SaslOAuthBearerJwksEndpointRetryBackoffMaxMs.Name) ?? 0;
+        _backoffMs = settings.Number(SaslOAuthBearerJwksEndpointRetryBackoffMaxMs.Name) ?? 0;
         _fetching = StartFetch();
     }
 
@@ -55,7 +55,7 @@ internal sealed class SigningKeys
             long now = _settings.Time.MonotonicMs;
             bool isKnown = Array.Exists(_keys, key => id is null || key.Id == id);
             bool isFresh = now - _fetchedMs < _refreshMs;
-            if (!(isKnown && isFresh) && _fetching.IsCompleted && now - _attemptedMs >= _pauseMs)
+            if (!(isKnown && isFresh) && _fetching.IsCompleted && now - _attemptedMs >= _backoffMs)
             {
                 _fetching = StartFetch();
             }

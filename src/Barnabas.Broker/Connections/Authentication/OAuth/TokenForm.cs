@@ -9,10 +9,10 @@ namespace Barnabas.Broker.Authentication.OAuth;
 /// </summary>
 internal static class TokenForm
 {
-    private const int LongestQuote = 64;
+    private const int MaxQuote = 64;
 
     /// <summary>Returns the reason to refuse the token, or null.</summary>
-    public static string? FaultOf(JsonClaims header, JsonClaims claims, string subjectClaim) =>
+    public static string? ErrorOf(JsonClaims header, JsonClaims claims, string subjectClaim) =>
         (header.Repeated ?? claims.Repeated) is { } repeated ? $"the token has {Quote(repeated)} twice"
         : header.KindOf("crit") is not JsonValueKind.Undefined ? "the token's header has crit, and the broker knows no critical extension"
         : header["cty"]?.ToLowerInvariant() is "jwt" or "application/jwt" ? "the token's header announces a nested token (cty)"
@@ -24,7 +24,7 @@ internal static class TokenForm
 
     /// <summary>Quotes part of a token in a message. The text is untrusted, so it must not be able to forge log lines or flood the log.</summary>
     public static string Quote(string? text) =>
-        $"'{string.Concat((text ?? "").Take(LongestQuote).Select(static letter => letter is >= ' ' and <= '~' ? letter : '?'))}'";
+        $"'{string.Concat((text ?? "").Take(MaxQuote).Select(static letter => letter is >= ' ' and <= '~' ? letter : '?'))}'";
 
     private static string? OtherThan(JsonValueKind expected, JsonClaims part, params string[] names) =>
         Array.Find(names, name => part.KindOf(name) is not (JsonValueKind.Undefined or JsonValueKind.Null) and var kind && kind != expected);

@@ -26,7 +26,7 @@ internal sealed class UnsignedTokenValidator(JaasEntry jaas, TimeProvider time)
         }
 
         // As in Kafka, a string is one scope, even if it has spaces.
-        return new(TokenForm.FaultOf(header, claims, _rules.SubjectClaim) is { } fault ? LoginStep.Refused.Openly(fault)
+        return new(TokenForm.ErrorOf(header, claims, _rules.SubjectClaim) is { } error ? LoginStep.Refused.Openly(error)
             : _requiredScopes.Except(claims.ListOf(_scopeClaim).Select(JavaText.Trim)).FirstOrDefault() is { } missing
                 ? LoginStep.Refused.Openly($"the token lacks the scope {missing}")
                 : _rules.Judge(claims, time.GetUtcNow()));

@@ -8,7 +8,7 @@ namespace Barnabas.Broker.Authentication.Scram;
 internal sealed class ScramExchange(ScramAccounts accounts, string ownNonce) : ILoginExchange
 {
     /// <summary>Room for the longest name that the metadata can hold.</summary>
-    private const int LongestMessage = 40_000;
+    private const int MaxMessage = 40_000;
 
     private string _name = "";
     private bool _isToken;
@@ -22,7 +22,7 @@ internal sealed class ScramExchange(ScramAccounts accounts, string ownNonce) : I
     private ScramAccount Account => _isToken ? accounts.OfToken(_name) : accounts.OfUser(_name);
 
     public ValueTask<LoginStep> AnswerAsync(byte[] message) => new(
-        message.Length > LongestMessage ? Refuse("the message is too long")
+        message.Length > MaxMessage ? Refuse("the message is too long")
         : _transcript is null ? Challenge(Encoding.UTF8.GetString(message))
         : Verify(Encoding.UTF8.GetString(message)));
 

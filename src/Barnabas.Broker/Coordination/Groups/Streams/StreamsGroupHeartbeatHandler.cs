@@ -67,10 +67,10 @@ internal sealed class StreamsGroupHeartbeatHandler(GroupCoordinator groups, Func
                     .Concat(part.RepartitionSinkTopics))
                 .Distinct(StringComparer.Ordinal),
         ];
-        string? fault = topics
+        string? error = topics
             .Select(static topic => TopicName.IsInternal(topic) ? $"A topology must not use Kafka's internal topic {topic}." : TopicName.Fault(topic))
-            .FirstOrDefault(static fault => fault is not null);
-        return fault is not null ? new(ErrorCode.StreamsInvalidTopology, fault)
+            .FirstOrDefault(static error => error is not null);
+        return error is not null ? new(ErrorCode.StreamsInvalidTopology, error)
             : topics.FirstOrDefault(topic => !context.May(Right.DescribeTopic, topic)) is { } hidden
                 ? new(ErrorCode.TopicAuthorizationFailed, $"The client may not describe topic {hidden} of its topology.")
             : null;

@@ -16,9 +16,9 @@ namespace Barnabas.Broker.Groups.Streams;
 internal sealed class StreamsTopicCreation(IActiveController controller, TimeProvider time)
 {
     /// <summary>The longest that a heartbeat waits for the controller, which continues without it.</summary>
-    private const int LongestWaitMs = 2000;
+    private const int MaxWaitMs = 2000;
 
-    private const int MostNamed = 3;
+    private const int MaxNamed = 3;
 
     /// <summary>Keeps a failure with long messages from the controller within a string of the protocol.</summary>
     private const int ReservedBytes = 2000;
@@ -45,7 +45,7 @@ internal sealed class StreamsTopicCreation(IActiveController controller, TimePro
             return failure;
         }
 
-        CreateTopicsRequest request = new() { TimeoutMs = Math.Min(intervalMs, LongestWaitMs), Topics = FirstBatch(missing) };
+        CreateTopicsRequest request = new() { TimeoutMs = Math.Min(intervalMs, MaxWaitMs), Topics = FirstBatch(missing) };
         var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => controller.For(client).CreateTopicsAsync(request), request.TimeoutMs, time)
             .ConfigureAwait(false);
         string[] errors = answer.Response is not { } response
@@ -74,7 +74,7 @@ internal sealed class StreamsTopicCreation(IActiveController controller, TimePro
     }
 
     private static string Summarize(string[] all) =>
-        string.Join(", ", all.Take(MostNamed)) + (all.Length > MostNamed ? $" and {all.Length - MostNamed} more" : "");
+        string.Join(", ", all.Take(MaxNamed)) + (all.Length > MaxNamed ? $" and {all.Length - MaxNamed} more" : "");
 
     private bool TryBegin(string groupId, int intervalMs, out string? lastFailure)
     {

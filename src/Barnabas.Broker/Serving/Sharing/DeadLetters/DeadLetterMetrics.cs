@@ -33,7 +33,7 @@ internal sealed partial class DeadLetterMetrics(Func<MetadataImage> image, TimeP
     }
 
     /// <summary>Logs at most one failure a minute for each group, because all its partitions keep retrying.</summary>
-    public void OnFailed(string groupId, string cause, Exception? fault)
+    public void OnFailed(string groupId, string cause, Exception? error)
     {
         lock (_gate)
         {
@@ -43,7 +43,7 @@ internal sealed partial class DeadLetterMetrics(Func<MetadataImage> image, TimeP
             }
         }
 
-        LogFailed(logger, fault, groupId, cause);
+        LogFailed(logger, error, groupId, cause);
     }
 
     private Counts Of(string groupId)
@@ -76,7 +76,7 @@ internal sealed partial class DeadLetterMetrics(Func<MetadataImage> image, TimeP
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Share group {GroupId} keeps its dead letters, and will retry: {Cause}")]
-    private static partial void LogFailed(ILogger logger, Exception? fault, string groupId, string cause);
+    private static partial void LogFailed(ILogger logger, Exception? error, string groupId, string cause);
 
     private sealed class Counts(TimeProvider time)
     {

@@ -36,7 +36,7 @@ internal sealed class DeadLetterWriter(
     {
         Attempt attempt = new(range, time.GetTimestamp());
         string? failure;
-        Exception? fault = null;
+        Exception? reason = null;
         await _turns.EnterAsync(range.Source.GroupId).ConfigureAwait(false);
         try
         {
@@ -44,7 +44,7 @@ internal sealed class DeadLetterWriter(
         }
         catch (Exception unexpected)
         {
-            (failure, fault) = ($"Dead letters could not be written: {unexpected.Message}", unexpected);
+            (failure, reason) = ($"Dead letters could not be written: {unexpected.Message}", unexpected);
         }
         finally
         {
@@ -53,7 +53,7 @@ internal sealed class DeadLetterWriter(
 
         if (failure is not null && !_isStopped)
         {
-            metrics.OnFailed(range.Source.GroupId, failure, fault);
+            metrics.OnFailed(range.Source.GroupId, failure, reason);
         }
 
         return new(failure is null ? range.LastOffset + 1 : attempt.Left.FirstOffset, failure);

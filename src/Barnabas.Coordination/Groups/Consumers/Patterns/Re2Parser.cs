@@ -9,7 +9,7 @@ internal sealed class Re2Parser(string text)
     private const int MaxInstructions = 100_000;
 
     private const int DeepestNesting = 1000;
-    private const int LargestRepetition = 1000;
+    private const int MaxRepetition = 1000;
     private const string MissingArgument = "missing argument to repetition operator";
     private const string NestedRepetition = "invalid nested repetition operator";
     private const string UnknownGroup = "invalid or unsupported group syntax";
@@ -23,22 +23,22 @@ internal sealed class Re2Parser(string text)
     private bool _isRepeated;
 
     /// <summary>What is wrong with the expression; empty if it is valid.</summary>
-    public string Fault { get; private set; } = "";
+    public string Error { get; private set; } = "";
 
-    /// <summary>Returns null if there is a <see cref="Fault"/>.</summary>
+    /// <summary>Returns null if there is a <see cref="Error"/>.</summary>
     public PatternNode? Parse()
     {
-        while (Fault.Length == 0 && _scanner.TryNext(out int c))
+        while (Error.Length == 0 && _scanner.TryNext(out int c))
         {
             Read(c);
         }
 
-        if (Fault.Length == 0 && _outer.Count > 0)
+        if (Error.Length == 0 && _outer.Count > 0)
         {
             Fail("missing closing )");
         }
 
-        return Fault.Length == 0 && EndGroup() is var root && Fits(root) ? root : null;
+        return Error.Length == 0 && EndGroup() is var root && Fits(root) ? root : null;
     }
 
     private void Read(int c)
@@ -189,7 +189,7 @@ internal sealed class Re2Parser(string text)
 
     private void RepeatCounted(int from, int to)
     {
-        if (from > LargestRepetition || to > LargestRepetition || (to >= 0 && from > to))
+        if (from > MaxRepetition || to > MaxRepetition || (to >= 0 && from > to))
         {
             Fail("invalid repeat count");
             return;
@@ -200,13 +200,13 @@ internal sealed class Re2Parser(string text)
 
     private void Class()
     {
-        if (_scanner.TryReadClass(_folds, out AsciiSet set, out string fault))
+        if (_scanner.TryReadClass(_folds, out AsciiSet set, out string error))
         {
             Atom(set);
         }
         else
         {
-            Fail(fault);
+            Fail(error);
         }
     }
 
@@ -235,13 +235,13 @@ internal sealed class Re2Parser(string text)
                 Atom(AsciiSet.Range(rune.Value, rune.Value, _folds));
             }
         }
-        else if (_scanner.TryReadEscapedSet(_folds, out AsciiSet set, out string fault))
+        else if (_scanner.TryReadEscapedSet(_folds, out AsciiSet set, out string error))
         {
             Atom(set);
         }
-        else if (fault.Length > 0 || !_scanner.TryReadEscapedCharacter(out int c, out fault))
+        else if (error.Length > 0 || !_scanner.TryReadEscapedCharacter(out int c, out error))
         {
-            Fail(fault);
+            Fail(error);
         }
         else
         {
@@ -260,9 +260,9 @@ internal sealed class Re2Parser(string text)
     private bool Fits(PatternNode node) =>
         node.Size <= MaxInstructions || Fail($"expression too large (more than {MaxInstructions} steps with its repetitions written out)");
 
-    private bool Fail(string fault)
+    private bool Fail(string error)
     {
-        Fault = $"{fault} at {_scanner.Position}";
+        Error = $"{error} at {_scanner.Position}";
         return false;
     }
 }

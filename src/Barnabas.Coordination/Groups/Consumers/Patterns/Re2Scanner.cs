@@ -7,7 +7,7 @@ internal sealed class Re2Scanner(string text)
 {
     private const string BadClass = "invalid character class range";
     private const string BadEscape = "invalid escape sequence";
-    private const int LargestCharacter = 0x10FFFF;
+    private const int MaxCharacter = 0x10FFFF;
 
     public int Position { get; private set; }
 
@@ -90,20 +90,20 @@ internal sealed class Re2Scanner(string text)
     }
 
     /// <summary>Reads the rest of a character class after its opening bracket.</summary>
-    public bool TryReadClass(bool folds, out AsciiSet set, out string fault)
+    public bool TryReadClass(bool folds, out AsciiSet set, out string error)
     {
         bool isNegated = TrySkip("^");
         set = AsciiSet.None;
-        fault = "";
+        error = "";
         for (bool isFirst = true; isFirst || !TrySkip("]"); isFirst = false)
         {
             if (AtEnd)
             {
-                fault = "missing closing ]";
+                error = "missing closing ]";
                 return false;
             }
 
-            if (!TryReadClassPart(folds, out AsciiSet part, out fault))
+            if (!TryReadClassPart(folds, out AsciiSet part, out error))
             {
                 return false;
             }
@@ -118,10 +118,10 @@ internal sealed class Re2Scanner(string text)
     /// <summary>
     /// Reads a character set after a backslash, if there is one. Otherwise the position does not change, and only an unknown set name is a fault.
     /// </summary>
-    public bool TryReadEscapedSet(bool folds, out AsciiSet set, out string fault)
+    public bool TryReadEscapedSet(bool folds, out AsciiSet set, out string error)
     {
         set = AsciiSet.None;
-        fault = "";
+        error = "";
         if (AtEnd)
         {
             return false;
@@ -131,7 +131,7 @@ internal sealed class Re2Scanner(string text)
         if (letter is 'p' or 'P')
         {
             Position++;
-            return TryReadUnicodeSet(folds, letter == 'P', out set, out fault);
+            return TryReadUnicodeSet(folds, letter == 'P', out set, out error);
         }
 
         AsciiSet? named = char.ToLowerInvariant(letter) switch
@@ -152,12 +152,12 @@ internal sealed class Re2Scanner(string text)
     }
 
     /// <summary>Reads a single character after a backslash, if there is one.</summary>
-    public bool TryReadEscapedCharacter(out int c, out string fault)
+    public bool TryReadEscapedCharacter(out int c, out string error)
     {
-        fault = BadEscape;
+        error = BadEscape;
         if (!TryNext(out c))
         {
-            fault = "trailing backslash at end of expression";
+            error = "trailing backslash at end of expression";
             return false;
         }
 
@@ -181,14 +181,14 @@ internal sealed class Re2Scanner(string text)
         return c > char.MaxValue || !char.IsAsciiLetterOrDigit((char)c);
     }
 
-    private bool TryReadClassPart(bool folds, out AsciiSet part, out string fault)
+    private bool TryReadClassPart(bool folds, out AsciiSet part, out string error)
     {
         if (TrySkip("[:"))
         {
             int end = text.IndexOf(":]", Position, StringComparison.Ordinal);
             if (end >= 0)
             {
-                return TryReadPosixSet(text[Position..end], end + 2, folds, out part, out fault);
+                return TryReadPosixSet(text[Position..end], end + 2, folds, out part, out error);
             }
 
             Position -= 2;
@@ -196,12 +196,12 @@ internal sealed class Re2Scanner(string text)
 
         if (TrySkip(@"\"))
         {
-            if (TryReadEscapedSet(folds, out part, out fault))
+            if (TryReadEscapedSet(folds, out part, out error))
             {
                 return true;
             }
 
-            if (fault.Length > 0)
+            if (error.Length > 0)
             {
                 return false;
             }
@@ -210,7 +210,7 @@ internal sealed class Re2Scanner(string text)
         }
 
         part = AsciiSet.None;
-        if (!TryReadClassCharacter(out int from, out fault))
+        if (!TryReadClassCharacter(out int from, out error))
         {
             return false;
         }
@@ -220,20 +220,20 @@ internal sealed class Re2Scanner(string text)
         if (isRange)
         {
             Position++;
-            if (!TryReadClassCharacter(out to, out fault))
+            if (!TryReadClassCharacter(out to, out error))
             {
                 return false;
             }
         }
 
-        fault = BadClass;
+        error = BadClass;
         part = AsciiSet.Range(from, to, folds);
         return from <= to;
     }
 
-    private bool TryReadPosixSet(string name, int end, bool folds, out AsciiSet part, out string fault)
+    private bool TryReadPosixSet(string name, int end, bool folds, out AsciiSet part, out string error)
     {
-        fault = BadClass;
+        error = BadClass;
         bool isNegated = name.StartsWith('^');
         AsciiSet? named = PosixSet(isNegated ? name[1..] : name);
         part = named ?? AsciiSet.None;
@@ -243,15 +243,15 @@ internal sealed class Re2Scanner(string text)
         return named is not null;
     }
 
-    private bool TryReadClassCharacter(out int c, out string fault)
+    private bool TryReadClassCharacter(out int c, out string error)
     {
-        fault = "missing closing ]";
-        return TrySkip(@"\") ? TryReadEscapedCharacter(out c, out fault) : TryNext(out c);
+        error = "missing closing ]";
+        return TrySkip(@"\") ? TryReadEscapedCharacter(out c, out error) : TryNext(out c);
     }
 
-    private bool TryReadUnicodeSet(bool folds, bool isNegated, out AsciiSet set, out string fault)
+    private bool TryReadUnicodeSet(bool folds, bool isNegated, out AsciiSet set, out string error)
     {
-        fault = BadClass;
+        error = BadClass;
         set = AsciiSet.None;
         string name;
         if (TrySkip("{"))
@@ -322,12 +322,12 @@ internal sealed class Re2Scanner(string text)
         }
 
         int start = Position;
-        while (!AtEnd && char.IsAsciiHexDigit(text[Position]) && c <= LargestCharacter)
+        while (!AtEnd && char.IsAsciiHexDigit(text[Position]) && c <= MaxCharacter)
         {
             c = (c * 16) + Convert.ToInt32(text[Position++].ToString(), 16);
         }
 
-        return Position > start && c <= LargestCharacter && TrySkip("}");
+        return Position > start && c <= MaxCharacter && TrySkip("}");
     }
 
     private bool TryReadCount(out int count)

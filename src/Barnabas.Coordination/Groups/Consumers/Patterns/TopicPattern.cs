@@ -19,11 +19,11 @@ internal sealed class TopicPattern
 
     private PatternMatcher Matcher => _matcher ??= new(_root.Compile());
 
-    public static bool TryParse(string text, [NotNullWhen(true)] out TopicPattern? pattern, out string fault)
+    public static bool TryParse(string text, [NotNullWhen(true)] out TopicPattern? pattern, out string error)
     {
         Re2Parser parser = new(text);
         pattern = parser.Parse() is { } root ? new(root) : null;
-        fault = parser.Fault;
+        error = parser.Error;
         return pattern is not null;
     }
 

@@ -11,10 +11,10 @@ internal sealed record ConfiguredTopology
     public long MetadataHash { get; init; }
 
     /// <summary>Why the partitions of the topology cannot be determined, whatever topics are created. Heartbeats are refused with this.</summary>
-    public string? Fault { get; init; }
+    public string? Error { get; init; }
 
     /// <summary>What is wrong with the topics, or null if nothing is.</summary>
-    public (StreamsStatus Status, string Detail)? Obstacle { get; init; }
+    public (StreamsStatus Status, string Detail)? NotReadyReason { get; init; }
 
     /// <summary>The number of tasks by subtopology. Empty unless at most internal topics are missing.</summary>
     public IReadOnlyDictionary<string, int> Tasks { get; init; } = ReadOnlyDictionary<string, int>.Empty;
@@ -25,7 +25,7 @@ internal sealed record ConfiguredTopology
     /// <summary>The internal topics to create. Nobody may change these messages.</summary>
     public IReadOnlyList<CreateTopicsRequest.CreatableTopic> MissingTopics { get; init; } = [];
 
-    public bool IsReady => Fault is null && Obstacle is null;
+    public bool IsReady => Error is null && NotReadyReason is null;
 
     public bool Has(TaskId task) => task.Partition >= 0 && task.Partition < Tasks.GetValueOrDefault(task.Subtopology);
 }

@@ -13,7 +13,7 @@ internal sealed class TopologyPartitioning
     /// <summary>Bounds the passes over a long chain of repartition topics, which take quadratic time at worst.</summary>
     private const int MaxSteps = 5_000_000;
 
-    private const int MostNamed = 3;
+    private const int MaxNamed = 3;
 
     private readonly StreamsTopology _topology;
     private readonly ITopicCatalog _topics;
@@ -40,10 +40,10 @@ internal sealed class TopologyPartitioning
     private static string Summarize(IEnumerable<string> names)
     {
         string[] all = [.. names.Order(StringComparer.Ordinal)];
-        return string.Join(", ", all.Take(MostNamed)) + (all.Length > MostNamed ? $" and {all.Length - MostNamed} additional topics" : "");
+        return string.Join(", ", all.Take(MaxNamed)) + (all.Length > MaxNamed ? $" and {all.Length - MaxNamed} additional topics" : "");
     }
 
-    private static ConfiguredTopology Incorrect(string detail) => new() { Obstacle = (StreamsStatus.IncorrectlyPartitionedTopics, detail) };
+    private static ConfiguredTopology Incorrect(string detail) => new() { NotReadyReason = (StreamsStatus.IncorrectlyPartitionedTopics, detail) };
 
     private static CreateTopicsRequest.CreatableTopic Creatable(TopicInfo topic, int partitions) => new()
     {
@@ -59,11 +59,11 @@ internal sealed class TopologyPartitioning
     {
         if (_parts.Find(static part => !StreamsTopology.InputsOf(part).Any()) is { } idle)
         {
-            return new() { Fault = $"Subtopology {idle.SubtopologyId} has no source topic." };
+            return new() { Error = $"Subtopology {idle.SubtopologyId} has no source topic." };
         }
 
         string[] missing = [.. _parts.SelectMany(static part => part.SourceTopics).Distinct().Where(topic => _topics.Find(topic) is null)];
-        return missing.Length == 0 ? null : new() { Obstacle = (StreamsStatus.MissingSourceTopics, $"Source topics {Summarize(missing)} are missing.") };
+        return missing.Length == 0 ? null : new() { NotReadyReason = (StreamsStatus.MissingSourceTopics, $"Source topics {Summarize(missing)} are missing.") };
     }
 
     private ConfiguredTopology? DecideRepartitions()
@@ -79,20 +79,20 @@ internal sealed class TopologyPartitioning
             steps += left.Sum(static part => (long)part.SourceTopics.Count + part.RepartitionSourceTopics.Count + part.RepartitionSinkTopics.Count);
             if (steps > MaxSteps)
             {
-                return new() { Fault = "The topology's chain of repartition topics is too long. Give some of them a number of partitions." };
+                return new() { Error = "The topology's chain of repartition topics is too long. Give some of them a number of partitions." };
             }
 
             List<Subtopology> undecided = left.FindAll(part => !TryDecideSinks(part));
             if (undecided.Count == left.Count)
             {
-                return new() { Fault = $"The partitions of {Summarize(left[0].RepartitionSinkTopics)} cannot be determined: no source topic leads to them." };
+                return new() { Error = $"The partitions of {Summarize(left[0].RepartitionSinkTopics)} cannot be determined: no source topic leads to them." };
             }
 
             left = undecided;
         }
 
         return RepartitionTopics.FirstOrDefault(topic => !_decided.ContainsKey(topic.Name)) is { } unwritten
-            ? new() { Fault = $"The partitions of repartition topic {unwritten.Name} cannot be determined: no subtopology writes to it." }
+            ? new() { Error = $"The partitions of repartition topic {unwritten.Name} cannot be determined: no subtopology writes to it." }
             : null;
     }
 
@@ -192,7 +192,7 @@ internal sealed class TopologyPartitioning
             Tasks = tasks,
             Partitions = partitions,
             MissingTopics = missing,
-            Obstacle = missing.Count == 0
+            NotReadyReason = missing.Count == 0
                 ? null
                 : (StreamsStatus.MissingInternalTopics, $"Internal topics are missing: {Summarize(missing.Select(static topic => topic.Name))}"),
         };

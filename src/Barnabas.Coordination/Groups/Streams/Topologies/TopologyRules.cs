@@ -25,10 +25,10 @@ internal static class TopologyRules
             return new(ErrorCode.InvalidRequest, "Streams groups do not support patterns for source topics. Name the topics, or use group.protocol=classic.");
         }
 
-        return Fault(topology) is { } fault ? new(ErrorCode.StreamsInvalidTopology, fault) : null;
+        return Error(topology) is { } error ? new(ErrorCode.StreamsInvalidTopology, error) : null;
     }
 
-    private static string? Fault(TopologyData topology)
+    private static string? Error(TopologyData topology)
     {
         if (topology.Epoch < 0)
         {
@@ -42,11 +42,11 @@ internal static class TopologyRules
 
         HashSet<string> ids = new(StringComparer.Ordinal);
         return topology.Subtopologies
-            .Select(part => ids.Add(part.SubtopologyId) ? Fault(part) : $"The topology has two subtopologies with the id {part.SubtopologyId}.")
-            .FirstOrDefault(static fault => fault is not null);
+            .Select(part => ids.Add(part.SubtopologyId) ? Error(part) : $"The topology has two subtopologies with the id {part.SubtopologyId}.")
+            .FirstOrDefault(static error => error is not null);
     }
 
-    private static string? Fault(Subtopology part)
+    private static string? Error(Subtopology part)
     {
         if (part.SubtopologyId.Length > MaxIdLength)
         {

@@ -10,7 +10,7 @@ using Barnabas.Raft.Quorum;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>Finds what prevents a KRaft quorum from taking over a cluster on ZooKeeper, and describes it for the operator. Stateless.</summary>
-internal static class MigrationObstacles
+internal static class MigrationErrors
 {
     /// <summary>Returns why continuing would lose metadata, or null. A controller that was active until a moment ago may take its claim back.</summary>
     public static string? Find(ZnodeStore store, MetadataImage quorum, string clusterId, ControllerClaim claim, bool wasInCharge)
@@ -33,7 +33,7 @@ internal static class MigrationObstacles
                 : null;
         }
 
-        return store.Faults is [var fault, ..] ? fault
+        return store.Errors is [var error, ..] ? error
             : zooKeeper.Image.Configurations.Resources.Values.Any(static values => values.Any(static value => PasswordEncoder.IsPassword(value.Key) && PasswordEncoder.IsEncrypted(value.Value)))
                 ? "Passwords under /config/brokers cannot be decrypted. Give the controllers the password.encoder.secret of the brokers."
             : null;
