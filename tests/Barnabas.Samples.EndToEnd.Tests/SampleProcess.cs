@@ -14,11 +14,16 @@ internal sealed class SampleProcess : IAsyncDisposable
     private readonly Task _reading;
 
     public SampleProcess(string name, params string[] arguments)
+        : this(name, Sample.Assembly(name), arguments)
+    {
+    }
+
+    public SampleProcess(string name, byte[] assembly, params string[] arguments)
     {
         // Beside what it references; the test's own files say where that is.
         string program = Path.Combine(AppContext.BaseDirectory, $"Sample.{name}.dll");
         string self = Path.Combine(AppContext.BaseDirectory, typeof(SampleProcess).Assembly.GetName().Name!);
-        File.WriteAllBytes(program, Sample.Assembly(name));
+        File.WriteAllBytes(program, assembly);
         string dotnet = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", "dotnet"));
         // A shell that starts something in the background has it ignore SIGINT, which is inherited.
         var start = new ProcessStartInfo("env", ["--default-signal=INT,TERM", dotnet, "exec", "--runtimeconfig", self + ".runtimeconfig.json", "--depsfile", self + ".deps.json", program, .. arguments])

@@ -1,4 +1,3 @@
-using System.Formats.Tar;
 using System.Security.Cryptography;
 
 namespace Barnabas.Apache.Tests.Logs;
@@ -56,12 +55,8 @@ internal static class EarlierRelease
             return program;
         }
 
-        bool hasCommit = Tool.OnPath("git") && (await Tool.RunAsync("git", ["-C", Repository.Root, "cat-file", "-e", Commit])).ExitCode == 0;
-        Assert.SkipUnless(hasCommit, $"This copy of the repository lacks commit {Commit[..8]}. Run git fetch --unshallow.");
         using var work = new TemporaryDirectory();
-        string archive = Path.Combine(work.Path, "sources.tar");
-        (await Tool.RunAsync("git", ["-C", Repository.Root, "archive", "-o", archive, Commit, .. Paths])).Succeeded();
-        await TarFile.ExtractToDirectoryAsync(archive, work.Path, overwriteFiles: false);
+        await new Release(Commit).ExportAsync(work.Path, Paths);
         File.Copy(source, Path.Combine(work.Path, "Program.cs"));
         string project = Path.Combine(work.Path, "EarlierLogs.csproj");
         await File.WriteAllTextAsync(project, Project);

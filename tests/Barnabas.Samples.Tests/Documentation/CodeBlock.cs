@@ -5,9 +5,10 @@ namespace Barnabas.Samples.Tests.Documentation;
 /// <summary>A block of C# on a page, and what the page says that it prints; null where it says nothing. Immutable.</summary>
 public sealed partial record CodeBlock(string Page, int Line, string Source, string? Output)
 {
-    public static IEnumerable<CodeBlock> Of(string page)
+    public static IEnumerable<CodeBlock> Of(string page) => In(page, Repository.Read(page));
+
+    public static IEnumerable<CodeBlock> In(string page, string text)
     {
-        string text = Repository.Read(page);
         return Blocks().Matches(text).Select(match => new CodeBlock(
             page,
             text.AsSpan(0, match.Index).Count('\n') + 1,

@@ -49,8 +49,8 @@ public sealed class BrokerProcess : IAsyncDisposable
     /// <summary>How many files and connections the process may have open, if not as many as this one.</summary>
     public int? OpenFiles { get; init; }
 
-    /// <summary>The command line that starts our executable, if not the one of this build.</summary>
-    public string[]? Command { get; init; }
+    /// <summary>The command line that starts our executable, if not the one of this build. May change between two starts.</summary>
+    public string[]? Command { get; set; }
 
     /// <summary>Further flags for the JVM of Apache Kafka.</summary>
     public List<string> JavaFlags { get; } = [];

@@ -48,6 +48,38 @@ public sealed partial class ToolsPageTests
         }
     }
 
+    public static TheoryData<string> Releases => [.. Release.Commits];
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task The_commands_of_an_earlier_release_say_what_its_pages_had(string commit)
+    {
+        var release = new Release(commit);
+        int blocks = 0;
+        foreach (string path in (await release.FilesAsync("docs")).Where(static path => path.EndsWith(".md", StringComparison.Ordinal)))
+        {
+            if (Block().Matches(await release.ReadAsync(path)) is not { Count: > 0 } found)
+            {
+                continue;
+            }
+
+            await using var cluster = ToolsCluster.Empty(ToolsCluster.Authorizer);
+            await cluster.InitializeAsync();
+            using var checkout = new Checkout();
+            Directory.CreateSymbolicLink(Path.Combine(checkout.Root, "data"), cluster.LogDirectory);
+            foreach (string written in found.Select(static block => block.Groups["text"].Value))
+            {
+                // A later release may print more, such as further APIs and keys, but no line may go.
+                string actual = HighestLevel().Replace(Comparable(await RunAsync(checkout, cluster, written)), "");
+                string[] gone = [.. HighestLevel().Replace(Comparable(written), "").Split('\n').Except(actual.Split('\n'))];
+                Assert.True(gone.Length == 0, $"{path} of {commit} has:\n{string.Join('\n', gone)}\nToday's commands say:\n{actual}");
+                blocks++;
+            }
+        }
+
+        Assert.True(blocks >= 20, $"Only {blocks} blocks ran.");
+    }
+
     private static async Task<string> RunAsync(Checkout checkout, ToolsCluster cluster, string block)
     {
         StringBuilder text = new();
@@ -102,6 +134,9 @@ public sealed partial class ToolsPageTests
 
     [GeneratedRegex("(?<=[^ ]) +|-{2,}")]
     private static partial Regex Blanks();
+
+    [GeneratedRegex(@"SupportedMaxVersion: \S+")]
+    private static partial Regex HighestLevel();
 
     [GeneratedRegex(@"#\.#+")]
     private static partial Regex Decimals();

@@ -1,0 +1,127 @@
+using System.Reflection;
+using System.Text.RegularExpressions;
+using Barnabas.Samples.Tests.Compilation;
+using Barnabas.Samples.Tests.Documentation;
+using Barnabas.Samples.Tests.Running;
+using Barnabas.Testing;
+
+namespace Barnabas.Samples.EndToEnd.Tests.Releases;
+
+/// <summary>
+/// The samples and the documented examples of each release work with today's assemblies and broker: compiled today, and as the binaries that were compiled
+/// against that release.
+/// </summary>
+public sealed partial class EarlierProgramTests
+{
+    private const string Address = "localhost:9092";
+
+    /// <summary>The pages whose examples ran in their release, in the order in which they build on each other. Each list has a broker of its own.</summary>
+    private static readonly string[][] Guides =
+    [
+        ["README.md"],
+        ["docs/client.md", "docs/develop/client.md", "docs/develop/producing.md", "docs/develop/consuming.md", "docs/develop/admin.md"],
+        ["docs/testing.md", "docs/develop/testing.md", "docs/develop/testing-failures.md"],
+        ["docs/queues.md", "docs/develop/queues.md"],
+    ];
+
+    /// <summary>The wording of a message for people is no promise.</summary>
+    private static readonly (string Before, string Today) Reworded = (
+        "After 00:00:01, still not: group billing settled with 2 members. Seen last: no such group.",
+        "Timed out after 1 s waiting until group billing has settled with 2 members. Last seen: no such group.");
+
+    public static MatrixTheoryData<string, bool> Releases => new(Release.Commits, [false, true]);
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Examples_compile_and_print_what_their_pages_said(string commit, bool isBinary)
+    {
+        var release = new Release(commit);
+        string? assemblies = isBinary ? await release.BuildAsync() : null;
+        string context = await ContextOfAsync(release);
+        List<CodeBlock> blocks = [];
+        foreach (string page in (await release.FilesAsync("README.md", "docs", "src")).Where(static path => PageWithExamples().IsMatch(path)))
+        {
+            blocks.AddRange(CodeBlock.In(page, await release.ReadAsync(page)));
+        }
+
+        byte[] CompileBlock(CodeBlock block, string servers) =>
+            Compile(assemblies, $"Page{block.Line}", ($"{block}.cs", block.Source.Replace(Address, servers)), ("Context.cs", context.Replace(Address, servers)));
+
+        Assert.All(blocks, block => CompileBlock(block, Address));
+        int outputs = 0;
+        foreach (string[] guide in Guides)
+        {
+            await using KafkaCluster kafka = await KafkaCluster.StartAsync();
+            foreach (CodeBlock block in guide.SelectMany(page => blocks.Where(block => block.Page == page && IsRun(block))))
+            {
+                string printed = await SampleRun.OfAsync(Assembly.Load(CompileBlock(block, kafka.BootstrapServers)), []);
+                string expected = block.Output?.Replace(Reworded.Before, Reworded.Today) ?? "";
+                Assert.True(printed.Replace(kafka.BootstrapServers, Address) == expected, $"{block} prints:\n{printed}");
+                outputs++;
+            }
+        }
+
+        Assert.True(outputs >= 10, $"Only {outputs} examples ran.");
+    }
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Samples_compile_and_run(string commit, bool isBinary)
+    {
+        var release = new Release(commit);
+        string? assemblies = isBinary ? await release.BuildAsync() : null;
+        await using KafkaCluster kafka = await KafkaCluster.StartAsync(
+            ("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"), ("super.users", "User:ANONYMOUS"));
+        await using var producer = kafka.CreateProducer<string, string>();
+        string[] samples = [.. (await release.FilesAsync("samples")).Where(static path => SampleFile().IsMatch(path))];
+        Assert.Contains("samples/SimpleConsumer.cs", samples);
+        foreach (string path in samples)
+        {
+            string name = Path.GetFileNameWithoutExtension(path);
+            string source = await release.ReadAsync(path);
+            byte[] program = Compile(assemblies, $"Sample.{name}", (path, source));
+            await kafka.CreateTopicAsync(name, 3);
+            await producer.SendAsync(new(name, 0, null, "alice", "a book"));
+            string[] arguments = source.Contains("[test-group]") ? [kafka.BootstrapServers, name, name] : [kafka.BootstrapServers, name];
+            if (!source.Contains("CancelKeyPress") && !source.Contains("PosixSignal"))
+            {
+                await SampleRun.OfAsync(Assembly.Load(program), arguments);
+            }
+            else if (name != "WorkQueue")
+            {
+                // A new share group starts at the end of its topic, so WorkQueue would print nothing to wait for.
+                await using var process = new SampleProcess($"{name}.{commit}", program, arguments);
+                Assert.Contains($"{name}-0", (await process.NextAsync())[0]);
+                await process.EndAsync(source.Contains("PosixSignal") ? Signal.SendTerminate : Signal.SendInterrupt);
+            }
+        }
+    }
+
+    /// <summary>What sends to a topic runs too, because later examples read it.</summary>
+    private static bool IsRun(CodeBlock block) => block.Output is not null || block.Source.Contains("producer.Send(new(\"numbers\"");
+
+    /// <summary>The usings and names that the release's examples took for granted.</summary>
+    private static async Task<string> ContextOfAsync(Release release)
+    {
+        string source = await release.ReadAsync("tests/Barnabas.Samples.Tests/Documentation/PageContext.cs");
+        return string.Concat(source.Split("\"\"\"").Where(static (_, index) => index % 2 == 1));
+    }
+
+    private static byte[] Compile(string? assemblies, string name, params (string File, string Source)[] sources)
+    {
+        if (assemblies is null)
+        {
+            return ProgramCompiler.Compile(name, sources);
+        }
+
+        byte[] program = ProgramCompiler.CompileAgainst(assemblies, name, sources);
+        Assert.Empty(MissingMembers.Of(program, static assembly => assembly.StartsWith("Barnabas.", StringComparison.Ordinal)));
+        return program;
+    }
+
+    [GeneratedRegex(@"^(README|src/[^/]+/README|docs/(client|testing|hosted-services|queues|serializers|(develop|operate|reference)/.+))\.md$")]
+    private static partial Regex PageWithExamples();
+
+    [GeneratedRegex(@"^samples/\w+\.cs$")]
+    private static partial Regex SampleFile();
+}

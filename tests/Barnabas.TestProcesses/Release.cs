@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+using System.Formats.Tar;
+
+namespace Barnabas.Tests.Processes;
+
+/// <summary>An earlier release, taken from the repository's history. A clone that lacks its commit skips the test. Thread-safe.</summary>
+public sealed class Release(string commit)
+{
+    private static readonly ConcurrentDictionary<string, Lazy<Task<string>>> Builds = [];
+
+    /// <summary>The releases whose programs the tests run, oldest first.</summary>
+    public static IReadOnlyList<string> Commits { get; } = ["f1a3dbf55f", "42b95ef8d3", "8bd7a3db"];
+
+    public static Release Last { get; } = new(Commits[^1]);
+
+    public async Task<string> ReadAsync(string path) => (await GitAsync("show", $"{commit}:{path}")).Out;
+
+    public async Task<string[]> FilesAsync(params string[] folders) => (await GitAsync(["ls-tree", "-r", "--name-only", commit, .. folders])).Lines;
+
+    public async Task ExportAsync(string directory, params string[] paths)
+    {
+        string archive = Path.Combine(directory, "sources.tar");
+        await GitAsync(["archive", "-o", archive, commit, .. paths]);
+        await TarFile.ExtractToDirectoryAsync(archive, directory, overwriteFiles: false);
+    }
+
+    /// <summary>Returns the directory with the executable and the assemblies of all packages. It is kept for later runs.</summary>
+    public Task<string> BuildAsync() => Builds.GetOrAdd(commit, _ => new Lazy<Task<string>>(BuildOnceAsync)).Value;
+
+    private async Task<string> BuildOnceAsync()
+    {
+        string output = Path.Combine(Repository.Root, "artifacts", "earlier-release", commit);
+        if (Directory.Exists(output))
+        {
+            return output;
+        }
+
+        using var work = new TemporaryDirectory();
+        await ExportAsync(work.Path);
+        string[] projects =
+        [
+            .. Directory.GetDirectories(Path.Combine(work.Path, "src"))
+                .Select(static path => Path.GetFileName(path))
+                .Where(static name => name != "Barnabas.Aspire.Hosting"),
+        ];
+        string solution = Path.Combine(work.Path, "Release.slnx");
+        string entries = string.Concat(projects.Select(static name => $"<Project Path=\"src/{name}/{name}.csproj\" />"));
+        await File.WriteAllTextAsync(solution, $"<Solution>{entries}</Solution>");
+
+        // A release cannot be changed, so a later SDK's warnings and advisories must not fail its build.
+        string[] flags = ["-v", "q", "-nodeReuse:false", "-p:GenerateDocumentationFile=false", "-p:DebugType=none", "-p:TreatWarningsAsErrors=false"];
+        (await Tool.RunAsync("dotnet", ["build", solution, .. flags], bound: TimeSpan.FromMinutes(10))).Succeeded();
+
+        // The directory gets its name last, so that a build that was interrupted does not count.
+        string partial = Directory.CreateDirectory($"{output}-{Guid.NewGuid():N}").FullName;
+        foreach (string project in projects.OrderBy(static name => name == "Barnabas.Cli"))
+        {
+            foreach (string file in Directory.GetFiles(Path.Combine(work.Path, "artifacts", "bin", project, "debug")))
+            {
+                File.Copy(file, Path.Combine(partial, Path.GetFileName(file)), overwrite: true);
+            }
+        }
+
+        Directory.Move(partial, output);
+        return output;
+    }
+
+    private async Task<ToolResult> GitAsync(params string[] arguments)
+    {
+        bool hasCommit = Tool.OnPath("git") && (await Tool.RunAsync("git", ["-C", Repository.Root, "cat-file", "-e", commit])).ExitCode == 0;
+        Assert.SkipUnless(hasCommit, $"This copy of the repository lacks commit {commit}. Run git fetch --unshallow.");
+        return (await Tool.RunAsync("git", ["-C", Repository.Root, .. arguments])).Succeeded();
+    }
+}
