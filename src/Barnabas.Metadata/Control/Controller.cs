@@ -201,6 +201,8 @@ public sealed class Controller
     /// <summary>Call this periodically. The reply says whether the check was due.</summary>
     internal ControllerResult<bool> RemoveExpiredTokensWhenDue(ControllerContext context)
     {
+        // As in Kafka, the first check comes a whole interval after the start.
+        _tokensCheckedMs ??= context.MonotonicMs;
         if (Image.DelegationTokens.Tokens.IsEmpty || context.MonotonicMs - _tokensCheckedMs < Options.TokenExpiryCheckIntervalMs)
         {
             return ControllerResults.Reply(false);

@@ -68,7 +68,7 @@ public sealed class CredentialTests
     {
         var controller = new Controller(
             new() { NodeId = 1, ClusterId = "any", TokenExpiryCheckIntervalMs = 100 }, new ControllerConfigValidator(_cluster.Configuration), new Random(1));
-        controller.Replay([Token("early", 1050), Token("late", 1150)], 0, 1, 0);
+        controller.Replay([Token("early", 950), Token("late", 1150)], 0, 1, 0);
 
         Assert.Equal(["early", "late"], LeftAt(1000));
         Assert.Equal(["early", "late"], LeftAt(1099));
