@@ -16,15 +16,24 @@ internal sealed record FoundRecord(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SchemaReading? ValueSchema { get; init; }
 
+    /// <summary>The key as <see cref="RecordQuery.PastedKeySchema"/> decodes it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SchemaReading? KeyAsPasted { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SchemaReading? ValueAsPasted { get; init; }
+
     /// <summary>The sizes of the whole record, if this is a preview that lacks some of it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Sizes? Whole { get; init; }
 
     /// <summary>Roughly the bytes that the copy occupies.</summary>
-    internal long Weight => (Key?.Length ?? 0) + (Value?.Length ?? 0) + (KeySchema?.Json?.Length ?? 0) + (ValueSchema?.Json?.Length ?? 0)
+    internal long Weight => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Readings.Sum(static reading => reading?.Json?.Length ?? 0)
         + Headers.Sum(static header => (long)HeaderOverhead + header.Key.Length + (header.Value?.Length ?? 0));
 
-    public static FoundRecord Of(int partition, RecordView view, string? transaction, bool isPreview)
+    private SchemaReading?[] Readings => [KeySchema, ValueSchema, KeyAsPasted, ValueAsPasted];
+
+    public static FoundRecord Of(int partition, RecordView view, string? transaction, RecordQuery query)
     {
         var record = view.Record;
 
@@ -34,7 +43,7 @@ internal sealed record FoundRecord(
             throw new InvalidRecordsException($"The record at offset {record.Offset} has more than {MaxHeaders} headers. Read on from the next offset.");
         }
 
-        int limit = isPreview ? PreviewBytes : int.MaxValue;
+        int limit = query.Preview ? PreviewBytes : int.MaxValue;
         bool isCut = false;
         byte[]? Copy(ReadOnlyMemory<byte>? bytes)
         {
@@ -45,7 +54,7 @@ internal sealed record FoundRecord(
         List<Header> headers = [];
         foreach (var header in record.Headers)
         {
-            if (isPreview && headers.Count == PreviewHeaders)
+            if (query.Preview && headers.Count == PreviewHeaders)
             {
                 isCut = true;
                 break;
@@ -58,8 +67,10 @@ internal sealed record FoundRecord(
         {
             KeySchema = view.Key.Describe(limit),
             ValueSchema = view.Value.Describe(limit),
+            KeyAsPasted = view.Key.DescribeWith(query.PastedKeySchema, limit),
+            ValueAsPasted = view.Value.DescribeWith(query.PastedValueSchema, limit),
         };
-        return isCut || found.KeySchema is { IsCut: true } || found.ValueSchema is { IsCut: true }
+        return isCut || found.Readings.Any(static reading => reading is { IsCut: true })
             ? found with { Whole = new(record.KeySpan.Length, record.ValueSpan.Length, record.Headers.Count) }
             : found;
     }

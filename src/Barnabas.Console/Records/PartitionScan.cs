@@ -116,7 +116,7 @@ internal sealed class PartitionScan(PartitionReader reader, OffsetRange range, R
         switch (filter.Judge(view))
         {
             case Verdict.Yes:
-                var found = FoundRecord.Of(_unread.Partition, view, transaction, query.Preview);
+                var found = FoundRecord.Of(_unread.Partition, view, transaction, query);
                 _found.AddLast(new Match(found, _unreadableInStep));
                 HeldBytes += found.Weight;
                 break;

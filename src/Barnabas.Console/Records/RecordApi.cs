@@ -5,7 +5,7 @@ using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
 
-/// <summary>The calls that read records. Keys and values travel as Base64, and also as JSON if a registered schema decodes them. Stateless.</summary>
+/// <summary>The calls that read records. Keys and values travel as Base64, and also as JSON if a schema decodes them. Stateless.</summary>
 internal static class RecordApi
 {
     public static async Task<object> SearchAsync(ApiCall call, ReadBudget budget) =>
@@ -16,6 +16,8 @@ internal static class RecordApi
         var filter = new RecordFilter(query.Filter);
         var brokers = call.Session.Brokers;
         var all = await brokers.PartitionsAsync(call["topic"]);
+        await ParseAsync(query.PastedKeySchema, "key", budget, call.Aborted);
+        await ParseAsync(query.PastedValueSchema, "value", budget, call.Aborted);
         var chosen = query.Partition is { } only ? [Pick(all, only)] : all;
         await brokers.FindBoundsAsync(chosen);
         if (query.After?.Count > all.Length)
@@ -55,6 +57,10 @@ internal static class RecordApi
                 : null,
         };
     }
+
+    /// <summary>Takes the turn of a search, so that large schemas cannot occupy the node's threads.</summary>
+    private static Task ParseAsync(PastedSchema? schema, string part, ReadBudget budget, CancellationToken cancellation) =>
+        schema is { IsParsed: false } ? budget.RunAsync(() => schema.Parse(part), cancellation) : Task.CompletedTask;
 
     public static PartitionFacts Pick(PartitionFacts[] all, int index) =>
         all.ElementAtOrDefault(index) ?? throw new Refusal($"There is no partition {index}: the topic has 0 to {all.Length - 1}.");

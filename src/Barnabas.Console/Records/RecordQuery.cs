@@ -1,3 +1,5 @@
+using Barnabas.WebConsole.Records.Decoding;
+
 namespace Barnabas.WebConsole.Records;
 
 /// <summary>Which records a page shows.</summary>
@@ -23,6 +25,11 @@ internal sealed record RecordQuery
 
     /// <summary>Whether the beginning of each key, value and header is enough.</summary>
     public bool Preview { get; init; }
+
+    /// <summary>Decodes the keys of the records that are found. Filters do not use it.</summary>
+    public PastedSchema? PastedKeySchema { get; init; }
+
+    public PastedSchema? PastedValueSchema { get; init; }
 
     /// <summary>What the previous page left unread.</summary>
     public OffsetRange[]? Rest { get; init; }

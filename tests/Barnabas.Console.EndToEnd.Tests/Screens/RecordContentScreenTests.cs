@@ -71,6 +71,15 @@ public sealed class RecordContentScreenTests(ShopInBrowser shop)
         await SearchAsync(tab, ".total>1");
         await tab.SeeAsync("A pasted schema serves only this page");
 
+        await tab.FillAsync("Filter", "");
+        await tab.ChooseAsync("Show", "Live tail");
+        await tab.SeeAsync("Live · 5 records");
+        await tab.SeeAsync("""{"total":19.99,""");
+        await tab.PressAsync("Formats");
+        await tab.FillAsync("Value schema", "{");
+        await tab.PressAsync("Save");
+        await tab.SeeAsync("The pasted value schema cannot be used.");
+
         async Task PasteAsync(string format, string schema)
         {
             await tab.PressAsync("Formats");

@@ -15,9 +15,9 @@ public sealed class RecordScreenTests(ShopInBrowser shop)
     private const string ProtobufBytes = "08818080808080801010011a03019003220e0a0376617411000000000000d03f2a040a02c3a92a030a016230fbffffffffffffffff013a020807";
 
     private const string AvroText =
-        """{"id":-300,"state":"PAID","total":"-12.34","tags":["é","b"],"rates":{"vat":0.25},"parent":{"id":1,"state":"NEW","total":"0.05","tags":[],"rates":{},"parent":null}}""";
+        """{"id":-300,"state":"PAID","total":-12.34,"tags":["é","b"],"rates":{"vat":0.25},"parent":{"id":1,"state":"NEW","total":0.05,"tags":[],"rates":{},"parent":null}}""";
     private const string ProtobufText =
-        """{"id":9007199254740993,"state":"PAID","deltas":[-1,200],"rates":{"vat":0.25},"items":[{"sku":"é"},{"sku":"b"}],"credit":-5,"at":{"seconds":7}}""";
+        """{"id":9007199254740993,"state":"PAID","deltas":[-1,200],"rates":{"vat":0.25},"items":[{"sku":"é"},{"sku":"b"}],"credit":-5,"at":"1970-01-01T00:00:07Z"}""";
 
     [Fact]
     public async Task Records_are_paged_filtered_and_copied()

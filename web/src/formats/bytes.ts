@@ -1,7 +1,3 @@
-const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
-export const toText = (bytes: Uint8Array) => utf8.decode(bytes);
-
 /** Bytes that were cut short may end within a character. */
 export const toTextIn = (encoding: string, bytes: Uint8Array, isCut?: boolean) =>
     new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes, { stream: isCut });
@@ -24,8 +20,8 @@ export const toPrintable = (bytes: Uint8Array) => Array.from(bytes, (byte) => (b
 export const prefixLength = (bytes: Uint8Array) => [5, 17][bytes[0]] ?? 0;
 
 /** The shortest number that is the same 32-bit float: 19.99 instead of 19.989999771118164. */
-export function readFloat(view: DataView, isLittleEndian: boolean) {
-    const value = view.getFloat32(0, isLittleEndian);
+export function readFloat(view: DataView) {
+    const value = view.getFloat32(0);
     for (let digits = 1; digits < 10; digits++) if (Math.fround(+value.toPrecision(digits)) === value) return +value.toPrecision(digits);
     return value;
 }
@@ -33,38 +29,4 @@ export function readFloat(view: DataView, isLittleEndian: boolean) {
 export function fromHex(text: string) {
     if (!/^(\s*[\da-f]{2})*\s*$/i.test(text)) throw new Error("Write hex as pairs of digits, such as 00 ff 1a.");
     return Uint8Array.from(text.match(/\S\S/g) ?? [], (pair) => parseInt(pair, 16));
-}
-
-/** Reads bytes from front to back, and throws at their end. */
-export class Reader {
-    constructor(private rest: Uint8Array) {}
-
-    get left() {
-        return this.rest.length;
-    }
-
-    take(count: number | bigint) {
-        if (!(count >= 0 && count <= this.left)) throw new Error("The data ends too early.");
-        const taken = this.rest.subarray(0, Number(count));
-        this.rest = this.rest.subarray(taken.length);
-        return taken;
-    }
-
-    view(count: number) {
-        return new DataView(this.take(count).slice().buffer);
-    }
-
-    varint() {
-        for (let value = 0n, shift = 0n; shift < 70n; shift += 7n) {
-            const [byte] = this.take(1);
-            value |= BigInt(byte & 0x7f) << shift;
-            if (byte < 0x80) return value;
-        }
-        throw new Error("A number is longer than ten bytes.");
-    }
-
-    zigzag() {
-        const value = this.varint();
-        return (value >> 1n) ^ -(value & 1n);
-    }
 }

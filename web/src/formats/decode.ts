@@ -1,8 +1,6 @@
 import { messageOf } from "../page/api";
-import { avro } from "./avro";
 import { fromBase64, prefixLength, readFloat, toHex, toTextIn } from "./bytes";
-import { toJson, unescaped } from "./json";
-import { protobuf } from "./protobuf";
+import { unescaped } from "./json";
 
 export interface Format {
     name: string;
@@ -22,8 +20,6 @@ export interface Decoded {
 interface Context {
     /** The bytes are only the beginning. */
     isCut?: boolean;
-    /** The header that holds the schema's id, in Base64. */
-    schemaHeader?: string | null;
 }
 
 /** Turns Base64 into text. Bytes that do not fit the format come out as hex, with the reason. */
@@ -56,7 +52,7 @@ function toInteger(bytes: Uint8Array) {
 function toFloat(bytes: Uint8Array) {
     if (![4, 8].includes(bytes.length)) throw new Error("A float has 4 bytes, and a double 8.");
     const view = new DataView(bytes.buffer);
-    return String(bytes.length === 4 ? readFloat(view, false) : view.getFloat64(0));
+    return String(bytes.length === 4 ? readFloat(view) : view.getFloat64(0));
 }
 
 /** Throws unless JSON follows what a registry's serializer or a byte order mark has put in front of it. */
@@ -67,13 +63,13 @@ function toJsonText(bytes: Uint8Array, { isCut }: Context) {
 }
 
 const decoder =
-    (format: string, read: (bytes: Uint8Array, context: Context) => string | Pick<Decoded, "text" | "message">): Decoder =>
+    (format: string, read: (bytes: Uint8Array, context: Context) => string | Decoded): Decoder =>
     (base64, context = {}) => {
         if (base64 === null) return { text: null, format: "Null" };
         const bytes = fromBase64(base64);
         try {
             const result = read(bytes, context);
-            return { format, ...(typeof result === "string" ? { text: result } : result) };
+            return typeof result === "string" ? { text: result, format } : result;
         } catch (failure) {
             return { text: toHex(bytes), format: "Hex", fault: `This cannot be read as ${format}. ${messageOf(failure)}` };
         }
@@ -105,22 +101,12 @@ function attempt(read: () => string, otherwise: string) {
     }
 }
 
-/** Whether the browser decodes the format with a pasted schema. It then needs whole records. */
+/** Whether the node decodes the format with a pasted schema. */
 export const hasSchema = ({ name }: Format) => name === "Avro" || name === "Protobuf";
 
-/** Throws if the schema is malformed, or the encoding unknown. */
-export function decoderOf({ name, schema = "", message, encoding }: Format): Decoder {
-    if (name === "Avro") {
-        const read = avro(schema.trim());
-        return decoder(name, (bytes) => toJson(read(bytes)));
-    }
-    if (name === "Protobuf") {
-        const read = protobuf(schema.trim(), message);
-        return decoder(name, (bytes, { schemaHeader }) => {
-            const found = read(bytes, schemaHeader ? fromBase64(schemaHeader) : undefined);
-            return { text: toJson(found.value), message: found.message };
-        });
-    }
+/** Throws if the encoding is unknown. */
+export function decoderOf({ name, encoding }: Format): Decoder {
+    if (hasSchema({ name })) return asHex;
     if (name === "Text") return textIn(new TextDecoder(encoding || "utf-8").encoding);
     return { JSON: decoder(name, toJsonText), Hex: asHex, Integer: decoder(name, toInteger), Float: decoder(name, toFloat) }[name] ?? detect;
 }

@@ -2,14 +2,6 @@
 
 const deepestIndent = 32;
 
-/** Objects are given as maps. */
-export function toJson(value: unknown): string {
-    if (value instanceof Map) return `{${[...value].map(([name, field]) => `${JSON.stringify(String(name))}:${toJson(field)}`)}}`;
-    if (Array.isArray(value)) return `[${value.map(toJson)}]`;
-    if (typeof value === "number" && !isFinite(value)) return `"${value}"`;
-    return typeof value === "bigint" ? String(value) : JSON.stringify(value ?? null);
-}
-
 /** The same JSON, which may be cut short, with only those escapes that JSON requires. */
 export const unescaped = (json: string) =>
     json.replace(/(?:\\(?:u[\da-fA-F]{4}|["\\/bfnrt])){1,4096}/g, (run) => JSON.stringify(JSON.parse(`"${run}"`)).slice(1, -1));

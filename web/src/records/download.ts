@@ -21,7 +21,8 @@ async function decodeAll(topic: string, previews: KafkaRecord[], decoders: Decod
             value = read(record, "value", decoders);
         const headers = record.headers.map((header) => ({ key: header.key, value: detect(header.value).text }));
         const schemas = { keySchema: schemaOf(record.keySchema), valueSchema: schemaOf(record.valueSchema) };
-        rows.push({ ...record, key: key.text, value: value.text, headers, keyFormat: key.format, valueFormat: value.format, ...schemas });
+        const { keyAsPasted, valueAsPasted, ...fields } = record;
+        rows.push({ ...fields, key: key.text, value: value.text, headers, keyFormat: key.format, valueFormat: value.format, ...schemas });
     }
     return rows;
 }

@@ -1,15 +1,23 @@
 import { decoderOf, formatNames, hasSchema, type Format } from "../formats/decode";
+import { call, url } from "../page/api";
 import { Dialog, Field, type Values } from "../page/forms";
+import type { PastedSchema } from "./search";
 
 type Choice = Record<"key" | "value", Format>;
 
 export const savedFormats = (topic: string): Choice =>
     JSON.parse(localStorage.getItem(`formats/${topic}`) ?? "null") ?? { key: { name: "Detect" }, value: { name: "Detect" } };
 
+const pasted = (format: Format): PastedSchema | undefined =>
+    hasSchema(format) ? { type: format.name, text: format.schema?.trim() ?? "", message: format.message || undefined } : undefined;
+
+/** The fields of a query that make the node decode the chosen formats. */
+export const pastedSchemas = ({ key, value }: Choice) => ({ pastedKeySchema: pasted(key), pastedValueSchema: pasted(value) });
+
 export function Formats({ topic, onSave }: { topic: string; onSave: (choice: Choice) => void }) {
     const saved = savedFormats(topic);
 
-    function save(values: Values) {
+    async function save(values: Values) {
         const read = (part: string) => ({
             name: values[part],
             schema: values[`${part}Schema`],
@@ -17,8 +25,10 @@ export function Formats({ topic, onSave }: { topic: string; onSave: (choice: Cho
             encoding: values[`${part}Encoding`],
         });
         const choice = { key: read("key"), value: read("value") };
-        // Throws if a schema is malformed.
+        // Throws if an encoding is unknown.
         Object.values(choice).forEach(decoderOf);
+        // A search of no offsets only checks the schemas.
+        if (Object.values(choice).some(hasSchema)) await call("POST", url("records/search", { topic }), { ...pastedSchemas(choice), rest: [] });
         localStorage.setItem(`formats/${topic}`, JSON.stringify(choice));
         onSave(choice);
     }

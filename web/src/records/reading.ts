@@ -9,10 +9,8 @@ const sizeOf = (base64: string) => Math.floor((base64.replace(/=+$/, "").length 
 /** A key or a value as the page shows it. A format that the user has chosen goes before the record's registered schema. */
 export function read(record: KafkaRecord, part: Part, decoders: Decoders): Decoded & { schema?: SchemaReading } {
     const schema = decoders[part] === detect ? record[`${part}Schema`] : undefined;
-    if (schema?.json) return { text: unescaped(schema.json), format: languageOf(schema.type!), message: schema.message, schema };
-    const decoded = decoders[part](record[part], {
-        isCut: !!record.whole && record.whole[part] > sizeOf(record[part] ?? ""),
-        schemaHeader: record.headers.findLast(({ key }) => key === `__${part}_schema_id`)?.value,
-    });
-    return { ...decoded, fault: decoded.fault ?? schema?.fault ?? undefined, schema };
+    const reading = record[`${part}AsPasted`] ?? schema;
+    if (reading?.json) return { text: unescaped(reading.json), format: languageOf(reading.type!), message: reading.message, schema };
+    const decoded = decoders[part](record[part], { isCut: !!record.whole && record.whole[part] > sizeOf(record[part] ?? "") });
+    return { ...decoded, fault: decoded.fault ?? reading?.fault ?? undefined, schema };
 }

@@ -6,7 +6,7 @@ import { Gaps, Notice } from "../page/layout";
 import { href, parameter, setParameters } from "../page/route";
 import { bytes, count, time, visible } from "../page/words";
 import { downloadCsv, downloadJson } from "./download";
-import { Formats, savedFormats } from "./formats";
+import { Formats, pastedSchemas, savedFormats } from "./formats";
 import { RecordTable } from "./list";
 import type { Produced } from "./produce";
 import { offsetsIn, useSearch } from "./search";
@@ -32,7 +32,14 @@ export function Records({ topic }: { topic: string }) {
     const [formats, setFormats] = useState(() => savedFormats(topic));
     const decoders = useMemo(() => ({ key: decoderOf(formats.key), value: decoderOf(formats.value) }), [formats]);
     const hasPastedSchema = Object.values(formats).some(hasSchema);
-    const search = useSearch(topic, { from, at, filter, partition: optionalNumber(parameter("partition")), preview: !hasPastedSchema });
+    const search = useSearch(topic, {
+        from,
+        at,
+        filter,
+        partition: optionalNumber(parameter("partition")),
+        preview: !hasPastedSchema,
+        ...pastedSchemas(formats),
+    });
     const [produced, setProduced] = useState<Produced>();
     const [saving, setSaving] = useState<{ isBusy?: boolean; error?: string }>({});
 

@@ -29,8 +29,17 @@ export interface KafkaRecord {
     transaction: string | null;
     keySchema?: SchemaReading;
     valueSchema?: SchemaReading;
+    /** What the query's pasted schema has made of the key. */
+    keyAsPasted?: SchemaReading;
+    valueAsPasted?: SchemaReading;
     /** The sizes of the whole record, if this is a preview that lacks some of it. */
     whole?: Record<Part | "headers", number>;
+}
+
+export interface PastedSchema {
+    type: string;
+    text: string;
+    message?: string;
 }
 
 export interface Query {
@@ -39,6 +48,8 @@ export interface Query {
     partition?: number;
     filter: string;
     preview: boolean;
+    pastedKeySchema?: PastedSchema;
+    pastedValueSchema?: PastedSchema;
 }
 
 interface Range {
@@ -124,7 +135,7 @@ export function useSearch(topic: string, query: Query) {
                 url("records/tail", { topic }),
                 signal,
                 ({ data, error }) => setState((found = data ? prepend(found, data) : { ...found, error })),
-                () => ({ filter: query.filter, partition: query.partition, preview: query.preview, after: found.ends }),
+                () => ({ ...query, from: undefined, at: undefined, after: found.ends }),
             );
         while (found.isBusy) {
             try {

@@ -11,9 +11,10 @@ namespace Barnabas.WebConsole.Records.Decoding;
 internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isKey)
 {
     /// <summary>The JSON travels inside a JSON string, and never as HTML.</summary>
-    private static readonly JsonWriterOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    public static readonly JsonWriterOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly ArrayBufferWriter<byte> _decoded = new();
+    private readonly ArrayBufferWriter<byte> _decodedAsPasted = new();
     private bool _isRead, _isDecoded;
     private int _jsonStart;
     private KnownSchema? _schema;
@@ -65,6 +66,32 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
         };
     }
 
+    /// <summary>Like <see cref="Describe"/>, but with the user's schema. Null without a schema or without bytes.</summary>
+    public SchemaReading? DescribeWith(PastedSchema? pasted, int limit)
+    {
+        if (pasted is null || IsNull)
+        {
+            return null;
+        }
+
+        var reading = new SchemaReading(Id: null, Guid: null, pasted.Type, Subject: null, Version: null);
+        long began = schemas.Time.GetTimestamp();
+        try
+        {
+            string? message = pasted.Decode(Bytes, IdHeader(), _decodedAsPasted);
+            var json = _decodedAsPasted.WrittenSpan;
+            string text = Encoding.UTF8.GetString(json[..Math.Min(json.Length, limit)]);
+            reading = reading with { Message = message, Json = text, IsCut = json.Length > limit };
+        }
+        catch (InvalidPayloadException e)
+        {
+            reading = reading with { Fault = $"The {(isKey ? "key" : "value")} does not fit the pasted schema. {e.Message}" };
+        }
+
+        view.ChargeDecoding(schemas.Time.GetElapsedTime(began));
+        return reading;
+    }
+
     private RecordPart Read()
     {
         if (_isRead)
@@ -90,7 +117,9 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
         return this;
     }
 
-    private bool TryFrame(out FramedData framed)
+    private bool TryFrame(out FramedData framed) => FramedData.TryRead(Bytes, IdHeader(), out framed);
+
+    private ReadOnlySpan<byte> IdHeader()
     {
         ReadOnlySpan<byte> id = [];
         foreach (var header in view.Record.Headers)
@@ -98,7 +127,7 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
             id = header.KeyUtf8.Span.SequenceEqual(SchemaHeaders.Utf8Name(isKey)) ? header.Value.GetValueOrDefault().Span : id;
         }
 
-        return FramedData.TryRead(Bytes, id, out framed);
+        return id;
     }
 
     private void Decode(FramedData framed)

@@ -92,7 +92,8 @@ internal sealed class FileLinker(FilePool pool, ProtoFile file, HashSet<ProtoFil
             : field.Options?.Get("packed") as bool? ?? file.Syntax == ProtoSyntax.Proto3;
 
         field.IsRequired = field.Label == FieldLabel.Required || (presence == "LEGACY_REQUIRED" && !field.IsRepeated);
-        field.HasPresence = !field.IsRepeated && (!isImplicit || field.Message is not null || field.Oneof is not null || field.Extendee is not null);
+        field.HasPresence = !field.IsRepeated
+            && (!isImplicit || field.IsUntyped || field.Message is not null || field.Oneof is not null || field.Extendee is not null);
         field.IsPacked = field.IsRepeated && field.IsNumeric && isPacked;
         field.IsDelimited = field.Type == FieldType.Group
             || (file.HasEdition && field is { Message.IsMapEntry: false, Parent: not ProtoMessage { IsMapEntry: true } }
@@ -108,6 +109,13 @@ internal sealed class FileLinker(FilePool pool, ProtoFile file, HashSet<ProtoFil
             return;
         }
 
+        if (pool.IsExcerpt && !TypesNamed(field.TypeName, field).Any())
+        {
+            field.Type = FieldType.Bytes;
+            field.IsUntyped = true;
+            return;
+        }
+
         var type = Resolve(field.TypeName, field);
         field.Message = type as ProtoMessage;
         field.Enum = type as ProtoEnum;
@@ -117,10 +125,15 @@ internal sealed class FileLinker(FilePool pool, ProtoFile file, HashSet<ProtoFil
     private ProtoMessage ResolveMessage(string name, ProtoElement user) =>
         Resolve(name, user) as ProtoMessage ?? throw Declarations.Error(user, $"{name} is not a message");
 
-    private ProtoElement Resolve(string name, ProtoElement user)
+    private IEnumerable<ProtoElement> TypesNamed(string name, ProtoElement user)
     {
         Declarations.Require(name.Length <= ProtobufLimits.NameLength + 1, user, "the name of a type is too long");
-        var types = pool.Candidates(name, user.Parent!.FullName).Where(candidate => candidate is ProtoMessage or ProtoEnum);
+        return pool.Candidates(name, user.Parent!.FullName).Where(candidate => candidate is ProtoMessage or ProtoEnum);
+    }
+
+    private ProtoElement Resolve(string name, ProtoElement user)
+    {
+        var types = TypesNamed(name, user);
         return types.FirstOrDefault(type => visible.Contains(type.File)) ?? throw Declarations.Error(
             user,
             types.FirstOrDefault() is { } hidden

@@ -34,7 +34,21 @@ internal sealed class FilePool
         Link(Root, 0);
     }
 
+    private FilePool(string text, Action<ProtoFile> trim)
+    {
+        IsExcerpt = true;
+        Root = Parse("default", text);
+        trim(Root);
+        Link(Root, 0);
+    }
+
     public ProtoFile Root { get; }
+
+    /// <summary>Whether fields may have types that are not defined.</summary>
+    public bool IsExcerpt { get; }
+
+    /// <summary>Calls <paramref name="trim"/> before any name is resolved.</summary>
+    public static FilePool OfExcerpt(string text, Action<ProtoFile> trim) => new(text, trim);
 
     public static FilePool OfBuiltIn(string path, string text) => new(path, text);
 
@@ -53,6 +67,21 @@ internal sealed class FilePool
 
     /// <summary>The message, enum, service or extension with this full name.</summary>
     public ProtoElement? Find(string fullName) => _symbols.GetValueOrDefault(fullName);
+
+    /// <summary>The root file's message with this name, which may lack the package. Null stands for the first.</summary>
+    /// <exception cref="InvalidPayloadException">There is no such message.</exception>
+    public ProtoMessage FindMessage(string? name)
+    {
+        if (name is null)
+        {
+            return Root.Messages.FirstOrDefault() ?? throw new InvalidPayloadException("The schema has no message.");
+        }
+
+        var candidates = Candidates(name, "").Concat(Candidates(name, Root.FullName)).OfType<ProtoMessage>();
+        var others = Root.Messages.Take(10).Select(message => message.FullName);
+        return candidates.FirstOrDefault(message => message.File == Root && !message.IsMapEntry)
+            ?? throw new InvalidPayloadException($"The schema has no message {name}. It has {string.Join(", ", others)}.");
+    }
 
     /// <summary>What a name may mean in a scope, best first.</summary>
     public IEnumerable<ProtoElement> Candidates(string name, string scope) =>

@@ -130,6 +130,9 @@ internal sealed class JsonRecordWriter(Utf8JsonWriter json)
             case DynamicMessage nested:
                 Write(nested);
                 break;
+            case byte[] when field.IsUntyped:
+                WriteUnknown([value]);
+                break;
             case byte[] bytes when field.Type == FieldType.String:
                 json.WriteStringValue(Text(field, bytes));
                 break;

@@ -91,7 +91,11 @@ internal sealed class MessageReader(Func<ProtoMessage, int, ProtoField?> findExt
     private bool TryReadField(DynamicMessage message, ProtoField field, WireType wireType, ref ReadOnlySpan<byte> bytes, int depth)
     {
         var expected = Scalars.WireTypeOf(field);
-        if (wireType == WireType.Length && field is { IsRepeated: true, IsNumeric: true })
+        if (field.IsUntyped)
+        {
+            message.Add(field, ReadUnknown(field.Number, wireType, ref bytes, depth));
+        }
+        else if (wireType == WireType.Length && field is { IsRepeated: true, IsNumeric: true })
         {
             for (var packed = TakePrefixed(ref bytes); !packed.IsEmpty; Count())
             {

@@ -15,6 +15,9 @@ internal sealed class ProtoField(string name, int number) : ProtoElement(name)
     /// <summary>The message or enum, as it was written.</summary>
     public string? TypeName { get; init; }
 
+    /// <summary>Whether a <see cref="ProtobufExcerpt"/> lacks the type, so that values are read like those of unknown fields.</summary>
+    public bool IsUntyped { get; set; }
+
     public ProtoMessage? Message { get; set; }
 
     public ProtoEnum? Enum { get; set; }

@@ -61,7 +61,7 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     public override void Encode(JsonElement value, string? messageName, IBufferWriter<byte> payload)
     {
-        var type = FindMessage(messageName);
+        var type = _pool.FindMessage(messageName);
         DynamicMessage message;
         try
         {
@@ -75,18 +75,5 @@ internal sealed class ProtobufSchema : ParsedSchema
 
         MessageIndexes.Write(type, payload);
         MessageWriter.Write(message, payload);
-    }
-
-    private ProtoMessage FindMessage(string? name)
-    {
-        var file = _pool.Root;
-        if (name is null)
-        {
-            return file.Messages.FirstOrDefault() ?? throw new InvalidPayloadException("The schema has no message.");
-        }
-
-        var candidates = _pool.Candidates(name, "").Concat(_pool.Candidates(name, file.FullName)).OfType<ProtoMessage>();
-        return candidates.FirstOrDefault(message => message.File == file && !message.IsMapEntry) ?? throw new InvalidPayloadException(
-            $"The schema has no message {name}. It has {string.Join(", ", file.Messages.Take(10).Select(message => message.FullName))}.");
     }
 }
