@@ -29,6 +29,8 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
     private readonly bool _requiresIds;
     private readonly string? _idSeparator;
     private readonly ArrayBufferWriter<byte> _json = new();
+    private readonly TextWriter _error;
+    private bool _hasWarned;
 
     /// <remarks>With <c>requiresIds</c>, a value without a schema id is an error, as it is for Confluent's formatters.</remarks>
     public DecodingRecordFormatter(
@@ -39,6 +41,7 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
         _inner = inner;
         _requiresIds = requiresIds;
         _registry = new(properties, fallback, run.Context.Time);
+        _error = run.Context.Error;
         _cancellation = run.Cancellation;
         _decodesKeys = (isJson || Flag("print.key", false)) && !properties.ContainsKey("key.deserializer");
         _decodesValues = (isJson || Flag("print.value", true)) && !properties.ContainsKey("value.deserializer");
@@ -76,6 +79,13 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
         }
 
         SchemaId id = framed.Id;
+
+        // Ids begin with 1. Every small big-endian long would name the id 0.
+        if (!_requiresIds && id is { IsGuid: false, Id: <= 0 })
+        {
+            return null;
+        }
+
         _json.ResetWrittenCount();
         try
         {
@@ -83,6 +93,18 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
             RemoteSchema schema = fetching.IsCompletedSuccessfully ? fetching.Result : Blocking.Wait(fetching.AsTask);
             using Utf8JsonWriter writer = new(_json, Options);
             schema.Parsed.Decode(framed.Payload(), writer);
+        }
+        catch (RegistryException e) when (e.IsNotFound && !_requiresIds)
+        {
+            // Any binary data can begin like a prefix.
+            if (!_hasWarned)
+            {
+                _hasWarned = true;
+                _error.WriteLine($"Offset {record.Offset} of {record.TopicPartition} seems to name the schema {id}, "
+                    + "which the registry lacks. Such records are printed as they are.");
+            }
+
+            return null;
         }
         catch (RegistryException e) when (!e.IsAboutSchema)
         {

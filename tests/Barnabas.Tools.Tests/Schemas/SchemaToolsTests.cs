@@ -108,6 +108,19 @@ public sealed class SchemaToolsTests(SecureCluster secure) : IClassFixture<Secur
     }
 
     [Fact]
+    public async Task Bytes_that_only_look_like_a_prefix_are_printed_as_they_are()
+    {
+        const string Lines = "\0\0\0\0\0\0\0A\n\0binary\n\0another\n";
+        (await ProduceAsync(Lines)).Succeeded();
+
+        ToolResult result = (await ConsumeAsync(3)).Succeeded();
+
+        Assert.Equal(Lines, result.Out.ReplaceLineEndings("\n"));
+        Assert.StartsWith("Offset 1 of", Assert.Single(result.Error.Split('\n'), static line => line.Contains("the registry lacks")));
+        Assert.Contains("cannot be decoded", (await ConsumeAsync(1, "--formatter AvroMessageFormatter")).Failed().Error);
+    }
+
+    [Fact]
     public async Task Plain_text_is_refused_if_a_schema_is_asked_for()
     {
         Assert.Contains("not found", (await ProduceAsync("a book", "value.schema.type=avro")).Failed().Error);
