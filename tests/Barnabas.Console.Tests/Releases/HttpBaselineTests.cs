@@ -19,7 +19,7 @@ public sealed partial class HttpBaselineTests
     private static readonly string[] ConsoleReads =
     [
         "topics", "topics/compacted", "topic?topic=orders", "topic/config?topic=orders", "records/schema?subject=orders-value", "groups", "group?group=billing",
-        "queues", "subjects", "subject?subject=orders-value", "cluster",
+        "queues", "subjects", "subject?subject=orders-value", "cluster", "session",
     ];
 
     /// <summary>The registry's page is generated from its router, and another test compares the two.</summary>
@@ -57,6 +57,8 @@ public sealed partial class HttpBaselineTests
         await NoteAsync("POST", "/subjects/orders-value", schema);
         await NoteAsync("POST", "/compatibility/subjects/orders-value/versions/latest", schema);
         await NoteAsync("POST", "/api/records/search?topic=orders", new { });
+        await NoteAsync("POST", "/api/records/tail?topic=orders", new { });
+        await NoteAsync("POST", "/api/records?topic=orders", new { value = "" });
         foreach (string path in RegistryReads.Concat(ConsoleReads.Select(static call => $"/api/{call}")).Concat(["/health/live", "/health/ready", "/metrics"]))
         {
             await NoteAsync("GET", path);
