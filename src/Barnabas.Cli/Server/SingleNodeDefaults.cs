@@ -61,7 +61,7 @@ internal static class SingleNodeDefaults
             : throw new ConfigurationException($"This user has no home directory for the data: name another one with --override {DataDirectory}=DIRECTORY.");
     }
 
-    /// <summary>Releases without ZooKeeper mode ignored <c>zookeeper.connect</c>. A node that they formatted stays in KRaft mode, and warns about the key.</summary>
+    /// <summary>Early releases ignored <c>zookeeper.connect</c> here. A node that they formatted stays in KRaft mode, and warns about the key.</summary>
     private static bool HasKRaftData(BrokerConfiguration draft) => !draft.ZooKeeper.IsMigrating && draft.LogDirs.Any(IsFormattedForKRaft);
 
     private static bool IsFormattedForKRaft(string directory)

@@ -52,6 +52,9 @@ public sealed class BrokerProcess : IAsyncDisposable
     /// <summary>The command line that starts our executable, if not the one of this build. May change between two starts.</summary>
     public string[]? Command { get; set; }
 
+    /// <summary>False passes the settings to our executable as flags, so that it uses the defaults that a container has.</summary>
+    public bool HasConfigurationFile { get; init; } = true;
+
     /// <summary>Further flags for the JVM of Apache Kafka.</summary>
     public List<string> JavaFlags { get; } = [];
 
@@ -129,8 +132,11 @@ public sealed class BrokerProcess : IAsyncDisposable
         }
 
         string configuration = WriteConfiguration();
+        string[] settings = HasConfigurationFile
+            ? [configuration]
+            : [.. File.ReadLines(configuration).SelectMany(static line => new[] { "--override", line })];
         var start = Kind != BrokerKind.Barnabas ? await DescribeApacheAsync(configuration, Kind.Version())
-            : new ProcessStartInfo(Command?[0] ?? Executable(), [.. Command?[1..] ?? [], "server", "start", configuration]);
+            : new ProcessStartInfo(Command?[0] ?? Executable(), [.. Command?[1..] ?? [], "server", "start", .. settings]);
         if (OpenFiles is { } limit)
         {
             start = new ProcessStartInfo("sh", ["-c", $"ulimit -n {limit}; exec \"$0\" \"$@\"", start.FileName, .. start.ArgumentList]);

@@ -22,15 +22,15 @@ public sealed partial class AutoTopicCreation
     private const short ControllersDefault = -1;
 
     private readonly IActiveController _controller;
-    private readonly Func<BrokerConfiguration> _configuration;
+    private readonly Func<string, BrokerConfiguration> _configurationFor;
     private readonly TimeProvider _time;
     private readonly CreationWarnings _warnings;
 
     internal AutoTopicCreation(
-        IActiveController controller, Func<BrokerConfiguration> configuration, TimeProvider time, ILogger logger)
+        IActiveController controller, Func<string, BrokerConfiguration> configurationFor, TimeProvider time, ILogger logger)
     {
         _controller = controller;
-        _configuration = configuration;
+        _configurationFor = configurationFor;
         _time = time;
         _warnings = new CreationWarnings(logger);
     }
@@ -45,7 +45,6 @@ public sealed partial class AutoTopicCreation
     {
         var failures = new Dictionary<string, ErrorCode>(StringComparer.Ordinal);
         var request = new CreateTopicsRequest { TimeoutMs = TimeoutMs };
-        var current = _configuration();
         foreach (string name in names)
         {
             if (client is not null && !client.Has(Right.CreateInCluster) && !client.May(Right.CreateTopic, name))
@@ -58,6 +57,7 @@ public sealed partial class AutoTopicCreation
             }
             else
             {
+                BrokerConfiguration current = _configurationFor(name);
                 request.Topics.Add(InternalTopicSettings.Find(name, current) ?? new()
                 {
                     Name = name,

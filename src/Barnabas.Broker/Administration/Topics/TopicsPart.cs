@@ -9,7 +9,10 @@ namespace Barnabas.Broker.Topics;
 internal sealed class TopicsPart(NodeContext node, MetadataPart metadata) : NodePart
 {
     public AutoTopicCreation Creation { get; } = new(
-        metadata.Source.ActiveController, () => node.Current.Value, node.Time, node.Logging.CreateLogger<AutoTopicCreation>());
+        metadata.Source.ActiveController,
+        new SmallClusterReplicas(node, metadata.Image).For,
+        node.Time,
+        node.Logging.CreateLogger<AutoTopicCreation>());
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
     [

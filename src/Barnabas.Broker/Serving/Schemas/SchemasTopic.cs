@@ -16,6 +16,7 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
 {
     public const string Name = InternalTopicSettings.Schemas;
 
+    private readonly SmallClusterReplicas _replicas = new(node, metadata.Image);
     private volatile Settings? _settings;
 
     /// <summary>Null if this broker knows no such topic.</summary>
@@ -86,7 +87,7 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
     private async Task<CreateTopicsResponse.CreatableTopicResult> AskControllerAsync(bool validateOnly)
     {
         int timeoutMs = (int)RegistryTimeouts.Of(RegistryQueryKind.Read).TotalMilliseconds;
-        CreateTopicsRequest request = new() { TimeoutMs = timeoutMs, ValidateOnly = validateOnly, Topics = [InternalTopicSettings.OfSchemas(node.Current.Value)] };
+        CreateTopicsRequest request = new() { TimeoutMs = timeoutMs, ValidateOnly = validateOnly, Topics = [InternalTopicSettings.OfSchemas(_replicas.For(Name))] };
         IActiveController controller = metadata.Source.ActiveController;
         var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => controller.CreateTopicsAsync(request), timeoutMs, node.Time).ConfigureAwait(false);
         return answer.Response?.Topics is [var result] ? result : new() { ErrorCode = ErrorCode.NotController, ErrorMessage = "no controller responds" };

@@ -1,0 +1,83 @@
+using System.Globalization;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Parts;
+using Barnabas.Metadata.Images;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Topics;
+
+/// <summary>
+/// Lets a cluster of one or two brokers without configuration files create its internal topics, which have three
+/// replicas by Kafka's defaults. Anything that hints at a larger cluster keeps those defaults. Thread-safe.
+/// </summary>
+internal sealed partial class SmallClusterReplicas(NodeContext context, Func<MetadataImage> image)
+{
+    /// <summary>How long after its start a broker expects further ones to register.</summary>
+    private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);
+
+    private const int UsualReplicas = 3;
+    private const string MinIsr = "min.isr";
+
+    private readonly ILogger _logger = context.Logging.CreateLogger<SmallClusterReplicas>();
+    private bool _hasWarned;
+
+    /// <summary>The configuration from which a topic is created now.</summary>
+    public BrokerConfiguration For(string topic)
+    {
+        BrokerConfiguration node = context.Current.Value;
+        if (context.Options.HasConfigurationFile || InternalTopicSettings.Find(topic, node) is not { } usual)
+        {
+            return node;
+        }
+
+        BrokerConfiguration small = Apply(node, image().Cluster, context.Time.GetElapsedTime(context.StartedAt));
+        short replicas = InternalTopicSettings.Find(topic, small)!.ReplicationFactor;
+        if (replicas < usual.ReplicationFactor && !Interlocked.Exchange(ref _hasWarned, true))
+        {
+            LogFewerReplicas(topic, replicas);
+        }
+
+        return small;
+    }
+
+    /// <summary>Returns the configuration with a replica for each broker, in the keys that are not set.</summary>
+    public static BrokerConfiguration Apply(BrokerConfiguration node, ClusterImage cluster, TimeSpan uptime)
+    {
+        if (!node.ExpectsOtherNodes || !IsComplete(node, cluster, uptime))
+        {
+            return node;
+        }
+
+        string replicas = cluster.Brokers.Count.ToString(CultureInfo.InvariantCulture);
+        var minimums = SingleNodeReplicas.Keys.Where(static key => key.EndsWith(MinIsr, StringComparison.Ordinal));
+
+        // Whoever has set a topic's replication factor keeps Kafka's minimum for it.
+        var lowered = minimums.Where(key => node.TextOf(key[..^MinIsr.Length] + "replication.factor") is null);
+        return node.WithDefault(lowered, "1").WithDefault(SingleNodeReplicas.Keys.Except(minimums), replicas);
+    }
+
+    private static bool IsComplete(BrokerConfiguration node, ClusterImage cluster, TimeSpan uptime)
+    {
+        // Brokers that are down stay registered, so an outage never lowers the number.
+        int brokers = cluster.Brokers.Count;
+
+        // A cluster on ZooKeeper has none, and always had Kafka's defaults.
+        int controllers = Math.Max(node.QuorumVoters.Count, cluster.Controllers.Count);
+        if (controllers is 0 or >= UsualReplicas || brokers is 0 or >= UsualReplicas)
+        {
+            return false;
+        }
+
+        int[] wanted = [node.DefaultReplicationFactor, .. SingleNodeReplicas.Keys.Select(key => NumberOf(node.TextOf(key)))];
+        bool isPair = node.QuorumVoters.Count == 2 && node.QuorumVoters.All(voter => cluster.Broker(voter.Id) is not null);
+        return wanted.Max() <= brokers && (isPair || uptime >= Wait);
+    }
+
+    private static int NumberOf(string? text) => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : 0;
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Internal topics such as {Topic} get the replication factor {Replicas}, because no more brokers have registered. "
+            + "If you add brokers, add replicas with kafka-reassign-partitions")]
+    private partial void LogFewerReplicas(string topic, short replicas);
+}
