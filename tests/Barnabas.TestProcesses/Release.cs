@@ -8,8 +8,14 @@ public sealed class Release(string commit)
 {
     private static readonly ConcurrentDictionary<string, Lazy<Task<string>>> Builds = [];
 
+    /// <summary>Several builds at once would starve the tests that run beside them.</summary>
+    private static readonly SemaphoreSlim OneBuild = new(1);
+
     /// <summary>The releases whose programs the tests run, oldest first.</summary>
-    public static IReadOnlyList<string> Commits { get; } = ["f1a3dbf55f", "42b95ef8d3", "8bd7a3db"];
+    public static IReadOnlyList<string> Commits { get; } = ["f1a3dbf55f", "42b95ef8d3", "3bb9928b"];
+
+    /// <summary>Those that have <c>samples/Shop</c>.</summary>
+    public static IEnumerable<string> CommitsWithShop => Commits.Skip(1);
 
     public static Release Last { get; } = new(Commits[^1]);
 
@@ -24,7 +30,7 @@ public sealed class Release(string commit)
         await TarFile.ExtractToDirectoryAsync(archive, directory, overwriteFiles: false);
     }
 
-    /// <summary>Returns the directory with the executable and the assemblies of all packages. It is kept for later runs.</summary>
+    /// <summary>Returns the directory with the executable and the assemblies of all packages and of the shop. It is kept for later runs.</summary>
     public Task<string> BuildAsync() => Builds.GetOrAdd(commit, _ => new Lazy<Task<string>>(BuildOnceAsync)).Value;
 
     private async Task<string> BuildOnceAsync()
@@ -35,16 +41,27 @@ public sealed class Release(string commit)
             return output;
         }
 
+        await OneBuild.WaitAsync();
+        try
+        {
+            await BuildIntoAsync(output);
+            return output;
+        }
+        finally
+        {
+            OneBuild.Release();
+        }
+    }
+
+    private async Task BuildIntoAsync(string output)
+    {
         using var work = new TemporaryDirectory();
         await ExportAsync(work.Path);
-        string[] projects =
-        [
-            .. Directory.GetDirectories(Path.Combine(work.Path, "src"))
-                .Select(static path => Path.GetFileName(path))
-                .Where(static name => name != "Barnabas.Aspire.Hosting"),
-        ];
+        string[] folders = [.. Directory.GetDirectories($"{work.Path}/src"), .. Directory.GetDirectories($"{work.Path}/samples")];
+        string[] projects = [.. folders.SelectMany(static folder => Directory.GetFiles(folder, "*.csproj"))
+            .Where(static path => Path.GetFileName(path) != "Barnabas.Aspire.Hosting.csproj")];
         string solution = Path.Combine(work.Path, "Release.slnx");
-        string entries = string.Concat(projects.Select(static name => $"<Project Path=\"src/{name}/{name}.csproj\" />"));
+        string entries = string.Concat(projects.Select(path => $"<Project Path=\"{Path.GetRelativePath(work.Path, path)}\" />"));
         await File.WriteAllTextAsync(solution, $"<Solution>{entries}</Solution>");
 
         // A release cannot be changed, so a later SDK's warnings and advisories must not fail its build.
@@ -53,7 +70,8 @@ public sealed class Release(string commit)
 
         // The directory gets its name last, so that a build that was interrupted does not count.
         string partial = Directory.CreateDirectory($"{output}-{Guid.NewGuid():N}").FullName;
-        foreach (string project in projects.OrderBy(static name => name == "Barnabas.Cli"))
+        var names = projects.Select(static path => Path.GetFileNameWithoutExtension(path));
+        foreach (string project in names.OrderBy(static name => name == "Barnabas.Cli"))
         {
             foreach (string file in Directory.GetFiles(Path.Combine(work.Path, "artifacts", "bin", project, "debug")))
             {
@@ -62,7 +80,6 @@ public sealed class Release(string commit)
         }
 
         Directory.Move(partial, output);
-        return output;
     }
 
     private async Task<ToolResult> GitAsync(params string[] arguments)

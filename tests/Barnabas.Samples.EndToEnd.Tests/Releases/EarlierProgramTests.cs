@@ -15,6 +15,17 @@ public sealed partial class EarlierProgramTests
 {
     private const string Address = "localhost:9092";
 
+    /// <summary>What the page about TLS took for granted before its example was compiled.</summary>
+    private const string TlsContext = """
+        global using System.Security.Cryptography.X509Certificates;
+        global using static TlsNames;
+
+        internal static class TlsNames
+        {
+            public const string password = "changeit";
+        }
+        """;
+
     /// <summary>The pages whose examples ran in their release, in the order in which they build on each other. Each list has a broker of its own.</summary>
     private static readonly string[][] Guides =
     [
@@ -31,6 +42,8 @@ public sealed partial class EarlierProgramTests
 
     public static MatrixTheoryData<string, bool> Releases => new(Release.Commits, [false, true]);
 
+    public static TheoryData<string> ReleasesWithShop => [.. Release.CommitsWithShop];
+
     [Theory]
     [MemberData(nameof(Releases))]
     public async Task Examples_compile_and_print_what_their_pages_said(string commit, bool isBinary)
@@ -44,8 +57,12 @@ public sealed partial class EarlierProgramTests
             blocks.AddRange(CodeBlock.In(page, await release.ReadAsync(page)));
         }
 
-        byte[] CompileBlock(CodeBlock block, string servers) =>
-            Compile(assemblies, $"Page{block.Line}", ($"{block}.cs", block.Source.Replace(Address, servers)), ("Context.cs", context.Replace(Address, servers)));
+        byte[] CompileBlock(CodeBlock block, string servers) => Compile(
+            assemblies,
+            $"Page{block.Line}",
+            ($"{block}.cs", block.Source.Replace(Address, servers)),
+            ("Context.cs", context.Replace(Address, servers)),
+            ("TlsContext.cs", TlsContext));
 
         Assert.All(blocks, block => CompileBlock(block, Address));
         int outputs = 0;
@@ -81,20 +98,40 @@ public sealed partial class EarlierProgramTests
             string source = await release.ReadAsync(path);
             byte[] program = Compile(assemblies, $"Sample.{name}", (path, source));
             await kafka.CreateTopicAsync(name, 3);
-            await producer.SendAsync(new(name, 0, null, "alice", "a book"));
+            if (name != "WorkQueue")
+            {
+                // WorkQueue counts its own jobs, and a further one would still be in work when it closes its consumer.
+                await producer.SendAsync(new(name, 0, null, "alice", "a book"));
+            }
+
             string[] arguments = source.Contains("[test-group]") ? [kafka.BootstrapServers, name, name] : [kafka.BootstrapServers, name];
             if (!source.Contains("CancelKeyPress") && !source.Contains("PosixSignal"))
             {
                 await SampleRun.OfAsync(Assembly.Load(program), arguments);
             }
-            else if (name != "WorkQueue")
+            else
             {
-                // A new share group starts at the end of its topic, so WorkQueue would print nothing to wait for.
                 await using var process = new SampleProcess($"{name}.{commit}", program, arguments);
                 Assert.Contains($"{name}-0", (await process.NextAsync())[0]);
                 await process.EndAsync(source.Contains("PosixSignal") ? Signal.SendTerminate : Signal.SendInterrupt);
             }
         }
+    }
+
+    /// <summary>The packages' tests build its source.</summary>
+    [Theory]
+    [MemberData(nameof(ReleasesWithShop))]
+    public async Task Shop_runs_as_it_was_compiled(string commit)
+    {
+        const string Shop = "Barnabas.Samples.Shop";
+        string today = Path.Combine(Repository.Root, "artifacts", "bin", Shop, new DirectoryInfo(AppContext.BaseDirectory).Name);
+        string earlier = Path.Combine(await new Release(commit).BuildAsync(), $"{Shop}.dll");
+        using var copy = new TemporaryDirectory();
+        (await Tool.RunAsync("cp", ["-R", $"{today}/.", copy.Path])).Succeeded();
+        string program = Path.Combine(copy.Path, $"{Shop}.dll");
+        File.Copy(earlier, program, overwrite: true);
+
+        await ShopProcess.CheckAsync(program);
     }
 
     /// <summary>What sends to a topic runs too, because later examples read it.</summary>
@@ -119,7 +156,7 @@ public sealed partial class EarlierProgramTests
         return program;
     }
 
-    [GeneratedRegex(@"^(README|src/[^/]+/README|docs/(client|testing|hosted-services|queues|serializers|(develop|operate|reference)/.+))\.md$")]
+    [GeneratedRegex(@"^(README|src/[^/]+/README|docs/(client|testing|hosted-services|queues|serializers|(develop|operate|reference|security)/.+))\.md$")]
     private static partial Regex PageWithExamples();
 
     [GeneratedRegex(@"^samples/\w+\.cs$")]

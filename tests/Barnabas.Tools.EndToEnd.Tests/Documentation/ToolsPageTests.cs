@@ -15,10 +15,12 @@ public sealed partial class ToolsPageTests
 
     private static readonly string[] Measured = ["perf-test", "e2e-latency", "verifiable", "barnabas top", "log-dirs", "metadata-quorum", "kafka-features", "dump-log"];
 
+    private static readonly string[] PageNames = ["reference/tools.md", "operate/running.md", "operate/troubleshooting.md"];
+
+    public static TheoryData<string> Pages => [.. PageNames];
+
     [Theory]
-    [InlineData("reference/tools.md")]
-    [InlineData("operate/running.md")]
-    [InlineData("operate/troubleshooting.md")]
+    [MemberData(nameof(Pages))]
     public async Task The_page_has_what_its_commands_say(string name)
     {
         string path = Path.Combine(Repository.Root, "docs", name);
@@ -58,7 +60,9 @@ public sealed partial class ToolsPageTests
         int blocks = 0;
         foreach (string path in (await release.FilesAsync("docs")).Where(static path => path.EndsWith(".md", StringComparison.Ordinal)))
         {
-            if (Block().Matches(await release.ReadAsync(path)) is not { Count: > 0 } found)
+            MatchCollection found = Block().Matches(await release.ReadAsync(path));
+            blocks += found.Count;
+            if (found.Count == 0 || RunsToday(path, found))
             {
                 continue;
             }
@@ -73,12 +77,16 @@ public sealed partial class ToolsPageTests
                 string actual = HighestLevel().Replace(Comparable(await RunAsync(checkout, cluster, written)), "");
                 string[] gone = [.. HighestLevel().Replace(Comparable(written), "").Split('\n').Except(actual.Split('\n'))];
                 Assert.True(gone.Length == 0, $"{path} of {commit} has:\n{string.Join('\n', gone)}\nToday's commands say:\n{actual}");
-                blocks++;
             }
         }
 
-        Assert.True(blocks >= 20, $"Only {blocks} blocks ran.");
+        Assert.True(blocks >= 20, $"Only {blocks} blocks were found.");
     }
+
+    /// <summary>Whether today's page has the same blocks, so that they need not run twice.</summary>
+    private static bool RunsToday(string path, MatchCollection blocks) =>
+        PageNames.Contains(path["docs/".Length..])
+        && Block().Matches(Repository.Read(path)).Select(static block => block.Value).SequenceEqual(blocks.Select(static block => block.Value));
 
     private static async Task<string> RunAsync(Checkout checkout, ToolsCluster cluster, string block)
     {
