@@ -67,6 +67,21 @@ public sealed partial class MetricsTests
     }
 
     [Fact]
+    public async Task Lag_by_topic_has_no_series_of_partitions()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(("barnabas.metrics.lag.by.topic", "true"));
+        using var scraper = new Scraper(cluster.Broker);
+        await cluster.CreateTopicAsync("orders", 2);
+        await RunAsync(cluster, "console-producer", "--topic orders", "a\nb\nc\n");
+        await CommitAsync(cluster, "billing", partitions: 2, offset: 0);
+
+        var seen = await scraper.ScrapeAsync();
+
+        var lag = Assert.Single(seen, static series => series.Key.StartsWith("kafka_consumergroup_lag{", StringComparison.Ordinal));
+        Assert.Equal(KeyValuePair.Create("""kafka_consumergroup_lag{consumergroup="billing",topic="orders"}""", 3.0), lag);
+    }
+
+    [Fact]
     public async Task A_share_group_without_members_shows_its_lag()
     {
         const string Labels = """{sharegroup="mailers",topic="mail",partition="0"}""";

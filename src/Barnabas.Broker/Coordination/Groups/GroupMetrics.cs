@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Groups;
 /// <summary>The groups that this broker coordinates. Coordinators that are still loading are left out. Thread-safe.</summary>
 internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, NodeTasks tasks)
 {
-    public void Declare(Instruments instruments)
+    public void Declare(Instruments instruments, bool isLagByTopic)
     {
         SampleCache<Figures> cache = new(new([], [], [], 0), TakeAsync, tasks);
         instruments.BeforeCollecting(cache.RefreshAsync);
@@ -21,8 +21,12 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, NodeTa
         instruments.Gauges("kafka.consumergroup.members", "Members of a group.", () => Each(static group => group.Members));
         instruments.Gauges("barnabas.consumergroup.epoch", "Generation or epoch of a group, which rises with each rebalance.", () => Each(static group => group.Epoch));
         instruments.Gauges("kafka.consumergroup.current_offset", "A group's committed offset.", () => ByPartition(static lag => lag.Committed));
+
+        // Never both kinds of series, because every query that sums the metric would count the lag twice.
         instruments.Gauges(
-            "kafka.consumergroup.lag", "Offsets from a group's commit to the high watermark; absent if unknown.", () => ByPartition(static lag => lag.Offsets));
+            "kafka.consumergroup.lag",
+            "Offsets from a group's commit to the high watermark; absent if unknown.",
+            () => isLagByTopic ? cache.Latest.Sums : ByPartition(static lag => lag.Offsets));
         instruments.Gauges("kafka.consumergroup.lag_sum", "The lag summed over a topic; absent if a part is unknown.", () => cache.Latest.Sums);
         instruments.Gauges(
             "barnabas.consumergroup.lag.seconds",

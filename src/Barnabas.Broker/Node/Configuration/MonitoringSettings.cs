@@ -7,6 +7,8 @@ internal sealed class MonitoringSettings(ConfigLayers layers)
 {
     public int MaxSeries => layers.Get(MetricsConfigs.MetricsMaxSeries);
 
+    public bool IsLagByTopic => layers.Get(MetricsConfigs.MetricsLagByTopic);
+
     public int TelemetryMaxBytes => layers.Get(MetricsConfigs.TelemetryMaxBytes);
 
     /// <summary>Whether the node serves <c>/metrics</c> or pushes to a collector.</summary>

@@ -51,6 +51,10 @@ internal static class MetricsConfigs
         Theme.Int("barnabas.metrics.max.series", Low).Default(20_000).Between(1, 1_000_000).Internal().ActedOn()
             .Doc("Most series of one metric of topics, partitions or groups, and of all metrics that clients push.");
 
+    public static readonly ConfigKey<bool> MetricsLagByTopic =
+        Theme.Boolean("barnabas.metrics.lag.by.topic", Low).Default(false).Internal().ActedOn()
+            .Doc("Give kafka_consumergroup_lag one series for each topic, as early releases did, instead of one for each partition.");
+
     public static readonly ConfigKey<string> MetricsOtlpEndpoint =
         Theme.String("barnabas.metrics.otlp.endpoint", Low).Default("").Must(new HttpUrlConstraint()).Internal()
             .ActedOn()
