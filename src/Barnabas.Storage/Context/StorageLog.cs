@@ -8,7 +8,7 @@ internal static partial class StorageLog
     [LoggerMessage(1, LogLevel.Warning, "Deleting the damaged producer snapshot {Path} ({Fault}); an older one is used if there is one")]
     public static partial void CorruptSnapshot(ILogger logger, string path, string fault);
 
-    [LoggerMessage(2, LogLevel.Error, "{File}: bytes at position {Position} (after offset {LastOffset}) are no whole batch: {Reason}. {Truncated} bytes cut off, {Segments} later segments deleted")]
+    [LoggerMessage(2, LogLevel.Error, "{File}: bytes at position {Position} (after offset {LastOffset}) are no whole batch: {Reason}. {Truncated} bytes cut off, {Segments} later segments removed")]
     public static partial void Truncated(ILogger logger, string file, long position, long lastOffset, string reason, long truncated, int segments);
 
     [LoggerMessage(3, LogLevel.Information, "Recovered {Partition}: {Segments} segments, {Bytes} bytes checked, {Truncated} bytes cut off, in {Milliseconds:F0} ms")]

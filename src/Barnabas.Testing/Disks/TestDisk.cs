@@ -110,6 +110,9 @@ public sealed class TestDisk(IDisk disk) : IDisk
 #pragma warning restore RS0030
     }
 
+    /// <summary>Called before each flush of a file.</summary>
+    internal Action? OnFlush { get; set; }
+
     internal static IOException Full() => new("No space left on device: the test has filled the disk.", NoSpace);
 
     internal void WaitUntilItRuns() => _runs.Wait();

@@ -39,6 +39,7 @@ internal sealed class TestFile(TestDisk disk, string path, IDiskFile file) : IDi
     public void Flush()
     {
         disk.WaitUntilItRuns();
+        disk.OnFlush?.Invoke();
         disk.CountFlush();
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
         file.Flush();

@@ -36,6 +36,9 @@ public class FreezableDisk : DispatchProxy
         _thawed = _thaw.Task;
     }
 
+    /// <summary>Makes only the syncs of files wait.</summary>
+    internal void HoldSyncs() => _cold.OnFlush = _thaw.Task.Wait;
+
     internal void Thaw()
     {
         _thaw.TrySetResult();

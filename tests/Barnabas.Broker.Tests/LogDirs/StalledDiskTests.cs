@@ -101,6 +101,28 @@ public sealed class StalledDiskTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Producers_that_wait_for_a_flush_have_the_same_limits_and_new_logs_avoid_that_disk()
+    {
+        await StartAsync([1], "queued.max.requests=4", "log.flush.interval.messages=1");
+        _disk.HoldSyncs();
+        var patient = ProduceAsync(await ConnectAsync(), Cold);
+        await QuorumSite.UntilAsync(() => LogOf(Cold)!.Activity.IsOverdue);
+        Assert.Equal(ErrorCode.RequestTimedOut, (await ProduceAsync(await ConnectAsync(), Cold, timeoutMs: 1)).ErrorCode);
+
+        var connection = await ConnectAsync();
+        var admitted = ProduceAsync(connection, Cold);
+        var refused = ProduceAsync(connection, Cold);
+        await QuorumSite.CreateTopicAsync(_broker, "one", 1);
+        await QuorumSite.CreateTopicAsync(_broker, "two", 1);
+        await QuorumSite.UntilWrittenAsync(_broker, "one");
+        await QuorumSite.UntilWrittenAsync(_broker, "two");
+
+        _disk.Thaw();
+        var responses = await Task.WhenAll(patient, admitted, refused);
+        Assert.Equal([ErrorCode.None, ErrorCode.None, ErrorCode.KafkaStorageError], responses.Select(static response => response.ErrorCode));
+    }
+
+    [Fact]
     public async Task Follower_goes_on_replicating_to_its_other_disk()
     {
         var leader = await _site.StartBrokerAsync(2, settings: LongLag);

@@ -302,14 +302,21 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     /// <summary>With <paramref name="mayWait"/>, the next request of the connection is held back already.</summary>
     private ValueTask<AppendResult> Append(RequestContext context, Partition partition, Memory<byte> batches, bool mayWait, int timeoutMs)
     {
+        if (_stalled.IsCrowded(context, partition, batches.Length))
+        {
+            return new(StalledAppends.Refusal(partition));
+        }
+
         if (mayWait)
         {
-            return partition.Log.Activity.WritesHang ? new(_stalled.AppendAsync(context, partition, batches, timeoutMs)) : partition.AppendAsync(batches);
+            return partition.Log.Activity.WritesHang
+                ? new(_stalled.AppendAsync(context, partition, batches, timeoutMs))
+                : _stalled.Limit(context, partition.AppendAsync(batches), batches.Length, timeoutMs);
         }
 
         if (partition.TryAppend(batches, out var appended))
         {
-            return appended;
+            return _stalled.Limit(context, appended, batches.Length, timeoutMs);
         }
 
         var appending = _stalled.AppendAsync(context, partition, batches, timeoutMs);

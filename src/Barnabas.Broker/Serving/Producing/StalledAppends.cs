@@ -19,6 +19,9 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
 {
     private const long MaxBytesWithoutLimit = 64 << 20;
 
+    /// <summary>Kafka applies a request's timeout only to replication, so a client without <c>acks=all</c> may send a tiny one.</summary>
+    private const int MinFlushTimeoutMs = 5000;
+
     private readonly int _maxRequests = queuedRequests / 2;
     private readonly long _maxBytes = queuedBytes > 0 ? queuedBytes / 2 : MaxBytesWithoutLimit;
 
@@ -26,6 +29,27 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
     private readonly Lock _gate = new();
     private readonly Dictionary<RequestContext, int> _batchesByRequest = [];
     private long _bytes;
+
+    public static AppendResult Refusal(Partition partition) =>
+        AppendResult.Failed(ErrorCode.KafkaStorageError, $"The disk of {partition.Id} is stalled, and too many requests wait for it.");
+
+    /// <summary>Whether an append would wait behind a flush that hangs, and too many requests wait already.</summary>
+    public bool IsCrowded(RequestContext context, Partition partition, int bytes)
+    {
+        if (partition.Log is not { Activity.IsOverdue: true, IsFlushDue: true })
+        {
+            return false;
+        }
+
+        lock (_gate)
+        {
+            return !HasRoomFor(context, bytes);
+        }
+    }
+
+    /// <summary>Counts an append that waits for its flush, and ends that wait at the request's timeout. The flush goes on.</summary>
+    public ValueTask<AppendResult> Limit(RequestContext context, ValueTask<AppendResult> appended, int bytes, int timeoutMs) =>
+        appended.IsCompleted ? appended : new(WaitForFlushAsync(context, appended.AsTask(), bytes, timeoutMs));
 
     /// <summary>Appends a request's batches for one partition. The caller has to hold back the next request of the connection.</summary>
     public async Task<AppendResult> AppendAsync(RequestContext context, Partition partition, Memory<byte> batches, int timeoutMs)
@@ -48,7 +72,7 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
 
             if (!TryAdmit(context, batches.Length))
             {
-                return AppendResult.Failed(ErrorCode.KafkaStorageError, $"The disk of {partition.Id} is stalled, and too many requests wait for it.");
+                return Refusal(partition);
             }
 
             try
@@ -67,7 +91,8 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
             }
         }
 
-        Task<AppendResult>? AppendUnlessStalled() => partition.Log.Activity.WritesHang ? null : partition.AppendAsync(batches).AsTask();
+        Task<AppendResult>? AppendUnlessStalled() =>
+            partition.Log.Activity.WritesHang ? null : Limit(context, partition.AppendAsync(batches), batches.Length, timeoutMs).AsTask();
     }
 
     private async Task WaitForAsync(DiskActivity disk, TimeSpan timeout)
@@ -84,20 +109,48 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
         disk.WritesResumed -= end;
     }
 
+    private async Task<AppendResult> WaitForFlushAsync(RequestContext context, Task<AppendResult> flushed, int bytes, int timeoutMs)
+    {
+        lock (_gate)
+        {
+            Admit(context, bytes);
+        }
+
+        try
+        {
+            return await flushed.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(timeoutMs, MinFlushTimeoutMs)), time).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return AppendResult.Failed(ErrorCode.RequestTimedOut, "The records were appended, but the disk has not flushed them yet.");
+        }
+        finally
+        {
+            Release(context, bytes);
+        }
+    }
+
     private bool TryAdmit(RequestContext request, int bytes)
     {
         lock (_gate)
         {
-            int batches = _batchesByRequest.GetValueOrDefault(request);
-            if (_bytes + bytes > _maxBytes || (batches == 0 && _batchesByRequest.Count >= _maxRequests))
+            if (!HasRoomFor(request, bytes))
             {
                 return false;
             }
 
-            _batchesByRequest[request] = batches + 1;
-            _bytes += bytes;
+            Admit(request, bytes);
             return true;
         }
+    }
+
+    private bool HasRoomFor(RequestContext request, int bytes) =>
+        _bytes + bytes <= _maxBytes && (_batchesByRequest.Count < _maxRequests || _batchesByRequest.ContainsKey(request));
+
+    private void Admit(RequestContext request, int bytes)
+    {
+        _batchesByRequest[request] = _batchesByRequest.GetValueOrDefault(request) + 1;
+        _bytes += bytes;
     }
 
     private void Release(RequestContext request, int bytes)
