@@ -230,6 +230,23 @@ public sealed class OutdatedCheckpointsTests : IDisposable
         Assert.Equal((5, 0), (again.Get(Partition)!.LogEndOffset, again.HighWatermarks.GetValueOrDefault(Partition)));
     }
 
+    [Fact]
+    public void High_watermark_in_the_directory_that_a_log_has_left_does_not_count()
+    {
+        using (LogManager manager = Open())
+        {
+            PartitionLog original = Fill(manager, 5);
+            manager.CheckpointHighWatermarks();
+            PartitionLog copy = manager.Moving.Begin(original, manager.Directories[1]);
+            Assert.True(manager.Moving.TryFinish(original, copy, static () => { }).IsDone);
+            copy.TruncateTo(2);
+            copy.Fill(5);
+        }
+
+        using LogManager again = Open();
+        Assert.Equal(2, again.HighWatermarks[Partition]);
+    }
+
     private static PartitionLog FillAndDeleteMost(LogManager manager)
     {
         PartitionLog log = Fill(manager, 10);

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Storage.Directories;

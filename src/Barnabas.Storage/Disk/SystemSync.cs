@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Barnabas.Storage.Disk;
 
 /// <summary>
-/// The system calls that make files and directories durable. On Unix it calls libc, because <see cref="RandomAccess.FlushToDisk"/> hides failures there, and
+/// The system calls that make files and directories durable. On Unix it calls libc, because <c>RandomAccess.FlushToDisk</c> hides failures there, and
 /// .NET cannot open a directory. Stateless.
 /// </summary>
 internal static partial class SystemSync

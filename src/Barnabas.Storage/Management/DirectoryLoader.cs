@@ -13,9 +13,6 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
     /// <summary>Partition directories that were being deleted when the broker stopped.</summary>
     public List<string> Deleted { get; } = [];
 
-    /// <summary>The partitions that have a log here, or the remains of a moved one.</summary>
-    public HashSet<TopicPartition> Partitions { get; } = [];
-
     /// <exception cref="IOException">The disk failed.</exception>
     public IReadOnlyCollection<PartitionLog> Load()
     {
@@ -27,10 +24,6 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
             if (name.EndsWith(PartitionDirectoryName.Deleted, StringComparison.Ordinal))
             {
                 Deleted.Add(Path.Combine(directory.DirectoryPath, name));
-                if (PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Deleted, out TopicPartition former))
-                {
-                    Partitions.Add(former);
-                }
             }
             else if (name.EndsWith(PartitionDirectoryName.Stray, StringComparison.Ordinal))
             {
@@ -49,7 +42,6 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
             }
             else if (partition.Topic != DirectoryNames.MetadataTopic)
             {
-                Partitions.Add(partition);
                 partitions.Add((partition, name));
             }
         }
@@ -74,7 +66,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
             directory.HadCleanShutdown switch
             {
                 true => "clean stop before",
-                false when Partitions.Count == 0 => "new or empty directory",
+                false when logs.IsEmpty => "new or empty directory",
                 false => "no clean stop before",
             });
         return logs;

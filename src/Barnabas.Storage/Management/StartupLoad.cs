@@ -31,7 +31,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         manager.Moving.FinishInterrupted();
         context.Threads.ForEach(Online, manager.Directories.Count, Load);
         Register();
-        SeparateHighWatermarks();
+        ChooseHighWatermarks();
         LoadUnreportedMoves();
         return Online.Any() ? _highWatermarks : throw new IOException("None of the log directories is usable.");
     }
@@ -48,15 +48,6 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
                 if (log.VoidAbove is { } limit && checkpoint.TryGetValue(log.TopicPartition, out long committed))
                 {
                     checkpoint[log.TopicPartition] = Math.Min(committed, limit);
-                }
-            }
-
-            foreach ((TopicPartition partition, long offset) in checkpoint)
-            {
-                if (loader.Partitions.Contains(partition))
-                {
-                    // Two directories name a partition that was being moved from one to the other. The later offset is right, because it never decreases.
-                    _highWatermarks.AddOrUpdate(partition, offset, (_, other) => Math.Max(offset, other));
                 }
             }
 
@@ -85,9 +76,18 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         }
     }
 
-    /// <summary>Gives each of several logs of one name the high watermark from its own directory.</summary>
-    private void SeparateHighWatermarks()
+    /// <summary>Only the entry in a log's own directory counts, because its void notes do not reach one that it has left.</summary>
+    private void ChooseHighWatermarks()
     {
+        foreach (PartitionLog log in logs.Values.Concat(manager.Moving.All.Where(copy => !logs.ContainsKey(copy.TopicPartition))))
+        {
+            if (_checkpoints[manager.DirectoryOf(log)].TryGetValue(log.TopicPartition, out long offset))
+            {
+                _highWatermarks[log.TopicPartition] = offset;
+            }
+        }
+
+        // Several logs of one name cannot share an entry.
         foreach (PartitionLog log in manager.Namesakes.All.SelectMany(namesake => new[] { namesake, logs[namesake.TopicPartition] }))
         {
             _highWatermarks.TryRemove(log.TopicPartition, out _);

@@ -90,10 +90,11 @@ internal sealed class StorageProcess
     public ErrorCode CopyLog()
     {
         LogDirectory target = Manager.Directories.Single(directory => directory != Manager.DirectoryOf(Log!));
-        PartitionLog copy = Manager.Moving.Begin(Log!, target);
+        PartitionLog original = Log!;
+        PartitionLog copy = Manager.Moving.Begin(original, target);
         while (true)
         {
-            (ErrorCode error, int bytes) = LogCopy.Next(Log!, copy, maxBytes: 4096);
+            (ErrorCode error, int bytes) = LogCopy.Next(original, copy, maxBytes: 4096);
             if (error != ErrorCode.None || bytes == 0)
             {
                 return error;

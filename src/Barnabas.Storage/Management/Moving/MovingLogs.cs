@@ -257,7 +257,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         string path = original.DirectoryPath;
         string deletedName = Path.GetFileName(copy.DirectoryPath)[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted;
         string deletedPath = Path.Combine(source.DirectoryPath, deletedName);
-        WriteCheckpoints(original, copy);
+        WriteCheckpoints(copy, target);
 
         // A full disk does not stop the move, which may be the operator's way to free it.
         manager.Guarded(source, () => Unreported.Add(partition, source, target));
@@ -311,17 +311,13 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
     }
 
-    /// <summary>The source's entries outlive the original and its void notes, and the copy's first segment may begin before its start.</summary>
-    private void WriteCheckpoints(PartitionLog original, PartitionLog copy)
+    /// <summary>The source's entries do not count for the copy.</summary>
+    private void WriteCheckpoints(PartitionLog copy, LogDirectory target)
     {
-        if (original.VoidAbove is not null)
-        {
-            manager.Checkpoints.ClearVoids(manager.DirectoryOf(original), TimeSpan.Zero);
-        }
-
+        manager.CheckpointHighWatermarks(target);
         if (copy.LogStartOffset > copy.FirstSegmentBaseOffset)
         {
-            manager.Checkpoints.Write(manager.DirectoryOf(copy), LogDirectory.LogStartOffsetFile);
+            manager.Checkpoints.Write(target, LogDirectory.LogStartOffsetFile);
         }
     }
 
