@@ -48,4 +48,22 @@ public sealed class ConsumerServiceBuilder<TKey, TValue>
         _handlers.Add(handler);
         return this;
     }
+
+    /// <summary>
+    /// Adds a handler that gets many records at a time. It must be the service's only handler, and a queue service cannot have
+    /// one. It is registered as a scoped service unless it is registered already.
+    /// </summary>
+    public ConsumerServiceBuilder<TKey, TValue> HandleBatches<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
+        where THandler : class, IBatchHandler<TKey, TValue>
+    {
+        _services.TryAddScoped<THandler>();
+        return HandleBatches(typeof(THandler).Name, static services => services.GetRequiredService<THandler>());
+    }
+
+    internal ConsumerServiceBuilder<TKey, TValue> HandleBatches(string name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> resolve)
+    {
+        _handlers.AddForBatches(name, resolve);
+        return this;
+    }
 }

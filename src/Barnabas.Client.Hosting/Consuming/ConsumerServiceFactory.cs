@@ -14,21 +14,24 @@ namespace Barnabas.Client.Hosting.Consuming;
 /// <summary>Puts a hosted consumer together. The options are resolved and checked when the host starts it.</summary>
 internal sealed class ConsumerServiceFactory(IServiceProvider services, ConsumerServiceOptions service, Func<ConsumerOptions> consumerOptions)
 {
-    public IHostedService ForBatches<THandler, TKey, TValue>()
-        where THandler : class, IRecordHandler<TKey, TValue>
+    public IHostedService Create<TKey, TValue>(HandlerTable<TKey, TValue> handlers) =>
+        handlers.ForBatches is { } batches ? ForBatches(handlers, batches) : ForSingleRecords(handlers);
+
+    private ConsumerService ForBatches<TKey, TValue>(HandlerTable<TKey, TValue> handlers, HandlerTable<TKey, TValue>.BatchRow batches)
     {
-        string name = service.Name ?? typeof(THandler).Name;
+        string name = service.Name ?? batches.Name;
         return new ConsumerService($"{name} of {service.Subscription}", abort =>
         {
             ConsumerOptions options = Resolve();
             ConsumerServiceRules.CheckForBatches(service);
+            handlers.Check();
             string remedy = $"return {nameof(AfterFailure)}.{nameof(AfterFailure.Skip)} from "
-                + $"{typeof(THandler).Name}.{nameof(IRecordHandler<,>.OnUnreadableAsync)}";
-            return BatchLoop<TKey, TValue>(Context(name, options, abort), static scope => scope.GetRequiredService<THandler>(), remedy);
+                + $"{batches.Name}.{nameof(IBatchHandler<,>.OnUnreadableAsync)}";
+            return BatchLoop<TKey, TValue>(Context(name, options, abort), batches.Resolve, remedy);
         });
     }
 
-    public IHostedService ForSingleRecords<TKey, TValue>(HandlerTable<TKey, TValue> handlers)
+    private ConsumerService ForSingleRecords<TKey, TValue>(HandlerTable<TKey, TValue> handlers)
     {
         string name = service.Name ?? "Consumer";
         ServiceContext Prepare(CancellationToken abort)
@@ -53,7 +56,7 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         });
     }
 
-    private PollLoop<TKey, TValue> BatchLoop<TKey, TValue>(ServiceContext context, Func<IServiceProvider, IRecordHandler<TKey, TValue>> handler, string? remedy)
+    private PollLoop<TKey, TValue> BatchLoop<TKey, TValue>(ServiceContext context, Func<IServiceProvider, IBatchHandler<TKey, TValue>> handler, string? remedy)
     {
         ServiceTransactions? transactions = service.TransactionalProducer is { } producer ? new(producer(services), context) : null;
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Hosting.Consuming.Handling;
 using Barnabas.Client.Hosting.Consuming.Queues;
@@ -9,35 +8,15 @@ using Microsoft.Extensions.Configuration;
 namespace Microsoft.Extensions.DependencyInjection;
 
 /// <summary>Members of share groups that run with the host. Each call adds one.</summary>
-public static class KafkaQueueServiceExtensions
+public static partial class KafkaQueueServiceExtensions
 {
-    private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
-
     extension(IServiceCollection services)
     {
         /// <summary>
         /// Runs a share consumer that passes each record of a queue to a handler. Returning accepts the record, and throwing releases it for another attempt.
         /// When the host stops, running handlers finish, and the consumer leaves its group. <c>group.id</c> is required; <c>share.acquire.mode</c> is always
-        /// <c>record_limit</c>.
+        /// <c>record_limit</c>. Call <c>Handle</c> on the result.
         /// </summary>
-        public IServiceCollection AddKafkaQueueService<[DynamicallyAccessedMembers(Constructors)] THandler, TKey, TValue>(
-            QueueServiceOptions service, Func<ShareConsumerOptions, ShareConsumerOptions>? configure = null)
-            where THandler : class, ISingleRecordHandler<TKey, TValue>
-        {
-            services.AddKafkaQueueService<TKey, TValue>(service, configure).Handle<THandler>();
-            return services;
-        }
-
-        /// <summary>Runs a queue service with one handler, and takes the consumer's properties from a section of the configuration.</summary>
-        public IServiceCollection AddKafkaQueueService<[DynamicallyAccessedMembers(Constructors)] THandler, TKey, TValue>(
-            QueueServiceOptions service, IConfiguration section, Func<ShareConsumerOptions, ShareConsumerOptions>? configure = null)
-            where THandler : class, ISingleRecordHandler<TKey, TValue>
-        {
-            services.AddKafkaQueueService<TKey, TValue>(service, section, configure).Handle<THandler>();
-            return services;
-        }
-
-        /// <summary>Runs a queue service whose handlers are delegates, or depend on the type of the value. Add at least one to the result.</summary>
         public ConsumerServiceBuilder<TKey, TValue> AddKafkaQueueService<TKey, TValue>(
             QueueServiceOptions service, Func<ShareConsumerOptions, ShareConsumerOptions>? configure = null) =>
             services.AddQueueService<TKey, TValue>(service, null, configure);

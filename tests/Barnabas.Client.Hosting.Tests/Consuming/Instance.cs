@@ -66,13 +66,15 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
         ConsumerServiceOptions service, Func<ConsumerRecords<string, string>, CancellationToken, Task> handle, Func<Exception, AfterFailure>? answer = null) =>
         StartAsync(services => services
             .AddSingleton(new Batches(handle, answer ?? (static _ => AfterFailure.Stop)))
-            .AddKafkaConsumerService<Batches, string, string>(WithProducer(service), Configure));
+            .AddKafkaConsumerService<string, string>(WithProducer(service), Configure)
+            .HandleBatches<Batches>());
 
     public Task<Instance> StartBatchesAsync<THandler, TValue>(ConsumerServiceOptions service, THandler handler, IDeserializer<TValue> values)
-        where THandler : class, IRecordHandler<string, TValue> =>
+        where THandler : class, IBatchHandler<string, TValue> =>
         StartAsync(services => services
             .AddSingleton(handler)
-            .AddKafkaConsumerService<THandler, string, TValue>(WithProducer(service), options => Configure(options) with { ValueDeserializer = values }));
+            .AddKafkaConsumerService<string, TValue>(WithProducer(service), options => Configure(options) with { ValueDeserializer = values })
+            .HandleBatches<THandler>());
 
     public async Task<HealthReportEntry> HealthAsync() =>
         (await Host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["kafka-consumers"];
@@ -185,7 +187,7 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
     });
 
     private sealed class Batches(Func<ConsumerRecords<string, string>, CancellationToken, Task> handle, Func<Exception, AfterFailure> answer)
-        : IRecordHandler<string, string>
+        : IBatchHandler<string, string>
     {
         public Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation) => handle(records, cancellation);
 

@@ -16,7 +16,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     PolledBytes bytes,
     ServiceCommits<TKey, TValue> commits,
     ServiceTransactions? transactions,
-    Func<IServiceProvider, IRecordHandler<TKey, TValue>> handlerOf,
+    Func<IServiceProvider, IBatchHandler<TKey, TValue>> handlerOf,
     string? remedy,
     ServiceContext context) : IDispatcher<TKey, TValue>
 {
@@ -181,7 +181,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         AsyncServiceScope scope = context.Scopes.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
-            IRecordHandler<TKey, TValue> handler = handlerOf(scope.ServiceProvider);
+            IBatchHandler<TKey, TValue> handler = handlerOf(scope.ServiceProvider);
             // A transaction that times out fences its producer. A single record is left to finish, because there is no smaller batch to try.
             using CancellationTokenSource? late =
                 transactions is not null && batch.Count > 1 ? new(transactions.Timeout * TransactionShare, context.Time) : null;
@@ -209,7 +209,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         }
     }
 
-    private async Task RunAsync(IRecordHandler<TKey, TValue> handler, ConsumerRecords<TKey, TValue> batch, CancellationToken cancellation)
+    private async Task RunAsync(IBatchHandler<TKey, TValue> handler, ConsumerRecords<TKey, TValue> batch, CancellationToken cancellation)
     {
         Dictionary<TopicPartition, OffsetAndMetadata> offsets = consumer.Positions();
         HoldBack(offsets, batch.Count);

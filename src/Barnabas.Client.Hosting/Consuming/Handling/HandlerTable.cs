@@ -4,10 +4,20 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Barnabas.Client.Hosting.Consuming.Handling;
 
-/// <summary>The handlers of single records, by the type of the value. Filled during registration, and thread-safe afterwards.</summary>
+/// <summary>
+/// A service's handlers: one of batches, or those of single records by the type of the value. Filled during registration,
+/// and thread-safe afterwards.
+/// </summary>
 internal sealed class HandlerTable<TKey, TValue>
 {
     private readonly List<Row> _rows = [];
+    private readonly List<BatchRow> _batchRows = [];
+
+    /// <summary>Null if the service handles single records.</summary>
+    public BatchRow? ForBatches => _batchRows.FirstOrDefault();
+
+    public void AddForBatches(string name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> resolve) =>
+        _batchRows.Add(new BatchRow(name, resolve));
 
     public void Add<TDerived>(Func<ConsumerRecord<TKey, TDerived>, IServiceProvider, CancellationToken, Task> handler)
         where TDerived : TValue
@@ -23,7 +33,15 @@ internal sealed class HandlerTable<TKey, TValue>
     /// <exception cref="ClientConfigurationException">There is no handler, or one that can never be called.</exception>
     public void Check(string registration = "AddKafkaConsumerService")
     {
-        if (_rows.Count == 0)
+        int count = _rows.Count + _batchRows.Count;
+        if (ForBatches is { } batches && count > 1)
+        {
+            throw new ClientConfigurationException(
+                $"{batches.Name} handles batches, so it must be the only handler of its service. "
+                + "Give the other handlers a service with another group.id.");
+        }
+
+        if (count == 0)
         {
             throw new ClientConfigurationException($"The hosted consumer has no handler. Call Handle on the result of {registration}.");
         }
@@ -64,6 +82,8 @@ internal sealed class HandlerTable<TKey, TValue>
         throw new InvalidOperationException(
             $"There is no handler for {value?.GetType().Name ?? "a null value"}. To ignore such records, add a last handler for {typeof(TValue).Name}.");
     }
+
+    internal sealed record BatchRow(string Name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> Resolve);
 
     private sealed record Row(Type Type, Func<TValue, bool> Takes, Func<ConsumerRecord<TKey, TValue>, IServiceProvider, CancellationToken, Task> Handle);
 }

@@ -7,7 +7,7 @@ namespace Barnabas.Client.Hosting.Consuming.Handling;
 /// <summary>
 /// Runs handlers of single records within the batch of a transaction. A failure aborts the transaction, so a retry repeats the batch. Stateless.
 /// </summary>
-internal sealed class RecordByRecordHandler<TKey, TValue>(HandlerTable<TKey, TValue> handlers, ServiceContext context) : IRecordHandler<TKey, TValue>
+internal sealed class RecordByRecordHandler<TKey, TValue>(HandlerTable<TKey, TValue> handlers, ServiceContext context) : IBatchHandler<TKey, TValue>
 {
     public async Task HandleAsync(ConsumerRecords<TKey, TValue> records, CancellationToken cancellation)
     {

@@ -32,6 +32,12 @@ internal static class QueueServiceFactory
         {
             ShareConsumerOptions options = consumerOptions();
             Check(queue, options);
+            if (handlers.ForBatches is not null)
+            {
+                throw new ClientConfigurationException(
+                    "A queue service settles each record by itself, so it cannot use HandleBatches. Call Handle instead.");
+            }
+
             handlers.Check("AddKafkaQueueService");
             var topics = new FailureTopics(service, options.GroupId!);
             var deserializer = new RecordDeserializer<TKey, TValue>(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options.Time);

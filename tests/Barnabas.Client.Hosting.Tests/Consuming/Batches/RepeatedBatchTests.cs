@@ -110,7 +110,7 @@ public sealed class RepeatedBatchTests(Cluster cluster)
         }
     }
 
-    private sealed class Invoicer(Exception outage, AfterFailure answer) : IRecordHandler<string, Order>
+    private sealed class Invoicer(Exception outage, AfterFailure answer) : IBatchHandler<string, Order>
     {
         private int _failures;
 

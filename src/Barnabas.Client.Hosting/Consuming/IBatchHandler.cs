@@ -6,8 +6,9 @@ namespace Barnabas.Client.Hosting.Consuming;
 /// <summary>
 /// Processes the records that a hosted consumer reads. Each batch gets a handler in a dependency injection scope of its own. The batch is committed after it
 /// has been handled, so a record may be delivered again after a failure, but none is lost.
+/// Add it with <see cref="ConsumerServiceBuilder{TKey, TValue}.HandleBatches{THandler}()"/>.
 /// </summary>
-public interface IRecordHandler<TKey, TValue>
+public interface IBatchHandler<TKey, TValue>
 {
     /// <summary>Processes a batch of records. They come from one or more partitions, and are in order within each.</summary>
     /// <param name="records">
