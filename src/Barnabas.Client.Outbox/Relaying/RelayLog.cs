@@ -25,4 +25,7 @@ internal static partial class RelayLog
 
     [LoggerMessage(7, LogLevel.Warning, "transactional.id {Configured} is ignored: all relays of this outbox use {Stored}, from the table kafka_outbox_relay.")]
     public static partial void TransactionalIdIgnored(ILogger logger, string configured, string stored);
+
+    [LoggerMessage(8, LogLevel.Warning, "The transaction of {Count} records was aborted, and they stay in the outbox: {Reason}")]
+    public static partial void Aborted(ILogger logger, int count, string reason);
 }

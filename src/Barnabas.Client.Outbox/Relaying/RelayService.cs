@@ -17,6 +17,7 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
     private const long MaxBlockMs = 10_000;
 
     private readonly CancellationTokenSource _abort = new();
+    private readonly RelayMetrics _metrics = new(database.Name);
     private readonly string _holder = $"{Environment.MachineName} {Environment.ProcessId} {Guid.CreateVersion7():N}";
     private readonly TimeProvider _time = defaults.Time;
     private ProducerOptions _producer = defaults;
@@ -26,7 +27,7 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
     public bool IsRunning => ExecuteTask is { IsCompleted: false };
 
     /// <summary>Why the relay is retrying; null if it works or stands by.</summary>
-    public string? Problem => _term is { HasStarted: true } term ? term.Problem : _problem;
+    public string? Problem => _term is { HasStarted: true } term ? term.Problem : _problem ?? _term?.Problem;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -50,6 +51,7 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
     {
         base.Dispose();
         _abort.Cancel();
+        _metrics.Dispose();
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -111,7 +113,7 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
         Task renewing = RenewAsync(held);
         try
         {
-            _term = new(database, _holder, options, _producer with { TransactionalId = lease.TransactionalId }, wakeup, logger);
+            _term = new(database, _holder, options, _producer with { TransactionalId = lease.TransactionalId }, wakeup, _metrics, logger);
             await _term.RunAsync(stopping, held.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (held.IsCancellationRequested || e is LeaseLostException)

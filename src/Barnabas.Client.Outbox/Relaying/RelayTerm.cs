@@ -1,4 +1,5 @@
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Producing;
 using Barnabas.Protocol.Errors;
@@ -12,17 +13,22 @@ namespace Barnabas.Client.Outbox.Relaying;
 /// however long it was paused. Used by one loop; <see cref="HasStarted"/> and <see cref="Problem"/> may be read from any thread.
 /// </summary>
 internal sealed class RelayTerm(
-    OutboxDatabase database, string holder, OutboxRelayOptions options, ProducerOptions producerOptions, RelayWakeup wakeup, ILogger logger)
+    OutboxDatabase database,
+    string holder,
+    OutboxRelayOptions options,
+    ProducerOptions producerOptions,
+    RelayWakeup wakeup,
+    RelayMetrics metrics,
+    ILogger logger)
 {
     private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(producerOptions);
     private readonly TimeProvider _time = producerOptions.Time;
     private readonly TimeSpan _deliveryTimeout = TimeSpan.FromMilliseconds(producerOptions.DeliveryTimeoutMs);
 
-    /// <summary>The topics that are missing or forbidden, each with a task that completes when it is worth trying again.</summary>
+    /// <summary>The topics that are missing, forbidden or offline, each with a task that completes when it is worth trying again.</summary>
     private readonly Dictionary<string, (string Reason, Task<bool> Retry)> _suspended = [];
-
-    /// <summary>How many more records go one by one, to find the one that failed a batch.</summary>
-    private int _suspects;
+    private readonly BatchParts _parts = new();
+    private readonly Waits _waits = new(producerOptions.Time);
 
     /// <summary>The time of the last commit, or of the last moment without a suspended topic.</summary>
     private long _progressAt;
@@ -31,7 +37,7 @@ internal sealed class RelayTerm(
 
     public bool HasStarted => _hasStarted;
 
-    public string? Problem => _problem;
+    public string? Problem => _waits.Overdue is { } wait ? $"The relay {wait.Description}. {_problem}".TrimEnd() : _problem;
 
     /// <param name="stopping">Ends the term after the current batch.</param>
     /// <param name="cancellation">Ends it at once.</param>
@@ -52,7 +58,7 @@ internal sealed class RelayTerm(
             {
                 idle.Token.ThrowIfCancellationRequested();
                 Task saved = wakeup.Next;
-                List<OutboxRow> batch = await ReadAsync(cancellation).ConfigureAwait(false);
+                List<OutboxRow> batch = _parts.Take() ?? await ReadAsync(cancellation).ConfigureAwait(false);
                 if (batch.Count > 0)
                 {
                     await RelayAsync(batch, cancellation).ConfigureAwait(false);
@@ -62,7 +68,6 @@ internal sealed class RelayTerm(
                 _hasStarted = true;
                 if (batch.Count == 0)
                 {
-                    _suspects = 0;
                     await saved.WaitAsync(options.PollInterval, _time, idle.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
             }
@@ -74,11 +79,9 @@ internal sealed class RelayTerm(
         }
     }
 
-    private static bool IsAboutRecord(ErrorCode code) => code is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.InvalidRecord
-        or ErrorCode.InvalidTimestamp or ErrorCode.InvalidPartitions or ErrorCode.InvalidTopicException;
-
     private async Task<List<OutboxRow>> ReadAsync(CancellationToken cancellation)
     {
+        using Waits.Call reading = _waits.Begin("read the table kafka_outbox");
         if (_suspended.Count == 0)
         {
             _progressAt = _time.GetTimestamp();
@@ -107,9 +110,8 @@ internal sealed class RelayTerm(
             }
         }
 
-        int count = _suspects > 0 ? 1 : options.MaxBatchRecords;
-        _suspects = Math.Max(0, _suspects - 1);
-        return await database.RunAsync(context => RecordTable.ReadAsync(context, count, [.. _suspended.Keys], cancellation)).ConfigureAwait(false);
+        return await database.RunAsync(context => RecordTable.ReadAsync(context, options.MaxBatchRecords, [.. _suspended.Keys], cancellation))
+            .ConfigureAwait(false);
     }
 
     private async Task RelayAsync(List<OutboxRow> batch, CancellationToken cancellation)
@@ -119,34 +121,28 @@ internal sealed class RelayTerm(
             return;
         }
 
-        _producer.BeginTransaction();
-        try
+        switch (await SendAsync(batch, cancellation).ConfigureAwait(false))
         {
-            await SendAsync(batch, cancellation).ConfigureAwait(false);
-        }
-        catch (KafkaException failure) when (IsAboutRecord(failure.Code) || failure.Code == ErrorCode.TopicAuthorizationFailed)
-        {
-            await _producer.AbortTransactionAsync(cancellation).ConfigureAwait(false);
-            if (batch.Count > 1)
-            {
-                // The brokers fail a whole record batch for one record.
-                _suspects = batch.Count;
-            }
-            else
-            {
-                await SetAsideAsync(batch[0], failure, cancellation).ConfigureAwait(false);
-            }
-
-            return;
+            case { Suspects.Count: 0 } failure:
+                RelayLog.Aborted(logger, batch.Count, failure.Error.Message);
+                _parts.PutBack(batch);
+                return;
+            case { } failure when batch.Count > 1:
+                _parts.Split(batch, failure.Suspects);
+                return;
+            case { } failure:
+                await SetAsideAsync(batch[0], failure.Error, cancellation).ConfigureAwait(false);
+                return;
         }
 
         await CommitAsync(cancellation).ConfigureAwait(false);
+        metrics.OnCommitted(_time.GetUtcNow().ToUnixTimeMilliseconds() - batch.Min(static row => row.AddedAt));
         await DeleteAsync([.. batch.Select(static row => row.Id)], cancellation).ConfigureAwait(false);
         _progressAt = _time.GetTimestamp();
         _suspended.Remove(batch[0].Topic);
     }
 
-    /// <summary>Finds missing topics and partitions before a transaction begins, so that they abort no other records.</summary>
+    /// <summary>Finds missing topics before a transaction begins, so that they abort no other records.</summary>
     private async Task<bool> CheckTopicsAsync(List<OutboxRow> batch, CancellationToken cancellation)
     {
         foreach (OutboxRow row in batch.DistinctBy(static row => row.Topic))
@@ -158,6 +154,7 @@ internal sealed class RelayTerm(
             catch (KafkaException failure)
                 when (failure is KafkaTimeoutException || failure.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.InvalidTopicException)
             {
+                _parts.PutBack([.. batch]);
                 await SetAsideAsync(row, failure, cancellation).ConfigureAwait(false);
                 return false;
             }
@@ -166,33 +163,15 @@ internal sealed class RelayTerm(
         return true;
     }
 
-    private async Task SendAsync(List<OutboxRow> batch, CancellationToken cancellation)
+    private async Task<BatchFailure?> SendAsync(List<OutboxRow> batch, CancellationToken cancellation)
     {
-        // Decoding may throw, which must not leave sends without an observer.
-        var records = batch.ConvertAll(static row => row.ToRecord());
-        try
-        {
-            Task sent = Task.WhenAll(records.ConvertAll(record => _producer.SendAsync(record, cancellation)));
-            await _producer.FlushAsync(cancellation).ConfigureAwait(false);
-            await sent.ConfigureAwait(false);
-        }
-        catch (KafkaTimeoutException late)
-        {
-            foreach (OutboxRow row in batch.Where(static row => row.Partition is not null))
-            {
-                // The producer has been refreshing the metadata in vain for this partition.
-                if (row.Partition >= (await _producer.PartitionsForAsync(row.Topic, cancellation).ConfigureAwait(false)).Length)
-                {
-                    throw new KafkaException(ErrorCode.InvalidPartitions, $"{row.Topic} has no partition {row.Partition}.", late);
-                }
-            }
-
-            throw;
-        }
+        using Waits.Call sending = _waits.Begin($"write to {string.Join(", ", batch.Select(static row => row.Topic).Distinct())}");
+        return await new BatchSender(_producer, _time).SendAsync(batch, cancellation).ConfigureAwait(false);
     }
 
     private async Task CommitAsync(CancellationToken cancellation)
     {
+        using Waits.Call committing = _waits.Begin("commit its transaction");
         long started = _time.GetTimestamp();
         while (true)
         {
@@ -212,6 +191,7 @@ internal sealed class RelayTerm(
     /// <summary>Retries for as long as the lease lasts, because rows that stay are sent again.</summary>
     private async Task DeleteAsync(long[] ids, CancellationToken cancellation)
     {
+        using Waits.Call deleting = _waits.Begin("delete the rows that it has sent");
         while (true)
         {
             try
@@ -233,9 +213,10 @@ internal sealed class RelayTerm(
         }
     }
 
+    /// <summary>Holds back a row and those that must follow it. All earlier rows of its topic have left the batch.</summary>
     private async Task SetAsideAsync(OutboxRow row, KafkaException failure, CancellationToken cancellation)
     {
-        if (!IsAboutRecord(failure.Code))
+        if (!BatchFailure.IsAboutRecord(failure.Code))
         {
             if (!_suspended.ContainsKey(row.Topic))
             {
@@ -243,11 +224,16 @@ internal sealed class RelayTerm(
             }
 
             Suspend(row.Topic, $"The records for {row.Topic} are waiting: {failure.Message}", cancellation);
+            _parts.Remove(later => later.Topic == row.Topic);
+            return;
         }
-        else if (await database.RunAsync(context => RecordTable.RefuseAsync(context, row.Id, failure.Code, failure.Message, holder, cancellation))
+
+        _parts.Remove(later => later.Id == row.Id || (later.KeyHash == row.KeyHash && row.KeyHash != RecordTable.Unordered));
+        if (await database.RunAsync(context => RecordTable.RefuseAsync(context, row.Id, failure.Code, failure.Message, holder, cancellation))
             .ConfigureAwait(false) > 0)
         {
             RelayLog.Refused(logger, row.Id, row.Topic, failure.Message);
+            metrics.OnRefused(row.Topic, failure.Code);
         }
     }
 
@@ -259,6 +245,7 @@ internal sealed class RelayTerm(
         try
         {
             await Task.Delay(options.RetryDelay, _time, cancellation).ConfigureAwait(false);
+            await _producer.Cluster.RefreshAsync(cancellation).ConfigureAwait(false);
             await _producer.PartitionsForAsync(topic, cancellation).ConfigureAwait(false);
             return true;
         }

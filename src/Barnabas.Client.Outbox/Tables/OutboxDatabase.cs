@@ -6,6 +6,8 @@ namespace Barnabas.Client.Outbox.Tables;
 /// <summary>Runs each operation on a context of its own, so that the relay holds no connection and no lock between statements. Thread-safe.</summary>
 internal sealed class OutboxDatabase(IServiceScopeFactory scopes, Type contextType)
 {
+    public string Name => contextType.Name;
+
     public async Task<T> RunAsync<T>(Func<DbContext, Task<T>> operation)
     {
         AsyncServiceScope scope = scopes.CreateAsyncScope();

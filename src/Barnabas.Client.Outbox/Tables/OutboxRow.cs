@@ -6,10 +6,9 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Client.Outbox.Tables;
 
 /// <summary>A saved record. Its headers are a sequence of key, value length (-1 for null) and value, as <see cref="BinaryWriter"/> writes them.</summary>
-internal sealed record OutboxRow(long Id, string Topic, int? Partition, long Timestamp, byte[]? Key, byte[]? Value, byte[] Headers)
+internal sealed record OutboxRow(
+    long Id, string Topic, int? Partition, long Timestamp, byte[]? Key, byte[]? Value, byte[] Headers, long KeyHash, long AddedAt)
 {
-    public long Size => (long)(Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Length;
-
     public static byte[] Encode(Headers? headers)
     {
         using var bytes = new MemoryStream();
@@ -25,7 +24,7 @@ internal sealed record OutboxRow(long Id, string Topic, int? Partition, long Tim
     }
 
     /// <exception cref="KafkaException">The headers are damaged.</exception>
-    public ProducerRecord<byte[]?, byte[]?> ToRecord()
+    public ProducerRecord<byte[]?, byte[]?> ToRecord(int? partition)
     {
         using var reader = new BinaryReader(new MemoryStream(Headers), Encoding.UTF8);
         var headers = new Headers();
@@ -48,6 +47,6 @@ internal sealed record OutboxRow(long Id, string Topic, int? Partition, long Tim
             throw new KafkaException(ErrorCode.InvalidRecord, "The column record_headers is damaged.", e);
         }
 
-        return new(Topic, Partition, Timestamp, Key, Value, headers);
+        return new(Topic, partition, Timestamp, Key, Value, headers);
     }
 }

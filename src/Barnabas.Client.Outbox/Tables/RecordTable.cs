@@ -22,7 +22,7 @@ internal static class RecordTable
     private const int MaxTopicLength = 249, MaxErrorLength = 1000;
 
     /// <summary>The <see cref="KeyHash"/> of records with neither key nor partition, which have no order to keep.</summary>
-    private const long Unordered = 0;
+    public const long Unordered = 0;
 
     private const long MaxBatchBytes = 4 << 20;
 
@@ -125,28 +125,50 @@ internal static class RecordTable
 
     private static async Task<List<OutboxRow>> ReadAsync(IQueryable<Row> rows, int count, CancellationToken cancellation)
     {
-        IQueryable<OutboxRow> query = rows.OrderBy(static row => EF.Property<long>(row, Id)).Take(count).Select(static row => new OutboxRow(
+        if (await LastOfBatchAsync(rows, count, cancellation).ConfigureAwait(false) is not { } last)
+        {
+            return [];
+        }
+
+        IQueryable<OutboxRow> batch = First(rows.Where(row => EF.Property<long>(row, Id) <= last), count).Select(static row => new OutboxRow(
             EF.Property<long>(row, Id),
             EF.Property<string>(row, Topic),
             EF.Property<int?>(row, Partition),
             EF.Property<long>(row, Timestamp),
             EF.Property<byte[]?>(row, Key),
             EF.Property<byte[]?>(row, Value),
-            EF.Property<byte[]>(row, Headers)));
-        List<OutboxRow> batch = [];
-        long bytes = 0;
-        await foreach (OutboxRow row in query.AsAsyncEnumerable().WithCancellation(cancellation).ConfigureAwait(false))
+            EF.Property<byte[]>(row, Headers),
+            EF.Property<long>(row, KeyHash),
+            EF.Property<long>(row, AddedAt)));
+        return await batch.ToListAsync(cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads only sizes, because a driver receives all rows of a query, even those that nobody takes.</summary>
+    private static async Task<long?> LastOfBatchAsync(IQueryable<Row> rows, int count, CancellationToken cancellation)
+    {
+        var sizes = First(rows, count).Select(static row => new
         {
-            batch.Add(row);
-            bytes += row.Size;
+            Id = EF.Property<long>(row, Id),
+            Key = EF.Property<byte[]?>(row, Key) == null ? 0 : EF.Property<byte[]>(row, Key).Length,
+            Value = EF.Property<byte[]?>(row, Value) == null ? 0 : EF.Property<byte[]>(row, Value).Length,
+            Headers = EF.Property<byte[]>(row, Headers).Length,
+        });
+        long? last = null;
+        long bytes = 0;
+        foreach (var row in await sizes.ToListAsync(cancellation).ConfigureAwait(false))
+        {
+            last = row.Id;
+            bytes += (long)row.Key + row.Value + row.Headers;
             if (bytes >= MaxBatchBytes)
             {
                 break;
             }
         }
 
-        return batch;
+        return last;
     }
+
+    private static IQueryable<Row> First(IQueryable<Row> rows, int count) => rows.OrderBy(static row => EF.Property<long>(row, Id)).Take(count);
 
     /// <summary>Identifies the records whose order matters to each other: those of a topic with the same key, or without one, the same partition.</summary>
     private static long HashOf(ProducerRecord<byte[]?, byte[]?> record) => record is { Key: null, Partition: null }

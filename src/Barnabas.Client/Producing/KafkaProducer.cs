@@ -54,13 +54,13 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         ProducerOptionRules.Check(options);
         _serializer = new(options);
         _interceptors = new(options.Interceptors, _logger);
-        IPartitioner partitioner = options.Partitioner ?? (options.PartitionerIgnoreKeys ? new UniformStickyPartitioner() : new DefaultPartitioner());
+        Partitioner = options.Partitioner ?? (options.PartitionerIgnoreKeys ? new UniformStickyPartitioner() : new DefaultPartitioner());
         var wakeup = new Wakeup(_time, "Kafka producer");
         long NowMs() => _time.MonotonicMs;
         _accumulator = new(options, new Random(random.Next()), NowMs, wakeup.Signal);
         // A few more requests than allowed for records: those for metadata and a producer id share the connections, and must not take the place of records.
         _cluster = new(options, new Random(random.Next()), allowAutoCreation: true, options.MaxInFlightRequestsPerConnection + 3, _accumulator.IsIdle);
-        _appender = new(options, _cluster, _accumulator, partitioner, _closing.Token);
+        _appender = new(options, _cluster, _accumulator, Partitioner, _closing.Token);
         _reporter = new(_interceptors.OnAcknowledgement, _logger);
         _telemetry = new(options.ClientId);
         _metrics = new(options, _accumulator.Memory, _telemetry, NowMs);
@@ -73,6 +73,11 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
             _transactions = new(options, new(options, _cluster, new Random(random.Next()), _closing.Token), _loop, () => FlushAsync(), _logger);
         }
     }
+
+    /// <summary>For the outbox and hosted services, which read the metadata to learn why a send waits.</summary>
+    internal ClusterClient Cluster => _cluster;
+
+    internal IPartitioner Partitioner { get; }
 
     public Task<RecordMetadata> SendAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellation = default)
     {

@@ -12,6 +12,9 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
 {
     private readonly RecordScratch _scratch = new();
 
+    /// <summary>The first error for which a batch of the current transaction was given up; null if there is none.</summary>
+    public KafkaException? FirstRefusal { get; set; }
+
     public void OnAnswer(ProducerBatch batch, in BatchResponse answer, long nowMs, SenderActions actions)
     {
         PartitionSender partition = batch.Queue.Sender!;
@@ -45,7 +48,9 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
         else
         {
             partition.OnGivenUp(batch);
-            Free(batch, new(batch, Error: ErrorOf(batch, answer), RecordErrors: answer.RecordErrors), actions);
+            KafkaException refusal = ErrorOf(batch, answer);
+            FirstRefusal ??= refusal;
+            Free(batch, new CompletedBatch(batch, Error: refusal, RecordErrors: answer.RecordErrors), actions);
         }
     }
 

@@ -116,6 +116,7 @@ internal sealed class SenderMachine
     public void OnTransactionReady(ProducerIdentity identity, bool announces)
     {
         _transaction.Reset(announces);
+        _outcomes.FirstRefusal = null;
         if (identity == _identity.Current)
         {
             return;
@@ -287,7 +288,11 @@ internal sealed class SenderMachine
         if (_settings.IsTransactional)
         {
             // Only the coordinator gives a transactional producer its epochs, and only between transactions.
-            Abort(new(ErrorCode.OutOfOrderSequenceNumber, "Records of the transaction were lost."), actions);
+            KafkaException? cause = _outcomes.FirstRefusal;
+            string message = cause is null
+                ? "Records of the transaction were lost."
+                : $"Another record of the transaction was refused: {cause.Message}";
+            Abort(new KafkaException(ErrorCode.OutOfOrderSequenceNumber, message, cause), actions);
             return;
         }
 

@@ -1,0 +1,127 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Outbox.Tables;
+using Barnabas.Client.Outbox.Tests.Scenarios;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Records;
+using Barnabas.Testing;
+using Barnabas.Testing.Fakes;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Saved = Barnabas.Client.Records.ProducerRecord<string?, string?>;
+
+namespace Barnabas.Client.Outbox.Tests;
+
+/// <summary>A record that cannot be sent costs the others little, and keeps its place among those of its key.</summary>
+public sealed class HeldBackRecordTests : OutboxFixture
+{
+    private readonly SqliteFile _file = new();
+
+    [Fact]
+    public async Task Refused_record_behind_a_backlog_is_marked_and_counted_and_the_backlog_is_one_transaction()
+    {
+        ConcurrentQueue<string> counted = [];
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = static (instrument, all) =>
+        {
+            if (instrument.Meter.Name == "Barnabas.Client.Outbox")
+            {
+                all.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>(
+            (_, count, tags, _) => counted.Enqueue($"{count} {string.Join(' ', tags.ToArray().Select(static tag => tag.Value))}"));
+        listener.SetMeasurementEventCallback<double>((instrument, _, _, _) => counted.Enqueue(instrument.Name));
+        listener.Start();
+        await Kafka.CreateTopicAsync("customers", 1, ("cleanup.policy", "compact"));
+        string[] values = [.. Numbers(0, 200).Select(static number => number.PadRight(2000))];
+        await SaveAsync(values);
+        await SaveRecordsAsync(new Saved("customers", null, "no key"));
+
+        await using Instance instance = await StartAsync(Steady);
+        await Poll.UntilAsync("the refusal is counted", Bound, () => counted.Contains("1 ShopDb customers InvalidRecord"));
+
+        await RowsLeftAsync(1);
+        var records = await ReadAsync();
+        Assert.Equal(values, records.Select(static record => record.Value));
+        Assert.Equal(199, records[^1].Offset - records[0].Offset);
+        Assert.Contains("barnabas.outbox.delay", counted);
+    }
+
+    [Fact]
+    public async Task Refused_records_within_a_partition_are_found_by_halves()
+    {
+        await Kafka.CreateTopicAsync("halves", 1, ("cleanup.policy", "compact"));
+        string[] values = Numbers(0, 256);
+        string[] bad = ["77", "200"];
+        await SaveRecordsAsync([.. values.Select(value => new Saved("halves", bad.Contains(value) ? null : value, value))]);
+
+        await using Instance instance = await StartAsync(Steady);
+        await RowsLeftAsync(2);
+
+        var records = await ReadAsync("halves");
+        Assert.Equal(values.Except(bad), records.Select(static record => record.Value));
+        int markers = records.Zip(records.Skip(1)).Count(static pair => pair.Second.Offset > pair.First.Offset + 1);
+        Assert.InRange(markers, 1, 32);
+    }
+
+    [Fact]
+    public async Task Offline_partition_holds_back_only_its_topic_until_it_has_a_leader()
+    {
+        await StartClusterAsync(new KafkaClusterOptions { Brokers = 3 });
+        KafkaNode node = Kafka.Nodes[2];
+        (await Kafka.Admin.CreateTopicsAsync([new NewTopic("audit") { Assignments = [[node.Id], [Kafka.Nodes[0].Id]] }])).EnsureSuccess();
+        string key = Numbers(0, 10).First(static key => Murmur2.Partition([(byte)key[0]], 2) == 0);
+        await SaveRecordsAsync(new Saved("audit", key, "1"));
+        await using Instance instance = await StartAsync(Steady);
+        await RowsLeftAsync(0);
+        Assert.Equal(["1"], await ValuesAsync("audit"));
+
+        await node.StopAsync();
+        await SaveRecordsAsync(
+            new Saved("audit", null, "anywhere"), new Saved("audit", key, "2"), new Saved("orders", key, "flows"), new Saved("audit", key, "3"));
+        await instance.BecomesAsync(HealthStatus.Degraded, "audit-0 has no leader");
+        await RowsLeftAsync(2);
+        Assert.Equal(["flows"], await ValuesAsync());
+
+        await node.StartAgainAsync();
+        await RowsLeftAsync(0);
+        Assert.Equal(Numbers(1, 3), await ValuesAsync("audit"));
+        await instance.BecomesAsync(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task Slow_write_is_reported_and_left_to_finish()
+    {
+        TaskCompletionSource reported = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Kafka.Replies.Next(ApiKey.Produce, FakeReply.When(reported.Task));
+        await SaveAsync("1");
+        await using Instance instance = await StartAsync(Steady);
+        await instance.BecomesAsync(HealthStatus.Degraded, "s to write to orders");
+        reported.SetResult();
+        await RowsLeftAsync(0);
+        Assert.Equal(0, Assert.Single(await ReadAsync()).Offset);
+    }
+
+    [Fact]
+    public async Task Batch_is_chosen_by_the_sizes_of_its_rows()
+    {
+        await SaveRecordsAsync([new Saved("orders", null, null), .. Enumerable.Repeat(new Saved("orders", "key", new string('x', 1 << 20)), 6)]);
+        List<string> statements = [];
+        var options = new DbContextOptionsBuilder<ShopDb>();
+        UseDatabase(options.LogTo(statements.Add));
+        await using var db = new ShopDb(options.Options);
+
+        Assert.Equal(5, (await RecordTable.ReadAsync(db, 500, [], CancellationToken.None)).Count);
+        Assert.Contains(statements, static sql => sql.Contains("length(\"k\".\"record_value\")"));
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        _file.Dispose();
+    }
+
+    protected override void UseDatabase(DbContextOptionsBuilder options) => _file.Use(options);
+}
