@@ -22,8 +22,8 @@ internal static partial class ConsumerServiceLog
     [LoggerMessage(6, LogLevel.Warning, "The consumer cannot {Action}, and will retry. Consecutive failures: {Attempt}.")]
     public static partial void WillRetry(ILogger logger, Exception failure, string action, int attempt);
 
-    [LoggerMessage(7, LogLevel.Warning, "Skipped {Count} records, as the handler asked: {Offsets}.")]
-    public static partial void Skipped(ILogger logger, int count, string offsets);
+    [LoggerMessage(7, LogLevel.Warning, "Skipped {Count} records, {Reason}: {Offsets}.")]
+    public static partial void Skipped(ILogger logger, long count, string reason, string offsets);
 
     [LoggerMessage(8, LogLevel.Warning, "Handling {Count} records took {Ms} ms, but max.poll.interval.ms is {LimitMs}. They will be delivered again.")]
     public static partial void TooSlow(ILogger logger, int count, long ms, int limitMs);

@@ -10,6 +10,6 @@ public static class HostingTelemetry
     /// </summary>
     public const string ActivitySourceName = "Barnabas.Client.Hosting";
 
-    /// <summary>The meter of <c>messaging.process.duration</c>.</summary>
+    /// <summary>The meter of <c>messaging.process.duration</c>, and of the counters of retried, dead-lettered and skipped records.</summary>
     public const string MeterName = "Barnabas.Client.Hosting";
 }

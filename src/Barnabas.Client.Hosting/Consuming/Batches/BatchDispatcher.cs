@@ -1,5 +1,6 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Health;
 using Microsoft.Extensions.DependencyInjection;
@@ -117,10 +118,11 @@ internal sealed class BatchDispatcher<TKey, TValue>(
             switch (await handlerOf(scope.ServiceProvider).OnUnreadableAsync(unreadable, _attempts, context.Abort).ConfigureAwait(false))
             {
                 case AfterFailure.Retry:
+                    context.Outcomes.BatchRetried([unreadable.TopicPartition.Topic], new RecordFailure(unreadable, IsUnreadable: true));
                     PauseAfter(_attempts);
                     break;
                 case AfterFailure.Skip or AfterFailure.SkipFailingRecord:
-                    ConsumerServiceLog.Skipped(context.Logger, 1, $"{unreadable.TopicPartition}@{unreadable.Offset}");
+                    context.Outcomes.Skipped(unreadable.TopicPartition, unreadable.Offset, unreadable.Offset, 1, SkipReason.Unreadable);
                     consumer.Seek(unreadable.TopicPartition, unreadable.Offset + 1);
                     OnSucceeded();
                     break;
@@ -201,7 +203,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
                 }
 
                 ConsumerServiceLog.Failed(context.Logger, failure, batch.Count, OnFailed(ref _attempts, failure));
-                if (!Follow(await handler.OnFailureAsync(batch, failure, _attempts, context.Abort).ConfigureAwait(false), batch))
+                if (!Follow(await handler.OnFailureAsync(batch, failure, _attempts, context.Abort).ConfigureAwait(false), batch, failure))
                 {
                     throw;
                 }
@@ -250,20 +252,24 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     }
 
     /// <summary>Carries out the handler's answer to a failure. Returns false if the service has to stop.</summary>
-    private bool Follow(AfterFailure answer, ConsumerRecords<TKey, TValue> batch)
+    private bool Follow(AfterFailure answer, ConsumerRecords<TKey, TValue> batch, Exception failure)
     {
         switch (answer)
         {
             case AfterFailure.Retry:
+                context.Outcomes.BatchRetried(batch.Select(static record => record.Topic), new RecordFailure(failure, IsUnreadable: false));
                 PauseAfter(_attempts);
                 return true;
             case AfterFailure.SkipFailingRecord when batch.Count > 1:
+                context.Outcomes.BatchRetried(batch.Select(static record => record.Topic), new RecordFailure(failure, IsUnreadable: false));
                 (_suspects, _attempts) = (batch.Count, 0);
                 return true;
             case AfterFailure.Skip or AfterFailure.SkipFailingRecord:
-                IEnumerable<string> ranges = batch.GroupBy(static record => record.TopicPartition)
-                    .Select(static records => $"{records.Key}@{records.First().Offset}{(records.Count() > 1 ? $"..{records.Last().Offset}" : "")}");
-                ConsumerServiceLog.Skipped(context.Logger, batch.Count, string.Join(", ", ranges));
+                foreach (var records in batch.GroupBy(static record => record.TopicPartition))
+                {
+                    context.Outcomes.Skipped(records.Key, records.First().Offset, records.Last().Offset, records.Count(), SkipReason.Handler);
+                }
+
                 Remove(batch.Count);
                 return true;
             default:

@@ -35,7 +35,7 @@ internal static class FailureHeaders
             .Set(OriginalOffset, Text(original.Offset))
             .Set(OriginalTimestamp, Text(original.Timestamp))
             .Set(Group, group)
-            .Set(Reason, failure.IsUnreadable ? "deserialization" : "handler")
+            .Set(Reason, failure.Reason)
             .Set(ExceptionType, cause.GetType().ToString())
             .Set(ExceptionMessage, cause.Message[..Math.Min(cause.Message.Length, LongestMessage)])
             .Set(Attempts, Text(attempts))

@@ -3,7 +3,6 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Polling;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Hosting.Consuming.Handling;
 
@@ -33,7 +32,7 @@ internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue>
                 }
 
                 TimeSpan pause = context.Service.PauseAfter(attempt);
-                ConsumerServiceLog.RecordRetried(context.Logger, failure.Exception, attempts, original.TopicPartition, original.Offset, pause);
+                context.Outcomes.RetriedInPlace(original, failure, attempts, pause);
                 delivery.Retrying = new($"has failed {attempt} times in a row at {original.TopicPartition}@{original.Offset}", failure.Exception);
                 await Task.Delay(pause, context.Time, delivery.Leaving).ConfigureAwait(false);
             }
@@ -63,7 +62,6 @@ internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue>
         string? retryTopic = isWorthRetrying ? topics.RetryTopicAfter(delivery.Record.Topic) : null;
         string target = retryTopic ?? topics.DeadLetterTopicOf(original.Topic);
         await writer.WriteAsync(target, original, failure, attempts, delivery.Leaving, delivery.Cancellation).ConfigureAwait(false);
-        LogLevel level = retryTopic is null ? LogLevel.Error : LogLevel.Warning;
-        ConsumerServiceLog.RecordMoved(context.Logger, level, failure.Exception, attempts, original.TopicPartition, original.Offset, target);
+        context.Outcomes.Moved(original, failure, attempts, target, isDeadLetter: retryTopic is null);
     }
 }

@@ -35,6 +35,8 @@ internal class HandlingContext(
 
     public ProcessTelemetry Telemetry { get; } = new(client, group);
 
+    public RecordOutcomes Outcomes { get; } = new(group, logger);
+
     /// <summary>The least that <see cref="RetryAsync"/> waits between two calls.</summary>
     public TimeSpan ShortestPause { get; init; }
 
@@ -83,7 +85,11 @@ internal class HandlingContext(
         }
     }
 
-    public void Dispose() => Telemetry.Dispose();
+    public void Dispose()
+    {
+        Telemetry.Dispose();
+        Outcomes.Dispose();
+    }
 
     private Trouble? Replace(Trouble? old, Trouble? current)
     {

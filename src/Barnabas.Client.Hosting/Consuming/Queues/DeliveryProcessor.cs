@@ -9,7 +9,6 @@ using Barnabas.Client.Hosting.Consuming.Handling;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Sharing;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Hosting.Consuming.Queues;
 
@@ -130,19 +129,19 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
             string target = topics.DeadLetterTopicOf(original.Topic);
             // Goes on if the lock is lost, because this may be the record's last delivery.
             await _writer.WriteAsync(target, original, failure, attempts, stopping, context.Abort).ConfigureAwait(false);
-            ConsumerServiceLog.RecordMoved(context.Logger, LogLevel.Error, failure.Exception, attempts, original.TopicPartition, original.Offset, target);
+            context.Outcomes.Moved(original, failure, attempts, target, isDeadLetter: true);
             // Rejecting it would make a second dead letter if the group has a topic for them.
             delivery.Accept();
         }
         else if (!isWorthRetrying)
         {
-            ConsumerServiceLog.RecordRejected(context.Logger, failure.Exception, attempts, original.TopicPartition, original.Offset);
+            context.Outcomes.Rejected(original, failure, attempts);
             delivery.Reject();
         }
         else
         {
             TimeSpan pause = context.Service.PauseAfter(delivery.DeliveryCount);
-            ConsumerServiceLog.RecordReleased(context.Logger, failure.Exception, attempts, original.TopicPartition, original.Offset, pause);
+            context.Outcomes.Released(original, failure, attempts, pause);
             await Task.Delay(pause, context.Time, leaving).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             delivery.Release();
         }
