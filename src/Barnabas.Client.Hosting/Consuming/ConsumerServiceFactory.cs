@@ -61,10 +61,11 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         ServiceTransactions? transactions = service.TransactionalProducer is { } producer ? new(producer(services), context) : null;
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
         var bytes = new PolledBytes();
-        var consumer = new KafkaConsumer<TKey, TValue>(context.Consumer with { OnRead = bytes.Keep });
+        var resets = new ServiceResets([], context);
+        var consumer = new KafkaConsumer<TKey, TValue>(context.Consumer with { OnRead = bytes.Keep, ResetPolicy = resets });
         var commits = new ServiceCommits<TKey, TValue>(consumer, transactions, context);
         var dispatcher = new BatchDispatcher<TKey, TValue>(consumer, bytes, commits, transactions, handler, remedy, context);
-        return new(consumer, dispatcher, commits, [], listener, context);
+        return new(consumer, dispatcher, commits, resets, [], listener, context);
     }
 
     private PollLoop<byte[]?, byte[]?> RecordLoop<TKey, TValue>(ServiceContext context, HandlerTable<TKey, TValue> handlers)
@@ -73,13 +74,14 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         ConsumerOptions options = context.Consumer;
         var deserializer = new RecordDeserializer<TKey, TValue>(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options.Time);
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
+        var resets = new ServiceResets(topics.Read, context);
         // Dead letters need the original bytes, so records are deserialized after the poll.
         var consumer = new KafkaConsumer<byte[]?, byte[]?>(
-            context.Consumer with { KeyDeserializer = null, ValueDeserializer = null, EarliestTopics = topics.Read });
+            context.Consumer with { KeyDeserializer = null, ValueDeserializer = null, ResetPolicy = resets });
         var commits = new ServiceCommits<byte[]?, byte[]?>(consumer, transactions: null, context);
         var processor = new RecordProcessor<TKey, TValue>(
             new(handlers, deserializer, context), topics, service.DeadLetters ? new(topics, context) : null, context);
-        return new(consumer, new RecordDispatcher(processor, topics, context), commits, topics.Read, listener, context);
+        return new(consumer, new RecordDispatcher(processor, topics, context), commits, resets, topics.Read, listener, context);
     }
 
     private ConsumerOptions Resolve()

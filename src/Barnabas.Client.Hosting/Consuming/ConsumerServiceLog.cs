@@ -81,4 +81,11 @@ internal static partial class ConsumerServiceLog
 
     [LoggerMessage(26, LogLevel.Warning, "An interceptor returned other records for a repeated batch, so the handler gets the same {Count} objects as before.")]
     public static partial void NotReadAgain(ILogger logger, int count);
+
+    [LoggerMessage(27, LogLevel.Warning, "The log of {Partition} was truncated or created again, so its unread records from offset {From} on are gone. "
+        + "The service continues at offset {To}.")]
+    public static partial void LogReplaced(ILogger logger, TopicPartition partition, long from, long to);
+
+    [LoggerMessage(28, LogLevel.Warning, "The oldest offsets cannot be looked up, so the numbers of skipped records may be too high.")]
+    public static partial void StartsUnknown(ILogger logger, Exception failure);
 }

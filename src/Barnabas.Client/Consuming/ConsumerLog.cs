@@ -31,4 +31,7 @@ internal static partial class ConsumerLog
 
     [LoggerMessage(9, LogLevel.Error, "Closing the consumer from within one of its callbacks failed")]
     public static partial void CloseFailed(ILogger logger, Exception failure);
+
+    [LoggerMessage(10, LogLevel.Information, "The position {Partition}@{From} no longer exists, so it is reset to offset {To}")]
+    public static partial void PositionMoved(ILogger logger, TopicPartition partition, long from, long to);
 }

@@ -311,9 +311,16 @@ internal sealed class ConsumerLoop(
             ConsumerLog.Found(logger, partition, place.Offset, place.Error);
         }
 
+        List<PositionReset> resets;
         lock (assignment.Gate)
         {
-            positions.OnFound(asked, found, Now);
+            resets = positions.OnFound(asked, found, Now);
+            resets.ForEach(reset => options.ResetPolicy?.OnReset(reset));
+        }
+
+        foreach (PositionReset reset in resets.Where(static reset => reset.Cause != ResetCause.NoOffset))
+        {
+            ConsumerLog.PositionMoved(logger, reset.Partition, reset.From, reset.To);
         }
     });
 

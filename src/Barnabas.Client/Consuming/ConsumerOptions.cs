@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming.Assignors;
+using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Serialization;
 using Microsoft.Extensions.Logging;
 
@@ -50,7 +51,10 @@ public record ConsumerOptions : ClientOptions
     public IReadOnlyList<IConsumerAssignor> PartitionAssignmentStrategy { get; init; } = [new RangeConsumerAssignor(), new CooperativeStickyConsumerAssignor()];
 
     /// <summary><c>auto.offset.reset</c></summary>
-    public AutoOffsetReset AutoOffsetReset { get; init; } = AutoOffsetReset.Latest;
+    public AutoOffsetReset AutoOffsetReset { get => ChosenReset ?? AutoOffsetReset.Latest; init => ChosenReset = value; }
+
+    /// <summary>Null if <c>auto.offset.reset</c> is not set. Then a hosted consumer applies <c>latest</c> only to its group's first start.</summary>
+    internal AutoOffsetReset? ChosenReset { get; private init; }
 
     /// <summary><c>enable.auto.commit</c></summary>
     public bool EnableAutoCommit { get; init; } = true;
@@ -94,13 +98,13 @@ public record ConsumerOptions : ClientOptions
     /// <summary><c>default.api.timeout.ms</c>: timeout for calls that have no timeout parameter.</summary>
     public int DefaultApiTimeoutMs { get; init; } = 60_000;
 
-    /// <summary>Topics that ignore <see cref="AutoOffsetReset"/>, because none of their records may be skipped: a hosted consumer's retry topics.</summary>
-    internal IReadOnlyCollection<string> EarliestTopics { get; init; } = [];
+    /// <summary>Decides instead of <see cref="AutoOffsetReset"/>, if there is one.</summary>
+    internal IResetPolicy? ResetPolicy { get; init; }
 
     /// <summary>Receives the bytes of each record that a poll has deserialized, so that a hosted consumer can read it again.</summary>
     internal Action<ConsumerRecord<byte[]?, byte[]?>>? OnRead { get; init; }
 
-    internal AutoOffsetReset ResetOf(TopicPartition partition) => EarliestTopics.Contains(partition.Topic) ? AutoOffsetReset.Earliest : AutoOffsetReset;
+    internal AutoOffsetReset ResetOf(TopicPartition partition, ResetCause cause) => ResetPolicy?.PlaceOf(partition, cause) ?? AutoOffsetReset;
 
     /// <summary>
     /// Creates options from Kafka's properties, by their dotted names. Logs a warning that names the keys that are unknown or have no effect here.

@@ -31,6 +31,9 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
 
     public Func<ConsumerOptions, ConsumerOptions> Consumer { get; init; } = static options => options;
 
+    /// <summary>Null leaves <c>auto.offset.reset</c> unset.</summary>
+    public AutoOffsetReset? Reset { get; init; } = AutoOffsetReset.Earliest;
+
     /// <summary>Makes the service exactly-once.</summary>
     public Func<ProducerOptions, ProducerOptions>? Transactions { get; init; }
 
@@ -176,12 +179,13 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
     private ConsumerServiceOptions WithProducer(ConsumerServiceOptions service) =>
         Transactions is null ? service : service with { TransactionalProducer = _ => Producer };
 
-    private ConsumerOptions Configure(ConsumerOptions options) => Consumer(options with
+    private ConsumerOptions WithReset(ConsumerOptions options) => Reset is { } reset ? options with { AutoOffsetReset = reset } : options;
+
+    private ConsumerOptions Configure(ConsumerOptions options) => Consumer(WithReset(options) with
     {
         GroupId = group,
         GroupInstanceId = member,
         ClientId = group,
-        AutoOffsetReset = AutoOffsetReset.Earliest,
         HeartbeatIntervalMs = 200,
         Dialer = this,
     });

@@ -15,6 +15,7 @@ internal sealed class PollLoop<TKey, TValue>(
     KafkaConsumer<TKey, TValue> consumer,
     IDispatcher<TKey, TValue> dispatcher,
     ServiceCommits<TKey, TValue> commits,
+    ServiceResets resets,
     IReadOnlyCollection<string> retryTopics,
     IConsumerRebalanceListener? listener,
     ServiceContext context) : IServiceLoop, IConsumerRebalanceListener
@@ -44,6 +45,7 @@ internal sealed class PollLoop<TKey, TValue>(
     {
         try
         {
+            await resets.StartAsync(consumer, stopping).ConfigureAwait(false);
             await dispatcher.StartAsync(stopping).ConfigureAwait(false);
             Subscribe();
             TimeSpan wait = TimeSpan.Zero;
@@ -133,6 +135,7 @@ internal sealed class PollLoop<TKey, TValue>(
         ApplyPauses();
         ConsumerRecords<TKey, TValue> records = await consumer.PollAsync(wait, stopping).ConfigureAwait(false);
         dispatcher.Add(records);
+        await resets.ReportAsync(consumer, stopping).ConfigureAwait(false);
         await commits.CommitIfDueAsync(_assigned.Count, Progress, stopping).ConfigureAwait(false);
         if (_assigned.Count > 0 && context.Control.Replays.Peek() is { } request)
         {
@@ -251,6 +254,7 @@ internal sealed class PollLoop<TKey, TValue>(
                 {
                     await dispatcher.DrainAsync([.. _assigned], reason, () => commits.BeginIfDue(Progress)).ConfigureAwait(false);
                     await commits.FlushAsync(Progress(), isClosing: true).ConfigureAwait(false);
+                    await resets.ReportAsync(consumer, context.Abort).ConfigureAwait(false);
                 }
                 finally
                 {

@@ -8,4 +8,8 @@ internal sealed record SkipReason(string Name, string Text)
     public static SkipReason Handler { get; } = new("handler", "as the handler asked");
 
     public static SkipReason Unreadable { get; } = new("deserialization", "as the handler asked");
+
+    public static SkipReason Expired { get; } = new("expired", "because they were deleted before the service read them");
+
+    public static SkipReason Reset { get; } = new("offset_reset", "because the group has no valid offset and auto.offset.reset is not earliest");
 }

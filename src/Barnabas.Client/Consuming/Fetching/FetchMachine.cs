@@ -228,14 +228,14 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
 
     private FetchOutcome OutOfRange(PartitionState state, long offset, long nowMs)
     {
-        if (options.ResetOf(state.Partition).IsNone)
+        if (options.ResetOf(state.Partition, ResetCause.OutOfRange).IsNone)
         {
             return Report(state, new NoOffsetException(new Dictionary<TopicPartition, long?> { [state.Partition] = offset }), nowMs);
         }
 
         if (!GivesBufferFirst(state, nowMs))
         {
-            state.Reset(options.ResetOf(state.Partition));
+            state.Reset(options.ResetOf(state.Partition, ResetCause.OutOfRange), ResetCause.OutOfRange);
         }
 
         return FetchOutcome.WakePoll;
@@ -247,7 +247,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// </summary>
     private FetchOutcome Diverged(PartitionState state, RequestedPartition asked, FetchResponse.EpochEndOffset diverging, long nowMs)
     {
-        if (options.ResetOf(state.Partition).IsNone)
+        if (options.ResetOf(state.Partition, ResetCause.OutOfRange).IsNone)
         {
             return Report(state, new NoOffsetException(new Dictionary<TopicPartition, long?> { [state.Partition] = asked.Offset }), nowMs);
         }

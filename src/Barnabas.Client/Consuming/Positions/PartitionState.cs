@@ -32,6 +32,9 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
     /// <summary>Which offset to look up while <see cref="Phase"/> is <see cref="PositionPhase.Resetting"/>.</summary>
     public AutoOffsetReset ResetTo { get; private set; }
 
+    /// <summary>The automatic reset whose offset is being looked up; null if there is none, or the application has asked for it.</summary>
+    public PositionReset? PendingReset { get; set; }
+
     /// <summary>
     /// Changes whenever the position is set again, or the partition is revoked and assigned again. Responses to requests from an earlier version are ignored,
     /// and records fetched under one are not returned to the application.
@@ -175,6 +178,13 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
         Restart();
     }
 
+    /// <summary>A reset that the application has not asked for.</summary>
+    public void Reset(AutoOffsetReset place, ResetCause cause)
+    {
+        Reset(place);
+        PendingReset = new(Partition, cause, place, FetchPosition.Offset);
+    }
+
     /// <summary>The application has taken records.</summary>
     /// <param name="to">The position after the last of them.</param>
     /// <param name="done">The position before the last of them, if the application is still working on it.</param>
@@ -255,6 +265,7 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
     {
         _topicId = Guid.Empty;
         _done = null;
+        PendingReset = null;
         EndsWithBuffer = false;
         IsLookingUp = false;
         Session = null;

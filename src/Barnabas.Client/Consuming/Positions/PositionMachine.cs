@@ -86,10 +86,14 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
         ResetByPolicy(without, nowMs);
     }
 
-    public void OnFound(IReadOnlyList<(PartitionState State, int Version)> asked, IReadOnlyDictionary<TopicPartition, FoundOffset> found, long nowMs)
+    /// <returns>The automatic resets that have ended.</returns>
+    public List<PositionReset> OnFound(
+        IReadOnlyList<(PartitionState State, int Version)> asked, IReadOnlyDictionary<TopicPartition, FoundOffset> found, long nowMs)
     {
+        List<PositionReset> ended = [];
         foreach (PartitionState state in Ended(asked))
         {
+            PositionReset? pending = state.PendingReset;
             if (!found.TryGetValue(state.Partition, out FoundOffset offset) || offset.Error.IsRetriable)
             {
                 state.NotBeforeMs = nowMs + options.RetryBackoffMs;
@@ -102,12 +106,19 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
             {
                 // No record is that recent, so reading starts with the next one produced.
                 state.Reset(AutoOffsetReset.Latest);
+                state.PendingReset = pending;
             }
             else
             {
                 state.Seek(new(offset.Offset, offset.LeaderEpoch));
+                if (pending is not null)
+                {
+                    ended.Add(pending with { To = offset.Offset });
+                }
             }
         }
+
+        return ended;
     }
 
     /// <summary>
@@ -135,14 +146,14 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
             {
                 state.Validated(view.FindPartition(state.Partition)?.LeaderEpoch ?? state.CheckedLeaderEpoch);
             }
-            else if (options.ResetOf(state.Partition).IsNone)
+            else if (options.ResetOf(state.Partition, ResetCause.OutOfRange).IsNone)
             {
                 Report(state, new NoOffsetException(new Dictionary<TopicPartition, long?> { [state.Partition] = state.FetchPosition.Offset }), nowMs);
             }
             else if (end.LeaderEpoch is null)
             {
                 // The leader has neither this epoch nor an earlier one, so the logs have no common offset to go back to.
-                state.Reset(options.ResetOf(state.Partition));
+                state.Reset(options.ResetOf(state.Partition, ResetCause.OutOfRange), ResetCause.OutOfRange);
             }
             else
             {
@@ -210,9 +221,9 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
         List<PartitionState> stuck = [];
         foreach (PartitionState state in states)
         {
-            if (options.ResetOf(state.Partition) is { IsNone: false } place)
+            if (options.ResetOf(state.Partition, ResetCause.NoOffset) is { IsNone: false } place)
             {
-                state.Reset(place);
+                state.Reset(place, ResetCause.NoOffset);
             }
             else
             {
@@ -233,13 +244,14 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
     /// </summary>
     private void LeaveOldTopic(PartitionState state, long nowMs)
     {
-        if (options.ResetOf(state.Partition).IsNone)
+        AutoOffsetReset place = options.ResetOf(state.Partition, ResetCause.TopicRecreated);
+        if (place.IsNone)
         {
             Report(state, new NoOffsetException(new Dictionary<TopicPartition, long?> { [state.Partition] = state.FetchPosition.Offset }), nowMs);
         }
         else
         {
-            state.Reset(options.ResetOf(state.Partition));
+            state.Reset(place, ResetCause.TopicRecreated);
         }
     }
 
