@@ -35,4 +35,31 @@ public sealed class RecreatedTopicTests(Cluster cluster)
         await kafka.CommittedIsAsync(group, topic, 200);
         Assert.Equal(Enumerable.Range(100, 200), ledger.Numbers.Where(static number => number >= 100).Distinct());
     }
+
+    [Fact]
+    public async Task A_service_that_has_not_noticed_the_new_topic_commits_nothing_into_it()
+    {
+        KafkaCluster kafka = cluster.Kafka;
+        string topic = await cluster.NewTopicAsync(), group = cluster.NewName("group");
+        await kafka.FillAsync(topic, 10);
+        TaskCompletionSource handling = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource recreated = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var service = new Instance(kafka, group);
+        await service.StartBatchesAsync(Instance.Reading(topic), (_, cancellation) =>
+        {
+            service.Control.Pause();
+            handling.SetResult();
+            return recreated.Task.WaitAsync(cancellation);
+        });
+        await handling.Task.WaitAsync(Cluster.Bound);
+
+        (await kafka.Admin.DeleteTopicsAsync([topic])).EnsureSuccess();
+        await kafka.CreateTopicAsync(topic);
+        await kafka.FillAsync(topic, 20);
+        recreated.SetResult();
+        await service.StopAsync();
+
+        Assert.Equal(0, await kafka.CommittedAsync(group, topic) ?? 0);
+        Assert.DoesNotContain(service.Log, static line => line.Contains("not committed"));
+    }
 }

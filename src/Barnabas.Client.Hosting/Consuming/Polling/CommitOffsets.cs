@@ -15,7 +15,7 @@ internal static class CommitOffsets
         {
             // Epochs rise within a log, so a higher one is from another log. The next owner would not find it, and would apply auto.offset.reset.
             int? epoch = unfinished.LeaderEpoch <= position.LeaderEpoch ? unfinished.LeaderEpoch : null;
-            offsets[unfinished.TopicPartition] = new(unfinished.Offset, "", epoch);
+            offsets[unfinished.TopicPartition] = position with { Offset = unfinished.Offset, LeaderEpoch = epoch };
         }
     }
 }

@@ -14,7 +14,7 @@ namespace Barnabas.Client.Consuming.Offsets;
 /// </summary>
 internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions options, Backoff backoff, PushedMetrics.Samples commitLatency)
 {
-    /// <summary>Later versions identify topics by id, but this client keeps committed offsets by topic name.</summary>
+    /// <summary>Later versions identify topics by id, which only the offsets of hosted consumers have.</summary>
     private const short LastVersionWithNames = 9;
 
     private const short FirstFetchOfStable = 7;
@@ -47,6 +47,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
 
         MemberIdentity current = begun;
         string? unknown = null;
+        short lastVersion = offsets.Values.All(static offset => offset.TopicId != Guid.Empty) ? short.MaxValue : LastVersionWithNames;
         await WithCoordinatorAsync(
             async node =>
             {
@@ -57,10 +58,11 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
 
                 OffsetCommitRequest request = Request(offsets, current);
                 long start = options.Time.GetTimestamp();
-                using var answer = await cluster.AskAsync(node, ApiKey.OffsetCommit, version => ForVersion(request, version), cancellation, LastVersionWithNames, isCoordination: true).ConfigureAwait(false);
+                using var answer = await cluster.AskAsync(
+                    node, ApiKey.OffsetCommit, version => ForVersion(request, version), cancellation, lastVersion, isCoordination: true)
+                    .ConfigureAwait(false);
                 commitLatency.Record(options.Time.GetElapsedTime(start).TotalMilliseconds);
-                var refused = answer.Response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition)))
-                    .Where(static a => a.partition.ErrorCode != ErrorCode.None)
+                var refused = Refusals(request, answer.Response)
                     .OrderBy(static a => a.partition.ErrorCode == ErrorCode.UnknownTopicOrPartition)
                     .FirstOrDefault();
                 if (refused.partition is null)
@@ -74,6 +76,13 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
                     // This error is sorted last, so the offsets of all known topics are stored.
                     unknown = refused.Name;
                     return (ErrorCode.None, true);
+                }
+
+                if (error == ErrorCode.UnknownTopicId)
+                {
+                    // Either the topic is deleted, which the metadata will confirm, or the coordinator does not know it yet.
+                    cluster.RequestUpdate();
+                    return (error, false);
                 }
 
                 MemberIdentity now = member();
@@ -110,15 +119,34 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
         _ => false,
     };
 
+    /// <summary>The partitions whose offsets were not stored, except those of deleted topics, for which there is nothing to keep.</summary>
+    private IEnumerable<(string Name, OffsetCommitResponse.OffsetCommitResponsePartition partition)> Refusals(
+        OffsetCommitRequest request, OffsetCommitResponse response) =>
+        from topic in response.Topics
+        from partition in topic.Partitions
+        where partition.ErrorCode != ErrorCode.None
+        let name = topic.TopicId == Guid.Empty ? topic.Name : request.Topics.Find(sent => sent.TopicId == topic.TopicId)?.Name ?? topic.Name
+        where partition.ErrorCode != ErrorCode.UnknownTopicId || !IsDeleted(name, topic.TopicId)
+        select (name, partition);
+
+    private bool IsDeleted(string topic, Guid id) => cluster.View.FindTopic(topic) switch
+    {
+        null or { Error: ErrorCode.UnknownTopicOrPartition } => true,
+        var current => current.Error == ErrorCode.None && current.Id != id,
+    };
+
+    private static (string Topic, Guid TopicId) TopicOf(KeyValuePair<TopicPartition, OffsetAndMetadata> offset) => (offset.Key.Topic, offset.Value.TopicId);
+
     private OffsetCommitRequest Request(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, MemberIdentity member) => new()
     {
         GroupId = GroupId,
         GenerationIdOrMemberEpoch = member.Epoch,
         MemberId = member.MemberId,
         GroupInstanceId = member.InstanceId,
-        Topics = [.. offsets.GroupBy(static pair => pair.Key.Topic).Select(static topic => new OffsetCommitRequest.OffsetCommitRequestTopic
+        Topics = [.. offsets.GroupBy(TopicOf).Select(static topic => new OffsetCommitRequest.OffsetCommitRequestTopic
         {
-            Name = topic.Key,
+            Name = topic.Key.Topic,
+            TopicId = topic.Key.TopicId,
             Partitions = [.. topic.Select(static pair => new OffsetCommitRequest.OffsetCommitRequestPartition
             {
                 PartitionIndex = pair.Key.Partition,

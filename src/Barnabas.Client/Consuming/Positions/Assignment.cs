@@ -40,9 +40,26 @@ internal sealed class Assignment
     /// </summary>
     public Dictionary<TopicPartition, OffsetAndMetadata> Positions() => Offsets(static state => state.Position);
 
-    /// <summary>Like <see cref="Positions"/>, without those in topics that have been deleted and created again. Takes the lock itself.</summary>
-    public Dictionary<TopicPartition, OffsetAndMetadata> PositionsIn(ClusterView view) =>
-        Offsets(static state => state.Position, state => !state.PrecedesTopic(view.FindTopic(state.Partition.Topic)?.Id ?? Guid.Empty));
+    /// <summary>
+    /// Like <see cref="Positions"/>, with topic ids, and without those in topics that have been deleted and created again. Takes the lock itself.
+    /// </summary>
+    public Dictionary<TopicPartition, OffsetAndMetadata> PositionsIn(ClusterView view)
+    {
+        Dictionary<TopicPartition, OffsetAndMetadata> positions = [];
+        lock (Gate)
+        {
+            foreach (PartitionState state in All)
+            {
+                Guid current = view.FindTopic(state.Partition.Topic)?.Id ?? Guid.Empty;
+                if (state.HasPosition && !state.PrecedesTopic(current))
+                {
+                    positions[state.Partition] = new(state.Position.Offset, "", state.Position.LeaderEpoch) { TopicId = state.TopicIdOr(current) };
+                }
+            }
+        }
+
+        return positions;
+    }
 
     /// <summary>
     /// For each partition, the offset after the last record that the application has finished with: what an automatic commit covers. Takes the lock itself.
@@ -118,11 +135,11 @@ internal sealed class Assignment
         _active.RemoveAll(static state => !state.IsActive);
     }
 
-    private Dictionary<TopicPartition, OffsetAndMetadata> Offsets(Func<PartitionState, Position> positionOf, Func<PartitionState, bool>? includes = null)
+    private Dictionary<TopicPartition, OffsetAndMetadata> Offsets(Func<PartitionState, Position> positionOf)
     {
         lock (Gate)
         {
-            return All.Where(state => state.HasPosition && includes?.Invoke(state) != false).ToDictionary(static state => state.Partition, state =>
+            return All.Where(static state => state.HasPosition).ToDictionary(static state => state.Partition, state =>
             {
                 Position position = positionOf(state);
                 return new OffsetAndMetadata(position.Offset, "", position.LeaderEpoch);

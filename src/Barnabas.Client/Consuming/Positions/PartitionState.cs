@@ -226,6 +226,9 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
         return wasAnother;
     }
 
+    /// <summary>The id of the position's topic. A new position belongs to the topic that the metadata has now.</summary>
+    public Guid TopicIdOr(Guid current) => _topicId == Guid.Empty ? current : _topicId;
+
     /// <summary>Whether the position belongs to a deleted topic of the same name. It stays there while the buffer has records.</summary>
     public bool PrecedesTopic(Guid topicId) => topicId != Guid.Empty && _topicId != Guid.Empty && topicId != _topicId;
 
