@@ -88,4 +88,7 @@ internal static partial class ConsumerServiceLog
 
     [LoggerMessage(28, LogLevel.Warning, "The oldest offsets cannot be looked up, so the numbers of skipped records may be too high.")]
     public static partial void StartsUnknown(ILogger logger, Exception failure);
+
+    [LoggerMessage(29, LogLevel.Warning, "The consumer of {Topics} {Reason}.")]
+    public static partial void Stalled(ILogger logger, Exception? failure, string topics, string reason);
 }

@@ -14,9 +14,6 @@ internal class HandlingContext(
     /// <summary>How long each of the last requests (abort, commit, leave) may take once the host's shutdown timeout has expired.</summary>
     public static readonly TimeSpan LastRequestTime = TimeSpan.FromSeconds(1);
 
-    private readonly Lock _gate = new();
-    private readonly List<Trouble> _retries = [];
-
     public ConsumerServiceOptions Service => service;
 
     /// <summary>The options of the service's consumer.</summary>
@@ -40,17 +37,7 @@ internal class HandlingContext(
     /// <summary>The least that <see cref="RetryAsync"/> waits between two calls.</summary>
     public TimeSpan ShortestPause { get; init; }
 
-    /// <summary>The failure of a call that <see cref="RetryAsync"/> is still repeating; null if there is none.</summary>
-    public Trouble? Retrying
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _retries.FirstOrDefault();
-            }
-        }
-    }
+    public Waits Waits { get; } = new(client.Time);
 
     /// <summary>Repeats a call for as long as its failures are transient.</summary>
     /// <param name="action">Continues "The consumer cannot".</param>
@@ -59,29 +46,41 @@ internal class HandlingContext(
     /// <param name="isTransient">Replaces <see cref="TransientFailures.Includes"/>.</param>
     public async Task RetryAsync(string action, Func<Task> call, CancellationToken cancellation, Func<KafkaException, bool>? isTransient = null)
     {
-        Trouble? trouble = null;
-        try
+        using Waits.Call wait = Waits.Begin(action);
+        for (int attempt = 1; ; attempt++)
         {
-            for (int attempt = 1; ; attempt++)
+            try
             {
-                try
-                {
-                    await call().ConfigureAwait(false);
-                    return;
-                }
-                catch (KafkaException failure) when (isTransient?.Invoke(failure) ?? TransientFailures.Includes(failure))
-                {
-                    ConsumerServiceLog.WillRetry(logger, failure, action, attempt);
-                    trouble = Replace(trouble, new($"cannot {action}", failure));
-                }
-
-                TimeSpan pause = service.PauseAfter(attempt);
-                await Task.Delay(pause > ShortestPause ? pause : ShortestPause, Time, cancellation).ConfigureAwait(false);
+                await call().ConfigureAwait(false);
+                return;
             }
+            catch (KafkaException failure) when (isTransient?.Invoke(failure) ?? TransientFailures.Includes(failure))
+            {
+                ConsumerServiceLog.WillRetry(logger, failure, action, attempt);
+                wait.Failure = failure;
+            }
+
+            TimeSpan pause = service.PauseAfter(attempt);
+            await Task.Delay(pause > ShortestPause ? pause : ShortestPause, Time, cancellation).ConfigureAwait(false);
         }
-        finally
+    }
+
+    /// <summary>Warns once of each stall that lasts, for applications without a health check, until the result is disposed.</summary>
+    public ITimer LogStalls(Func<Trouble?> stall)
+    {
+        int sightings = 0;
+        return Time.CreateTimer(_ => Look(), null, Waits.MaxQuietTime / 2, Waits.MaxQuietTime / 2);
+
+        void Look()
         {
-            Replace(trouble, null);
+            if (stall() is not { } trouble)
+            {
+                Volatile.Write(ref sightings, 0);
+            }
+            else if (Interlocked.Increment(ref sightings) == 2)
+            {
+                ConsumerServiceLog.Stalled(logger, trouble.Cause, service.Subscription, trouble.Description);
+            }
         }
     }
 
@@ -89,23 +88,5 @@ internal class HandlingContext(
     {
         Telemetry.Dispose();
         Outcomes.Dispose();
-    }
-
-    private Trouble? Replace(Trouble? old, Trouble? current)
-    {
-        lock (_gate)
-        {
-            if (old is not null)
-            {
-                _retries.Remove(old);
-            }
-
-            if (current is not null)
-            {
-                _retries.Add(current);
-            }
-        }
-
-        return current;
     }
 }

@@ -38,11 +38,13 @@ internal sealed class PollLoop<TKey, TValue>(
     private volatile Trouble? _trouble;
 
     /// <summary>Why the service makes no progress; null if it does, or has nothing to do. Thread-safe.</summary>
-    public Trouble? Trouble => _trouble ?? context.Retrying ?? dispatcher.Trouble ?? commits.Trouble ?? ClusterTrouble()
-        ?? (context.Control.IsPaused ? new("is paused") : null);
+    public Trouble? Trouble => Stall ?? (context.Control.IsPaused ? new("is paused") : null);
+
+    private Trouble? Stall => _trouble ?? context.Waits.Failing ?? dispatcher.Trouble ?? commits.Trouble ?? ClusterTrouble() ?? context.Waits.Overdue;
 
     public async Task RunAsync(CancellationToken stopping)
     {
+        using ITimer stalls = context.LogStalls(() => stopping.IsCancellationRequested ? null : Stall);
         try
         {
             await resets.StartAsync(consumer, stopping).ConfigureAwait(false);

@@ -81,6 +81,7 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
     /// <summary>Commits, and waits for the outcome.</summary>
     public async Task CommitAsync(Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation)
     {
+        using Waits.Call wait = context.Waits.Begin("commit its offsets");
         await (transactions?.RunAsync(static () => Task.CompletedTask, offsets, () => consumer.GroupMetadata, cancellation)
             ?? consumer.CommitAsync(offsets, cancellation)).ConfigureAwait(false);
         OnSent(offsets);

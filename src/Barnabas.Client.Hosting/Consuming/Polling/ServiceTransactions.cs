@@ -30,7 +30,11 @@ internal sealed class ServiceTransactions(ITransactionalProducer producer, Servi
         try
         {
             await work().ConfigureAwait(false);
-            await producer.SendOffsetsToTransactionAsync(offsets, group(), cancellation).ConfigureAwait(false);
+            using (context.Waits.Begin("add its offsets to its transaction"))
+            {
+                await producer.SendOffsetsToTransactionAsync(offsets, group(), cancellation).ConfigureAwait(false);
+            }
+
             isCommitting = true;
             // After a timeout the commit goes on, and calling it again resumes the wait. Until its outcome is known, the batch must be neither repeated nor
             // skipped.

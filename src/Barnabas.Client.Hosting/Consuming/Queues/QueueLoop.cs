@@ -19,14 +19,16 @@ internal sealed class QueueLoop<TKey, TValue>(
     private Refusal? _refusal;
 
     public Trouble? Trouble =>
-        context.Retrying
+        context.Waits.Failing
         ?? (Volatile.Read(ref _refusal) is { } refusal && IsRecent(refusal) ? new($"cannot read: {refusal.Failure.Message.TrimEnd('.')}", refusal.Failure)
             : consumer.MembershipFailure is { } reason ? new($"cannot reach its group: {reason.TrimEnd('.')}")
-            : processor.Trouble);
+            : processor.Trouble)
+        ?? context.Waits.Overdue;
 
     public async Task RunAsync(CancellationToken stopping)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        using ITimer stalls = context.LogStalls(() => stopping.IsCancellationRequested ? null : Trouble);
         Task workers = Task.CompletedTask;
         try
         {
