@@ -91,4 +91,7 @@ internal static partial class ConsumerServiceLog
 
     [LoggerMessage(29, LogLevel.Warning, "The consumer of {Topics} {Reason}.")]
     public static partial void Stalled(ILogger logger, Exception? failure, string topics, string reason);
+
+    [LoggerMessage(30, LogLevel.Warning, "The topic {Topic} was refused, and is tried without the max.message.bytes of its source topic: {Reason}")]
+    public static partial void SizeRefused(ILogger logger, string topic, string reason);
 }

@@ -5,6 +5,7 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
 using DeadLetter = Barnabas.Client.Consuming.ConsumerRecord<byte[]?, byte[]?>;
 
 namespace Barnabas.Client.Redriving;
@@ -19,6 +20,9 @@ namespace Barnabas.Client.Redriving;
 /// <param name="topic">The dead-letter topic.</param>
 internal sealed class Redrive(IAdminClient admin, AdminOptions options, string topic)
 {
+    /// <summary>The largest record, before compression, that a service moves to its dead letters and a redrive puts back.</summary>
+    public const int MaxRecordBytes = 100 * 1024 * 1024;
+
     private const int RecordsPerTransaction = 500, BytesPerTransaction = 512 << 10, FetchBytes = 4 << 20;
 
     /// <summary>The id of both the group and the transactions.</summary>
@@ -79,8 +83,14 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     {
         await CheckTargetAsync(target, cancellation).ConfigureAwait(false);
 
-        // The broker decides how large a record may be.
-        ProducerOptions producing = WithConnection(new ProducerOptions { TransactionalId = Id, MaxRequestSize = int.MaxValue });
+        // The broker decides how large a record may be. A dead letter may have fitted only because its service compressed it.
+        ProducerOptions producing = WithConnection(new ProducerOptions
+        {
+            TransactionalId = Id,
+            MaxRequestSize = int.MaxValue,
+            BufferMemory = MaxRecordBytes,
+            CompressionType = CompressionCodec.Lz4,
+        });
         await using KafkaProducer<byte[]?, byte[]?> producer = new(producing);
         await producer.InitTransactionsAsync(cancellation).ConfigureAwait(false);
 

@@ -32,7 +32,7 @@ public sealed class FailureTopicCreationTests
     }
 
     [Fact]
-    public async Task Topics_whose_replication_the_cluster_refuses_get_the_defaults_with_a_warning()
+    public async Task Topics_whose_settings_the_cluster_refuses_get_the_defaults_with_a_warning()
     {
         string[] topics = ["orders.billing.redrive", "orders.billing.dead-letter"];
         await using var kafka = await KafkaCluster.StartAsync();
@@ -40,14 +40,38 @@ public sealed class FailureTopicCreationTests
         await kafka.FillAsync("orders", 1);
         CreateTopicsResponse refusal = new()
         {
-            Topics = [new() { Name = topics[0], ErrorCode = ErrorCode.PolicyViolation }, new() { Name = topics[1], ErrorCode = ErrorCode.PolicyViolation }],
+            Topics =
+            [
+                new() { Name = topics[0], ErrorCode = ErrorCode.InvalidReplicationFactor },
+                new() { Name = topics[1], ErrorCode = ErrorCode.PolicyViolation },
+            ],
         };
         kafka.Replies.Next(ApiKey.CreateTopics, FakeReply.Answer(refusal));
         await using var service = new Instance(kafka, "billing");
         await service.StartAsync(Instance.Reading("orders") with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
 
         Assert.Single(await kafka.ReadAsync<string>(topics[1], 1));
-        Assert.All(topics, topic => Assert.Contains(service.Log, line => line.Contains($"{topic} cannot be replicated like its source")));
+        Assert.Contains(service.Log, line => line.Contains($"{topics[0]} cannot be replicated like its source"));
+        Assert.Contains(service.Log, line => line.Contains($"{topics[1]} was refused, and is tried without the max.message.bytes"));
+    }
+
+    [Fact]
+    public async Task A_deleted_dead_letter_topic_is_created_again()
+    {
+        const string Letters = "orders.billing.dead-letter";
+        await using var kafka = await KafkaCluster.StartAsync(("auto.create.topics.enable", "false"));
+        await kafka.CreateTopicAsync("orders");
+        await kafka.FillAsync("orders", 1);
+        await using var service = new Instance(kafka, "billing");
+        await service.StartAsync(Instance.Reading("orders") with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+        await kafka.CommittedIsAsync("billing", "orders", 1);
+
+        (await kafka.Admin.DeleteTopicsAsync([Letters])).EnsureSuccess();
+        await Poll.UntilAsync("the topic is gone", Cluster.Bound, async () => (await kafka.Admin.ListTopicsAsync()).All(static topic => topic.Name != Letters));
+        await kafka.FillAsync("orders", 1, first: 1);
+
+        await kafka.CommittedIsAsync("billing", "orders", 2);
+        Assert.Equal("1", Assert.Single(await kafka.ReadAsync<string>(Letters, 1)).Value);
     }
 
     /// <summary>Waits until the topic exists.</summary>

@@ -1,6 +1,8 @@
 using Barnabas.Client.Administration;
+using Barnabas.Client.Producing;
 using Barnabas.Client.Redriving;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using Barnabas.Testing;
 
 namespace Barnabas.Client.Hosting.Tests.Consuming;
@@ -58,5 +60,35 @@ public sealed class RedriveTests(Cluster cluster)
         RedrivePlan plan = await redrive.PlanAsync(CancellationToken.None);
         await redrive.RunAsync(plan.Ends, plan.DefaultTarget!, CancellationToken.None);
         Assert.Equal(1, Volatile.Read(ref asked));
+    }
+
+    [Theory]
+    [InlineData(CompressionCodec.None, 1_499_900)]
+    [InlineData(CompressionCodec.Lz4, 2_000_000)]
+    public async Task A_record_that_just_fits_its_topic_becomes_a_dead_letter_and_is_put_back(CompressionCodec codec, int size)
+    {
+        KafkaCluster kafka = cluster.Kafka;
+        string topic = cluster.NewName("large"), group = cluster.NewName("group");
+        await kafka.CreateTopicAsync(topic, 1, ("max.message.bytes", "1500000"));
+        byte[] value = new byte[size];
+        if (codec == CompressionCodec.None)
+        {
+            new Random(1).NextBytes(value);
+        }
+
+        await using var producer = kafka.CreateProducer<string, byte[]>(new ProducerOptions { MaxRequestSize = 2 * size, CompressionType = codec });
+        await producer.SendAsync(new(topic, "key", value));
+        int attempts = 0;
+        TaskCompletionSource<byte[]> handled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var service = new Instance(kafka, group);
+        await service.StartAsync<byte[]>(
+            Instance.Reading(topic) with { DeadLetters = true },
+            all => all.Handle((record, _, _) => attempts++ == 0 ? throw new IOException("down") : Task.FromResult(handled.TrySetResult(record.Value))));
+        await kafka.CommittedIsAsync(group, topic, 1);
+
+        Redrive redrive = new(kafka.Admin, new AdminOptions { BootstrapServers = kafka.BootstrapServers }, $"{topic}.{group}.dead-letter");
+        RedrivePlan plan = await redrive.PlanAsync(CancellationToken.None);
+        await redrive.RunAsync(plan.Ends, plan.DefaultTarget!, CancellationToken.None);
+        Assert.Equal(value, await handled.Task.WaitAsync(Cluster.Bound));
     }
 }

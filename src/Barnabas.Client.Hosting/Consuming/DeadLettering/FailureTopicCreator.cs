@@ -1,3 +1,4 @@
+using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
@@ -9,10 +10,15 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 
 /// <summary>
 /// Creates the retry, redrive and dead-letter topics. A record that moves there is committed in its source topic, so they are replicated like that one.
+/// They also take its largest records.
 /// </summary>
 internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topics, ILogger logger)
 {
     private const string MinInSyncReplicas = "min.insync.replicas";
+    private const string MaxMessageBytes = "max.message.bytes";
+
+    /// <summary>Room for the <see cref="FailureHeaders"/>, and for what compression adds to bytes that it cannot shrink.</summary>
+    private const int ExtraBytes = 16 * 1024;
 
     /// <summary>Lists the topics first, because a client that may not create topics is refused even if they exist.</summary>
     public async Task CreateMissingAsync(CancellationToken cancellation)
@@ -20,13 +26,13 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
         var existing = await admin.ListTopicsAsync(cancellation: cancellation).ConfigureAwait(false);
         foreach (var missing in topics.All.Except(existing.Select(static topic => topic.Name)).GroupBy(topics.SourceOf))
         {
-            NewTopic source = await ReplicationOfAsync(missing.Key, cancellation).ConfigureAwait(false);
+            NewTopic source = await SettingsOfAsync(missing.Key, cancellation).ConfigureAwait(false);
             await CreateAsync([.. missing.Select(name => source with { Name = name })], cancellation).ConfigureAwait(false);
         }
     }
 
     /// <summary>Leaves to the broker's defaults what cannot be read, because the topic does not exist yet or an ACL is missing.</summary>
-    private async Task<NewTopic> ReplicationOfAsync(string source, CancellationToken cancellation)
+    private async Task<NewTopic> SettingsOfAsync(string source, CancellationToken cancellation)
     {
         var described = (await admin.DescribeTopicsAsync([source], cancellation: cancellation).ConfigureAwait(false))[source];
         if (!IsReadable(described, source, "replication factor"))
@@ -38,9 +44,19 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
         NewTopic like = new(source, ReplicationFactor: described.Value.Partitions.Min(static partition => (short?)partition.Replicas.Length));
         var resource = ConfigResource.Topic(source);
         var config = (await admin.DescribeConfigsAsync([resource], cancellation: cancellation).ConfigureAwait(false))[resource];
+        if (!IsReadable(config, source, $"{MinInSyncReplicas} and {MaxMessageBytes}"))
+        {
+            return like;
+        }
+
+        if (long.TryParse(config.Value.Find(MaxMessageBytes)?.Value, CultureInfo.InvariantCulture, out long limit))
+        {
+            string withHeaders = Math.Min(limit + ExtraBytes, int.MaxValue).ToString(CultureInfo.InvariantCulture);
+            like = like with { Configs = like.Configs.Add(MaxMessageBytes, withHeaders) };
+        }
 
         // A value that the source inherits from the brokers is inherited by the new topics too, and should keep following the brokers.
-        return IsReadable(config, source, MinInSyncReplicas) && config.Value.Find(MinInSyncReplicas) is { Source: ConfigSource.DynamicTopic, Value: { } value }
+        return config.Value.Find(MinInSyncReplicas) is { Source: ConfigSource.DynamicTopic, Value: { } value }
             ? like with { Configs = like.Configs.Add(MinInSyncReplicas, value) }
             : like;
     }
@@ -73,6 +89,11 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
                     ConsumerServiceLog.TopicCreated(logger, topic.Name);
                     break;
                 case { Code: ErrorCode.TopicAlreadyExists }:
+                    break;
+                case { Code: ErrorCode.InvalidConfig or ErrorCode.PolicyViolation } refusal when topic.Configs.ContainsKey(MaxMessageBytes):
+                    // A cluster that caps the size of records must not cost the topic its replicas.
+                    ConsumerServiceLog.SizeRefused(logger, topic.Name, refusal.Message);
+                    await CreateAsync([topic with { Configs = topic.Configs.Remove(MaxMessageBytes) }], cancellation).ConfigureAwait(false);
                     break;
                 case { Code: ErrorCode.InvalidReplicationFactor or ErrorCode.InvalidConfig or ErrorCode.PolicyViolation } refusal
                     when topic.ReplicationFactor is not null:

@@ -4,6 +4,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Client.Redriving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 
@@ -13,15 +14,20 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 internal sealed class FailureWriter(FailureTopics topics, HandlingContext context) : IAsyncDisposable
 {
     /// <summary>The topic's <c>max.message.bytes</c> should decide what is too large, not the producer.</summary>
-    private const int LargestRecord = 100 * 1024 * 1024;
+    private const int LargestRecord = Redrive.MaxRecordBytes;
 
     /// <summary>A producer that gets no time to close warns of lost records, even if it has none.</summary>
     private static readonly TimeSpan CloseTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>How often a write that waits checks whether its topic still exists.</summary>
+    private static readonly TimeSpan TopicCheckInterval = TimeSpan.FromSeconds(3);
 
     // The original may have fitted into its topic only because it was compressed.
     private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(Connect(
         new ProducerOptions { LingerMs = 0, CompressionType = CompressionCodec.Lz4, MaxRequestSize = LargestRecord, BufferMemory = LargestRecord },
         context.Client));
+
+    private bool _isRecreating;
 
     /// <summary>Whether a record that its topic refuses is sent again until the topic accepts it, instead of stopping the service.</summary>
     public bool RetriesRefusals { get; init; }
@@ -51,7 +57,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
         var record = new ProducerRecord<byte[]?, byte[]?>(topic, null, null, original.Key, original.Value, headers);
         try
         {
-            await context.RetryAsync($"write to {topic}", () => _producer.SendAsync(record, cancellation), leaving, IsTransient).ConfigureAwait(false);
+            await context.RetryAsync($"write to {topic}", () => SendAsync(record, cancellation), leaving, IsTransient).ConfigureAwait(false);
         }
         catch (KafkaException refusal)
         {
@@ -68,6 +74,47 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     {
         await _producer.CloseAsync(context.Abort.IsCancellationRequested ? TimeSpan.Zero : CloseTime).ConfigureAwait(false);
         await _producer.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task SendAsync(ProducerRecord<byte[]?, byte[]?> record, CancellationToken cancellation)
+    {
+        Task sent = _producer.SendAsync(record, cancellation);
+        for (int attempt = 1; !sent.IsCompleted; attempt++)
+        {
+            await sent.WaitAsync(TopicCheckInterval, context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!sent.IsCompleted && _producer.Cluster.View.FindTopic(record.Topic) is { Error: ErrorCode.UnknownTopicOrPartition })
+            {
+                await RecreateTopicsAsync(attempt, cancellation).ConfigureAwait(false);
+            }
+        }
+
+        await sent.ConfigureAwait(false);
+    }
+
+    /// <summary>Operators delete a dead-letter topic to empty it. One of the writes that wait for it creates it again.</summary>
+    private async Task RecreateTopicsAsync(int attempt, CancellationToken cancellation)
+    {
+        if (Interlocked.Exchange(ref _isRecreating, true))
+        {
+            return;
+        }
+
+        try
+        {
+            AdminClient admin = CreateAdmin();
+            await using (admin.ConfigureAwait(false))
+            {
+                await new FailureTopicCreator(admin, topics, context.Logger).CreateMissingAsync(cancellation).ConfigureAwait(false);
+            }
+        }
+        catch (KafkaException failure)
+        {
+            ConsumerServiceLog.WillRetry(context.Logger, failure, "create its retry and dead-letter topics", attempt);
+        }
+        finally
+        {
+            Volatile.Write(ref _isRecreating, false);
+        }
     }
 
     /// <summary>A client that may not write to any topic gets no producer id, and that missing ACL is reported as one on the cluster.</summary>
