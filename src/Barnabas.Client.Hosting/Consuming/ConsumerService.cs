@@ -8,9 +8,13 @@ namespace Barnabas.Client.Hosting.Consuming;
 /// <summary>Ties the loop of a hosted consumer or a queue service to the lifetime of the host.</summary>
 /// <param name="name">Names the consumer in health checks.</param>
 /// <param name="create">Checks the options and creates the loop. Its token is cancelled when the host's shutdown timeout expires.</param>
-internal sealed class ConsumerService(string name, Func<CancellationToken, IServiceLoop> create) : BackgroundService, IConsumerServiceHealth
+internal sealed class ConsumerService(string name, Func<CancellationToken, IServiceLoop> create)
+    : BackgroundService, IHostedLifecycleService, IConsumerServiceHealth
 {
     private readonly CancellationTokenSource _abort = new();
+
+    /// <summary>Has no timer and is not disposed, because a host may be stopped after it was disposed.</summary>
+    private readonly CancellationTokenSource _stopping = new();
     private IServiceLoop? _loop;
 
     public string Name => name;
@@ -30,6 +34,15 @@ internal sealed class ConsumerService(string name, Func<CancellationToken, IServ
         _loop = create(_abort.Token);
         return base.StartAsync(cancellationToken);
     }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>The host stops its services in turn, within one timeout, so all of them stop taking records here.</summary>
+    public Task StoppingAsync(CancellationToken cancellationToken) => _stopping.CancelAsync();
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
@@ -52,9 +65,10 @@ internal sealed class ConsumerService(string name, Func<CancellationToken, IServ
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, _stopping.Token);
         try
         {
-            await _loop!.RunAsync(stoppingToken).ConfigureAwait(false);
+            await _loop!.RunAsync(stopping.Token).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
