@@ -16,6 +16,9 @@ internal sealed class Delivery(ConsumerRecord<byte[]?, byte[]?> record, Cancella
     /// <summary>The handler's token.</summary>
     public CancellationToken Cancellation => cancellation;
 
+    /// <summary>The number of failed attempts in place.</summary>
+    public int Failures { get; set; }
+
     /// <summary>The last failure, once the record is being retried in place. Thread-safe.</summary>
     public Trouble? Retrying { get => _retrying; set => _retrying = value; }
 }

@@ -6,6 +6,6 @@ internal interface IRecordProcessor : IAsyncDisposable
     /// <summary>Called once, before the first record.</summary>
     Task StartAsync(CancellationToken stopping);
 
-    /// <summary>Returns true if the record may be committed, and false if it was interrupted. An exception stops the service.</summary>
-    Task<bool> ProcessAsync(Delivery delivery);
+    /// <summary>Makes one attempt at a record. An exception stops the service.</summary>
+    Task<AttemptResult> ProcessAsync(Delivery delivery);
 }

@@ -7,7 +7,7 @@ using Barnabas.Client.Hosting.Consuming.Polling;
 namespace Barnabas.Client.Hosting.Consuming.Handling;
 
 /// <summary>
-/// Takes one record through deserialization, its handler and its retries in place. If it still fails, it moves to the next retry topic or to the dead letters.
+/// Takes one record through deserialization and its handler. If it fails its last retry in place, it moves to the next retry topic or to the dead letters.
 /// Thread-safe.
 /// </summary>
 internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue> handler, FailureTopics topics, FailureWriter? writer, ServiceContext context)
@@ -15,35 +15,36 @@ internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue>
 {
     public Task StartAsync(CancellationToken stopping) => writer?.CreateTopicsAsync(stopping) ?? Task.CompletedTask;
 
-    public async Task<bool> ProcessAsync(Delivery delivery)
+    public async Task<AttemptResult> ProcessAsync(Delivery delivery)
     {
         ConsumerRecord<byte[]?, byte[]?> original = topics.Original(delivery.Record);
-        Task<RecordFailure?> AttemptAsync() => handler.AttemptAsync(original, onHandling: null, delivery.Leaving, delivery.Cancellation);
         try
         {
-            for (int attempt = 1; await AttemptAsync().ConfigureAwait(false) is { } failure; attempt++)
+            if (await handler.AttemptAsync(original, onHandling: null, delivery.Leaving, delivery.Cancellation).ConfigureAwait(false) is not { } failure)
             {
-                bool isWorthRetrying = context.Service.IsWorthRetrying(failure.Exception);
-                int attempts = topics.EarlierAttempts(delivery.Record) + attempt;
-                if (!isWorthRetrying || attempt > context.Service.Retries)
-                {
-                    await MoveAsync(delivery, original, failure, attempts, isWorthRetrying).ConfigureAwait(false);
-                    break;
-                }
-
-                TimeSpan pause = context.Service.PauseAfter(attempt);
-                context.Outcomes.RetriedInPlace(original, failure, attempts, pause);
-                delivery.Retrying = new($"has failed {attempt} times in a row at {original.TopicPartition}@{original.Offset}", failure.Exception);
-                await Task.Delay(pause, context.Time, delivery.Leaving).ConfigureAwait(false);
+                return AttemptResult.Finished;
             }
 
-            return true;
+            delivery.Failures++;
+            bool isWorthRetrying = context.Service.IsWorthRetrying(failure.Exception);
+            int attempts = topics.EarlierAttempts(delivery.Record) + delivery.Failures;
+            if (!isWorthRetrying || delivery.Failures > context.Service.Retries)
+            {
+                // From here on the record waits for the write, which reports itself.
+                delivery.Retrying = null;
+                await MoveAsync(delivery, original, failure, attempts, isWorthRetrying).ConfigureAwait(false);
+                return AttemptResult.Finished;
+            }
+
+            context.Outcomes.RetriedInPlace(original, failure, attempts, context.Service.PauseAfter(delivery.Failures));
+            delivery.Retrying = new($"has failed {delivery.Failures} times in a row at {original.TopicPartition}@{original.Offset}", failure.Exception);
+            return AttemptResult.Retry;
         }
         catch (Exception e)
             when (delivery.Cancellation.IsCancellationRequested || (e is OperationCanceledException && delivery.Leaving.IsCancellationRequested))
         {
             ConsumerServiceLog.Interrupted(context.Logger, e, original.TopicPartition, original.Offset);
-            return false;
+            return AttemptResult.Interrupted;
         }
     }
 

@@ -167,6 +167,10 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
         lock (_gate)
         {
             _schedule.Forget(partitions);
+            foreach (Delivery suspended in _runningSince.Keys.Where(delivery => partitions.Contains(delivery.Record.TopicPartition)).ToArray())
+            {
+                _runningSince.Remove(suspended);
+            }
         }
 
         foreach (TopicPartition partition in partitions)
@@ -235,19 +239,63 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
     {
         for (RecordSchedule<Delivery>.Entry? entry = first; entry is not null;)
         {
-            bool isFinished = false;
+            AttemptResult result = AttemptResult.Interrupted;
             ExceptionDispatchInfo? failure = null;
             try
             {
-                isFinished = await processor.ProcessAsync(entry.Item!).ConfigureAwait(false);
+                result = await processor.ProcessAsync(entry.Item!).ConfigureAwait(false);
             }
             catch (Exception e)
             {
                 failure = ExceptionDispatchInfo.Capture(e);
             }
 
-            entry = End(entry, isFinished, failure);
+            entry = result == AttemptResult.Retry ? Suspend(entry) : End(entry, result == AttemptResult.Finished, failure);
         }
+    }
+
+    /// <summary>Begins the backoff of a record, and returns the worker's next one.</summary>
+    private RecordSchedule<Delivery>.Entry? Suspend(RecordSchedule<Delivery>.Entry entry)
+    {
+        lock (_gate)
+        {
+            _schedule.Suspend();
+            _ = ResumeLaterAsync(entry, entry.Item!);
+            return StartRecord();
+        }
+    }
+
+    private async Task ResumeLaterAsync(RecordSchedule<Delivery>.Entry entry, Delivery delivery)
+    {
+        ExceptionDispatchInfo? failure = null;
+        try
+        {
+            await Task.Delay(context.Service.PauseAfter(delivery.Failures), context.Time, delivery.Leaving)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        }
+        catch (ArgumentOutOfRangeException tooLong)
+        {
+            failure = ExceptionDispatchInfo.Capture(tooLong);
+        }
+
+        lock (_gate)
+        {
+            _failure ??= failure;
+            _schedule.Resume(entry);
+            if (delivery.Leaving.IsCancellationRequested)
+            {
+                _schedule.Halt(delivery.Record.TopicPartition);
+                SignalChange();
+            }
+
+            StartWorkers();
+        }
+    }
+
+    private void SignalChange()
+    {
+        _changed?.SetResult();
+        _changed = null;
     }
 
     /// <summary>Records the outcome of a record, and returns the worker's next one.</summary>
@@ -264,8 +312,7 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
 
             if (!isFinished || _schedule.Finish(entry) || _isDraining)
             {
-                _changed?.SetResult();
-                _changed = null;
+                SignalChange();
             }
 
             return StartRecord();

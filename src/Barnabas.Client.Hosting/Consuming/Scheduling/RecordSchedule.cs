@@ -49,7 +49,7 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
         }
     }
 
-    /// <summary>Starts the oldest record that may run; null if there is none. The caller must finish or abandon it.</summary>
+    /// <summary>Starts the oldest record that may run; null if there is none. The caller must finish, suspend or abandon it.</summary>
     public Entry? Start()
     {
         while (Running < concurrency && _ready.TryDequeue(out Entry? entry, out _))
@@ -91,6 +91,16 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
         }
 
         return wasFull && !IsFull(state);
+    }
+
+    /// <summary>Frees the place of a started record for another one. It keeps its order key, and its partition is not idle.</summary>
+    public void Suspend() => Running--;
+
+    /// <summary>Lets a suspended record start again.</summary>
+    public void Resume(Entry entry)
+    {
+        entry.Owner.Running--;
+        _ready.Enqueue(entry, entry.Sequence);
     }
 
     /// <summary>Leaves a started record unfinished. Nothing after it can be committed, so its partition starts no more records.</summary>
@@ -176,6 +186,7 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
         /// <summary>The newest unfinished record of each order key.</summary>
         public Dictionary<byte[], Entry> LastOfKey { get; } = new(KeyComparer.Instance);
 
+        /// <summary>Includes the suspended records.</summary>
         public int Running { get; set; }
 
         public long LastStarted { get; set; } = -1;

@@ -99,7 +99,8 @@ public sealed class RecordDispatcherTests : IDisposable
 
         public Task StartAsync(CancellationToken stopping) => Task.CompletedTask;
 
-        public Task<bool> ProcessAsync(Delivery delivery) => Of(delivery.Record.Offset).Task;
+        public async Task<AttemptResult> ProcessAsync(Delivery delivery) =>
+            await Of(delivery.Record.Offset).Task ? AttemptResult.Finished : AttemptResult.Interrupted;
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
