@@ -29,7 +29,10 @@ internal sealed class ProcessTelemetry : IDisposable
     public bool IsEnabled => _source.HasListeners() || _duration.Enabled;
 
     /// <summary>Runs the handler within a span. The handler's exceptions are passed on.</summary>
-    public async Task RunAsync<TKey, TValue>(ConsumerRecords<TKey, TValue> records, Func<Task> handle)
+    /// <param name="records">The span links to their senders.</param>
+    /// <param name="handle">Calls the handler.</param>
+    /// <param name="parent">The record whose trace and baggage the span continues; null for a batch, which has many.</param>
+    public async Task RunAsync<TKey, TValue>(ConsumerRecords<TKey, TValue> records, Func<Task> handle, ConsumerRecord<TKey, TValue>? parent = null)
     {
         if (!IsEnabled)
         {
@@ -39,7 +42,7 @@ internal sealed class ProcessTelemetry : IDisposable
 
         TagList tags = TagsOf(records, out string name);
         long start = _options.Time.GetTimestamp();
-        using Activity? activity = Begin(records, name, tags);
+        using Activity? activity = Begin(records, parent, name, tags);
         try
         {
             await handle().ConfigureAwait(false);
@@ -63,7 +66,7 @@ internal sealed class ProcessTelemetry : IDisposable
         _meter.Dispose();
     }
 
-    private Activity? Begin<TKey, TValue>(ConsumerRecords<TKey, TValue> records, string name, TagList tags)
+    private Activity? Begin<TKey, TValue>(ConsumerRecords<TKey, TValue> records, ConsumerRecord<TKey, TValue>? parent, string name, TagList tags)
     {
         if (!_source.HasListeners())
         {
@@ -73,7 +76,16 @@ internal sealed class ProcessTelemetry : IDisposable
         tags.Add("messaging.operation.type", Process);
         tags.Add("messaging.batch.message_count", records.Count);
         tags.Add("messaging.client.id", _options.ClientId);
-        return _source.StartActivity(name, ActivityKind.Consumer, default(ActivityContext), tags, RecordLinks.Of(records));
+        Activity? activity = _source.StartActivity(name, ActivityKind.Consumer, parent?.TraceContext ?? default, tags, RecordLinks.Of(records));
+        if (activity is not null && parent is not null)
+        {
+            foreach (var (key, value) in RecordTraceContext.ReadBaggage(parent.Headers))
+            {
+                activity.AddBaggage(key, value);
+            }
+        }
+
+        return activity;
     }
 
     private TagList TagsOf<TKey, TValue>(ConsumerRecords<TKey, TValue> records, out string name)

@@ -21,6 +21,9 @@ internal static class RecordTraceContext
         return parent is not null && ActivityContext.TryParse(parent, state, isRemote: true, out ActivityContext context) ? context : null;
     }
 
+    public static IEnumerable<KeyValuePair<string, string?>> ReadBaggage(IReadOnlyList<Header> headers) =>
+        DistributedContextPropagator.Current.ExtractBaggage(headers, Get) ?? [];
+
     /// <summary>
     /// Returns a copy of the headers with the activity's trace context added. The originals stay as they are, because the application owns them and may send
     /// them again.

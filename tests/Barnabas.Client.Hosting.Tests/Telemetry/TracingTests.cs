@@ -70,6 +70,24 @@ public sealed class TracingTests(Cluster cluster)
     }
 
     [Fact]
+    public async Task The_handler_of_one_record_continues_the_trace_and_the_baggage_of_its_sender()
+    {
+        string topic = await cluster.NewTopicAsync();
+        using var spans = new Spans();
+        using var source = new ActivitySource(nameof(Spans));
+        using (source.StartActivity("request")!.AddBaggage("tenant", "north"))
+        {
+            await cluster.Kafka.FillAsync(topic, 1);
+        }
+
+        await using var service = new Instance(cluster.Kafka, topic);
+        await service.StartAsync(Instance.Reading(topic), static (_, _) => Task.CompletedTask);
+
+        Activity send = await spans.NamedAsync("send " + topic), process = await spans.NamedAsync("process " + topic);
+        Assert.Equal((send.TraceId, send.SpanId, "north"), (process.TraceId, process.ParentSpanId, process.GetBaggageItem("tenant")));
+    }
+
+    [Fact]
     public async Task The_fetch_and_the_handler_of_a_queue_have_spans_that_link_to_the_send()
     {
         string topic = await cluster.NewTopicAsync();

@@ -46,5 +46,5 @@ internal sealed class RecordAttempts<TKey, TValue>(HandlerTable<TKey, TValue> ha
     }
 
     private Task HandleInSpanAsync(ConsumerRecord<TKey, TValue> record, CancellationToken cancellation) =>
-        context.Telemetry.RunAsync<TKey, TValue>(new([record]), () => handlers.HandleAsync(record, context.Scopes, cancellation));
+        context.Telemetry.RunAsync<TKey, TValue>(new([record]), () => handlers.HandleAsync(record, context.Scopes, cancellation), parent: record);
 }
