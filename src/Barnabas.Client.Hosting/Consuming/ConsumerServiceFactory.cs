@@ -27,7 +27,7 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
             handlers.Check();
             string remedy = $"return {nameof(AfterFailure)}.{nameof(AfterFailure.Skip)} from "
                 + $"{batches.Name}.{nameof(IBatchHandler<,>.OnUnreadableAsync)}";
-            return BatchLoop<TKey, TValue>(Context(name, options, abort), batches.Resolve, remedy);
+            return BatchLoop<TKey, TValue>(Context(name, options, abort), batches.Resolve, remedy, timesBatches: service.HasHandlerTimeout);
         });
     }
 
@@ -52,11 +52,12 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         {
             ServiceContext context = Prepare(abort);
             var handler = new RecordByRecordHandler<TKey, TValue>(handlers, context);
-            return BatchLoop<TKey, TValue>(context, _ => handler, remedy: null);
+            return BatchLoop<TKey, TValue>(context, _ => handler, remedy: null, timesBatches: false);
         });
     }
 
-    private PollLoop<TKey, TValue> BatchLoop<TKey, TValue>(ServiceContext context, Func<IServiceProvider, IBatchHandler<TKey, TValue>> handler, string? remedy)
+    private PollLoop<TKey, TValue> BatchLoop<TKey, TValue>(
+        ServiceContext context, Func<IServiceProvider, IBatchHandler<TKey, TValue>> handler, string? remedy, bool timesBatches)
     {
         ServiceTransactions? transactions = service.TransactionalProducer is { } producer ? new(producer(services), context) : null;
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
@@ -64,7 +65,7 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         var resets = new ServiceResets([], context);
         var consumer = new KafkaConsumer<TKey, TValue>(context.Consumer with { OnRead = bytes.Keep, ResetPolicy = resets });
         var commits = new ServiceCommits<TKey, TValue>(consumer, transactions, context);
-        var dispatcher = new BatchDispatcher<TKey, TValue>(consumer, bytes, commits, transactions, handler, remedy, context);
+        var dispatcher = new BatchDispatcher<TKey, TValue>(consumer, bytes, commits, transactions, handler, remedy, timesBatches, context);
         return new(consumer, dispatcher, commits, resets, [], listener, context);
     }
 

@@ -65,8 +65,17 @@ public sealed record ConsumerServiceOptions
     /// </summary>
     public Func<Exception, bool>? RetryIf { get; init; }
 
+    /// <summary>
+    /// How long one call of a handler may take, for a record or for a batch; no limit by default. Then its token is cancelled,
+    /// and the call fails with a <see cref="TimeoutException"/>, even if the handler returns normally. To keep the order, the
+    /// service waits for a handler that ignores its token, and is degraded meanwhile.
+    /// </summary>
+    public TimeSpan HandlerTimeout { get; init; } = Timeout.InfiniteTimeSpan;
+
     /// <summary>A readable description of the subscription.</summary>
     internal string Subscription => Pattern is null ? string.Join(", ", Topics) : $"topics like {Pattern}";
+
+    internal bool HasHandlerTimeout => HandlerTimeout != Timeout.InfiniteTimeSpan;
 
     internal bool IsWorthRetrying(Exception failure) => RetryIf?.Invoke(failure) ?? true;
 

@@ -6,12 +6,20 @@ namespace Barnabas.Client.Hosting.Consuming;
 /// <summary>Refuses options that cannot work, with a <see cref="ClientConfigurationException"/> that keeps the host from starting. Stateless.</summary>
 internal static class ConsumerServiceRules
 {
+    /// <summary>The longest time that a timer accepts.</summary>
+    private const int MaxTimeoutDays = 49;
+
     public static void Check(ConsumerServiceOptions service, ConsumerOptions consumer)
     {
         Refuse((service.Pattern is null) == (service.Topics.Count == 0), "A hosted consumer needs either Topics or a Pattern to subscribe to.");
         Refuse(string.IsNullOrEmpty(consumer.GroupId), "group.id is not set. A hosted consumer needs a group to commit its offsets.");
         Refuse(service.RetryPause < TimeSpan.Zero || service.RetryPauseMax < TimeSpan.Zero, "RetryPause and RetryPauseMax must not be negative.");
+        CheckHandlerTimeout(service.HandlerTimeout);
     }
+
+    public static void CheckHandlerTimeout(TimeSpan timeout) => Refuse(
+        timeout != Timeout.InfiniteTimeSpan && timeout.TotalDays is <= 0 or > MaxTimeoutDays,
+        $"HandlerTimeout is {timeout}, but must be above zero and at most {MaxTimeoutDays} days, or Timeout.InfiniteTimeSpan.");
 
     public static void CheckForBatches(ConsumerServiceOptions service)
     {

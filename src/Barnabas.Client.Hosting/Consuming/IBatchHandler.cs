@@ -16,7 +16,8 @@ public interface IBatchHandler<TKey, TValue>
     /// </param>
     /// <param name="cancellation">
     /// Cancelled when the host's shutdown timeout expires, not when the shutdown begins, so that the batch can be finished. Also cancelled shortly before the
-    /// transaction of several records would time out; they are then delivered again in smaller batches.
+    /// transaction of several records would time out; they are then delivered again in smaller batches. The same holds for
+    /// <see cref="ConsumerServiceOptions.HandlerTimeout"/>, if <see cref="OnFailureAsync"/> asks for a retry.
     /// </param>
     Task HandleAsync(ConsumerRecords<TKey, TValue> records, CancellationToken cancellation);
 

@@ -13,7 +13,7 @@ public interface ISingleRecordHandler<TKey, TValue>
     /// <param name="record">A record that comes from a retry topic has the topic, partition, offset and timestamp of the original.</param>
     /// <param name="cancellation">
     /// Cancelled when the host's shutdown timeout expires, when a rebalance cannot wait for the handler any longer, when a queue's lock is lost,
-    /// or after a queue service's <see cref="QueueServiceOptions.HandlerTimeout"/>.
+    /// or after the service's <c>HandlerTimeout</c>.
     /// </param>
     Task HandleAsync(ConsumerRecord<TKey, TValue> record, CancellationToken cancellation);
 }

@@ -11,7 +11,10 @@ namespace Barnabas.Client.Hosting.Consuming.Batches;
 /// Passes the records of a poll to a handler in one or more batches, and commits each. The handler runs between two polls, so no partition is revoked while it
 /// runs.
 /// </summary>
-/// <remarks><c>remedy</c> tells the operator how the code could get past an unreadable record.</remarks>
+/// <remarks>
+/// <c>remedy</c> tells the operator how the code could get past an unreadable record. <c>timesBatches</c> is whether the
+/// <see cref="ConsumerServiceOptions.HandlerTimeout"/> applies to each batch.
+/// </remarks>
 internal sealed class BatchDispatcher<TKey, TValue>(
     KafkaConsumer<TKey, TValue> consumer,
     PolledBytes bytes,
@@ -19,6 +22,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     ServiceTransactions? transactions,
     Func<IServiceProvider, IBatchHandler<TKey, TValue>> handlerOf,
     string? remedy,
+    bool timesBatches,
     ServiceContext context) : IDispatcher<TKey, TValue>
 {
     private const long NotHandling = long.MinValue;
@@ -28,8 +32,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
 
     private static readonly Trouble TooSlow = new("has spent more than max.poll.interval.ms on a batch");
 
-    private readonly BatchSizer _sizer = new(
-        context.Consumer.MaxPollRecords, transactions?.Timeout is { } timeout && timeout < context.MaxPollInterval ? timeout : context.MaxPollInterval);
+    private readonly BatchSizer _sizer = new(context.Consumer.MaxPollRecords, TimeLimitOf(context, transactions, timesBatches));
 
     /// <summary>The records that have not been handled, in the order of the polls.</summary>
     private ConsumerRecords<TKey, TValue> _backlog = ConsumerRecords<TKey, TValue>.Empty;
@@ -134,6 +137,12 @@ internal sealed class BatchDispatcher<TKey, TValue>(
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
+    private static TimeSpan TimeLimitOf(ServiceContext context, ServiceTransactions? transactions, bool timesBatches)
+    {
+        TimeSpan?[] limits = [context.MaxPollInterval, transactions?.Timeout, timesBatches ? context.Service.HandlerTimeout : null];
+        return limits.OfType<TimeSpan>().Min();
+    }
+
     /// <summary>The first records of the backlog, as objects that no handler has seen. Null if they have to be polled again.</summary>
     private ConsumerRecords<TKey, TValue>? Take(int count)
     {
@@ -202,6 +211,12 @@ internal sealed class BatchDispatcher<TKey, TValue>(
                     return;
                 }
 
+                if (timesBatches && failure is TimeoutException)
+                {
+                    // A batch of the same size could time out for ever.
+                    _sizer.Restart();
+                }
+
                 ConsumerServiceLog.Failed(context.Logger, failure, batch.Count, OnFailed(ref _attempts, failure));
                 if (!Follow(await handler.OnFailureAsync(batch, failure, _attempts, context.Abort).ConfigureAwait(false), batch, failure))
                 {
@@ -231,7 +246,11 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         {
             long start = context.Time.GetTimestamp();
             Volatile.Write(ref _handlingSince, start);
-            await handler.HandleAsync(batch, cancellation).ConfigureAwait(false);
+            Task handling = timesBatches
+                ? HandlerTimeouts.RunAsync(
+                    context, $"the batch from {batch[0].TopicPartition}@{batch[0].Offset}", token => handler.HandleAsync(batch, token), cancellation)
+                : handler.HandleAsync(batch, cancellation);
+            await handling.ConfigureAwait(false);
             elapsed = context.Time.GetElapsedTime(start);
             _sizer.OnHandled(batch.Count, elapsed);
         }

@@ -1,5 +1,6 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.Polling;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Barnabas.Client.Hosting.Consuming.Handling;
@@ -59,7 +60,14 @@ internal sealed class HandlerTable<TKey, TValue>
 
     /// <summary>Runs the record's handler in a scope of its own.</summary>
     /// <exception cref="InvalidOperationException">No handler takes the record's value.</exception>
-    public async Task HandleAsync(ConsumerRecord<TKey, TValue> record, IServiceScopeFactory scopes, CancellationToken cancellation)
+    /// <exception cref="TimeoutException">The handler has exceeded the consumer's time limit.</exception>
+    public Task HandleAsync(ConsumerRecord<TKey, TValue> record, HandlingContext context, CancellationToken cancellation) =>
+        context.Service.HasHandlerTimeout ? RunInTimeAsync(record, context, cancellation) : RunAsync(record, context.Scopes, cancellation);
+
+    private Task RunInTimeAsync(ConsumerRecord<TKey, TValue> record, HandlingContext context, CancellationToken cancellation) =>
+        HandlerTimeouts.RunAsync(context, $"{record.TopicPartition}@{record.Offset}", token => RunAsync(record, context.Scopes, token), cancellation);
+
+    private async Task RunAsync(ConsumerRecord<TKey, TValue> record, IServiceScopeFactory scopes, CancellationToken cancellation)
     {
         Row row = Find(record.Value);
         AsyncServiceScope scope = scopes.CreateAsyncScope();

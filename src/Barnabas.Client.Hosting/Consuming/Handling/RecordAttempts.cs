@@ -22,7 +22,7 @@ internal sealed class RecordAttempts<TKey, TValue>(HandlerTable<TKey, TValue> ha
             var reading = deserializer.DeserializeAsync(original);
             record = reading.IsCompletedSuccessfully ? reading.Result : await AwaitRecordAsync(reading.AsTask(), original, leaving).ConfigureAwait(false);
             onHandling?.Invoke();
-            await (context.Telemetry.IsEnabled ? HandleInSpanAsync(record, cancellation) : handlers.HandleAsync(record, context.Scopes, cancellation))
+            await (context.Telemetry.IsEnabled ? HandleInSpanAsync(record, cancellation) : handlers.HandleAsync(record, context, cancellation))
                 .ConfigureAwait(false);
             return null;
         }
@@ -46,5 +46,5 @@ internal sealed class RecordAttempts<TKey, TValue>(HandlerTable<TKey, TValue> ha
     }
 
     private Task HandleInSpanAsync(ConsumerRecord<TKey, TValue> record, CancellationToken cancellation) =>
-        context.Telemetry.RunAsync<TKey, TValue>(new([record]), () => handlers.HandleAsync(record, context.Scopes, cancellation), parent: record);
+        context.Telemetry.RunAsync<TKey, TValue>(new([record]), () => handlers.HandleAsync(record, context, cancellation), parent: record);
 }

@@ -14,7 +14,7 @@ internal sealed class RecordByRecordHandler<TKey, TValue>(HandlerTable<TKey, TVa
         foreach (ConsumerRecord<TKey, TValue> record in records)
         {
             cancellation.ThrowIfCancellationRequested();
-            await handlers.HandleAsync(record, context.Scopes, cancellation).ConfigureAwait(false);
+            await handlers.HandleAsync(record, context, cancellation).ConfigureAwait(false);
         }
     }
 

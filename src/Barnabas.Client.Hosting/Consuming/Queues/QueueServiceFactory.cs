@@ -13,9 +13,6 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 /// <summary>Puts a queue service together. The options are resolved and checked when the host starts it. Stateless.</summary>
 internal static class QueueServiceFactory
 {
-    /// <summary>The longest time that a timer accepts.</summary>
-    private const int LongestTimeoutDays = 49;
-
     public static IHostedService Create<TKey, TValue>(
         IServiceProvider services, QueueServiceOptions queue, HandlerTable<TKey, TValue> handlers, Func<ShareConsumerOptions> consumerOptions)
     {
@@ -69,13 +66,13 @@ internal static class QueueServiceFactory
             { Concurrency: < 1 } => $"Concurrency is {queue.Concurrency}, but must be 1 or more.",
             { DeadLetterAfter: < 1 } => $"DeadLetterAfter is {queue.DeadLetterAfter}, but must be 1 or more.",
             { RetryPause.Ticks: < 0 } or { RetryPauseMax.Ticks: < 0 } => "RetryPause and RetryPauseMax must not be negative.",
-            { HandlerTimeout.TotalDays: <= 0 or > LongestTimeoutDays } when queue.HandlerTimeout != Timeout.InfiniteTimeSpan =>
-                $"HandlerTimeout is {queue.HandlerTimeout}, but must be above zero and at most {LongestTimeoutDays} days, or Timeout.InfiniteTimeSpan.",
             _ => null,
         };
         if (fault is not null)
         {
             throw new ClientConfigurationException(fault);
         }
+
+        ConsumerServiceRules.CheckHandlerTimeout(queue.HandlerTimeout);
     }
 }
