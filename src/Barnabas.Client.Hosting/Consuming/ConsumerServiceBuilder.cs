@@ -61,6 +61,22 @@ public sealed class ConsumerServiceBuilder<TKey, TValue>
         return HandleBatches(typeof(THandler).Name, static services => services.GetRequiredService<THandler>());
     }
 
+    /// <summary>
+    /// Adds a filter around all handlers of single records, for logging scopes, tenants or validation. Filters run in the order
+    /// in which they were added, at every attempt, in the handler's scope and before the handler is resolved.
+    /// </summary>
+    /// <param name="filter">
+    /// Gets the record, the services of its scope, a function that runs the remaining filters and the handler, and the
+    /// handler's token. It decides the outcome as a handler does: the record is handled if it returns, and fails if it throws.
+    /// </param>
+    public ConsumerServiceBuilder<TKey, TValue> AddFilter(
+        Func<ConsumerRecord<TKey, TValue>, IServiceProvider, Func<Task>, CancellationToken, Task> filter)
+    {
+        ArgumentNullException.ThrowIfNull(filter);
+        _handlers.AddFilter(filter);
+        return this;
+    }
+
     internal ConsumerServiceBuilder<TKey, TValue> HandleBatches(string name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> resolve)
     {
         _handlers.AddForBatches(name, resolve);

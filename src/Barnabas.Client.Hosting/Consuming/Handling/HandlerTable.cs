@@ -13,12 +13,16 @@ internal sealed class HandlerTable<TKey, TValue>
 {
     private readonly List<Row> _rows = [];
     private readonly List<BatchRow> _batchRows = [];
+    private readonly List<Func<ConsumerRecord<TKey, TValue>, IServiceProvider, Func<Task>, CancellationToken, Task>> _filters = [];
 
     /// <summary>Null if the service handles single records.</summary>
     public BatchRow? ForBatches => _batchRows.FirstOrDefault();
 
     public void AddForBatches(string name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> resolve) =>
         _batchRows.Add(new BatchRow(name, resolve));
+
+    public void AddFilter(Func<ConsumerRecord<TKey, TValue>, IServiceProvider, Func<Task>, CancellationToken, Task> filter) =>
+        _filters.Add(filter);
 
     public void Add<TDerived>(Func<ConsumerRecord<TKey, TDerived>, IServiceProvider, CancellationToken, Task> handler)
         where TDerived : TValue
@@ -40,6 +44,12 @@ internal sealed class HandlerTable<TKey, TValue>
             throw new ClientConfigurationException(
                 $"{batches.Name} handles batches, so it must be the only handler of its service. "
                 + "Give the other handlers a service with another group.id.");
+        }
+
+        if (ForBatches is not null && _filters.Count > 0)
+        {
+            throw new ClientConfigurationException(
+                $"AddFilter needs handlers of single records, but {ForBatches.Name} handles batches. Move the filter's code into it.");
         }
 
         if (count == 0)
@@ -69,13 +79,18 @@ internal sealed class HandlerTable<TKey, TValue>
 
     private async Task RunAsync(ConsumerRecord<TKey, TValue> record, IServiceScopeFactory scopes, CancellationToken cancellation)
     {
-        Row row = Find(record.Value);
         AsyncServiceScope scope = scopes.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
-            await row.Handle(record, scope.ServiceProvider, cancellation).ConfigureAwait(false);
+            await RunFromAsync(0, record, scope.ServiceProvider, cancellation).ConfigureAwait(false);
         }
     }
+
+    private Task RunFromAsync(int filter, ConsumerRecord<TKey, TValue> record, IServiceProvider services, CancellationToken cancellation) =>
+        filter < _filters.Count ? FilterAsync(filter, record, services, cancellation) : Find(record.Value).Handle(record, services, cancellation);
+
+    private Task FilterAsync(int filter, ConsumerRecord<TKey, TValue> record, IServiceProvider services, CancellationToken cancellation) =>
+        _filters[filter](record, services, () => RunFromAsync(filter + 1, record, services, cancellation), cancellation);
 
     private Row Find(TValue value)
     {
