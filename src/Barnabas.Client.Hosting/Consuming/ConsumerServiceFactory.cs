@@ -14,21 +14,24 @@ namespace Barnabas.Client.Hosting.Consuming;
 /// <summary>Puts a hosted consumer together. The options are resolved and checked when the host starts it.</summary>
 internal sealed class ConsumerServiceFactory(IServiceProvider services, ConsumerServiceOptions service, Func<ConsumerOptions> consumerOptions)
 {
-    public IHostedService ForBatches<THandler, TKey, TValue>()
-        where THandler : class, IRecordHandler<TKey, TValue>
+    public IHostedService Create<TKey, TValue>(HandlerTable<TKey, TValue> handlers) =>
+        handlers.ForBatches is { } batches ? ForBatches(handlers, batches) : ForSingleRecords(handlers);
+
+    private ConsumerService ForBatches<TKey, TValue>(HandlerTable<TKey, TValue> handlers, HandlerTable<TKey, TValue>.BatchRow batches)
     {
-        string name = service.Name ?? typeof(THandler).Name;
+        string name = service.Name ?? batches.Name;
         return new ConsumerService($"{name} of {service.Subscription}", abort =>
         {
             ConsumerOptions options = Resolve();
             ConsumerServiceRules.CheckForBatches(service);
+            handlers.Check();
             string remedy = $"return {nameof(AfterFailure)}.{nameof(AfterFailure.Skip)} from "
-                + $"{typeof(THandler).Name}.{nameof(IRecordHandler<,>.OnUnreadableAsync)}";
-            return BatchLoop<TKey, TValue>(Context(name, options, abort), static scope => scope.GetRequiredService<THandler>(), remedy);
+                + $"{batches.Name}.{nameof(IBatchHandler<,>.OnUnreadableAsync)}";
+            return BatchLoop<TKey, TValue>(Context(name, options, abort), batches.Resolve, remedy, timesBatches: service.HasHandlerTimeout);
         });
     }
 
-    public IHostedService ForSingleRecords<TKey, TValue>(HandlerTable<TKey, TValue> handlers)
+    private ConsumerService ForSingleRecords<TKey, TValue>(HandlerTable<TKey, TValue> handlers)
     {
         string name = service.Name ?? "Consumer";
         ServiceContext Prepare(CancellationToken abort)
@@ -49,19 +52,21 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         {
             ServiceContext context = Prepare(abort);
             var handler = new RecordByRecordHandler<TKey, TValue>(handlers, context);
-            return BatchLoop<TKey, TValue>(context, _ => handler, remedy: null);
+            return BatchLoop<TKey, TValue>(context, _ => handler, remedy: null, timesBatches: false);
         });
     }
 
-    private PollLoop<TKey, TValue> BatchLoop<TKey, TValue>(ServiceContext context, Func<IServiceProvider, IRecordHandler<TKey, TValue>> handler, string? remedy)
+    private PollLoop<TKey, TValue> BatchLoop<TKey, TValue>(
+        ServiceContext context, Func<IServiceProvider, IBatchHandler<TKey, TValue>> handler, string? remedy, bool timesBatches)
     {
         ServiceTransactions? transactions = service.TransactionalProducer is { } producer ? new(producer(services), context) : null;
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
         var bytes = new PolledBytes();
-        var consumer = new KafkaConsumer<TKey, TValue>(context.Consumer with { OnRead = bytes.Keep });
+        var resets = new ServiceResets([], context);
+        var consumer = new KafkaConsumer<TKey, TValue>(context.Consumer with { OnRead = bytes.Keep, ResetPolicy = resets });
         var commits = new ServiceCommits<TKey, TValue>(consumer, transactions, context);
-        var dispatcher = new BatchDispatcher<TKey, TValue>(consumer, bytes, commits, transactions, handler, remedy, context);
-        return new(consumer, dispatcher, commits, [], listener, context);
+        var dispatcher = new BatchDispatcher<TKey, TValue>(consumer, bytes, commits, transactions, handler, remedy, timesBatches, context);
+        return new(consumer, dispatcher, commits, resets, [], listener, context);
     }
 
     private PollLoop<byte[]?, byte[]?> RecordLoop<TKey, TValue>(ServiceContext context, HandlerTable<TKey, TValue> handlers)
@@ -70,13 +75,14 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         ConsumerOptions options = context.Consumer;
         var deserializer = new RecordDeserializer<TKey, TValue>(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options.Time);
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
+        var resets = new ServiceResets(topics.Read, context);
         // Dead letters need the original bytes, so records are deserialized after the poll.
         var consumer = new KafkaConsumer<byte[]?, byte[]?>(
-            context.Consumer with { KeyDeserializer = null, ValueDeserializer = null, EarliestTopics = topics.Read });
+            context.Consumer with { KeyDeserializer = null, ValueDeserializer = null, ResetPolicy = resets });
         var commits = new ServiceCommits<byte[]?, byte[]?>(consumer, transactions: null, context);
         var processor = new RecordProcessor<TKey, TValue>(
             new(handlers, deserializer, context), topics, service.DeadLetters ? new(topics, context) : null, context);
-        return new(consumer, new RecordDispatcher(processor, topics, context), commits, topics.Read, listener, context);
+        return new(consumer, new RecordDispatcher(processor, topics, context), commits, resets, topics.Read, listener, context);
     }
 
     private ConsumerOptions Resolve()

@@ -22,8 +22,8 @@ internal static partial class ConsumerServiceLog
     [LoggerMessage(6, LogLevel.Warning, "The consumer cannot {Action}, and will retry. Consecutive failures: {Attempt}.")]
     public static partial void WillRetry(ILogger logger, Exception failure, string action, int attempt);
 
-    [LoggerMessage(7, LogLevel.Warning, "Skipped {Count} records, as the handler asked: {Offsets}.")]
-    public static partial void Skipped(ILogger logger, int count, string offsets);
+    [LoggerMessage(7, LogLevel.Warning, "Skipped {Count} records, {Reason}: {Offsets}.")]
+    public static partial void Skipped(ILogger logger, long count, string reason, string offsets);
 
     [LoggerMessage(8, LogLevel.Warning, "Handling {Count} records took {Ms} ms, but max.poll.interval.ms is {LimitMs}. They will be delivered again.")]
     public static partial void TooSlow(ILogger logger, int count, long ms, int limitMs);
@@ -81,4 +81,17 @@ internal static partial class ConsumerServiceLog
 
     [LoggerMessage(26, LogLevel.Warning, "An interceptor returned other records for a repeated batch, so the handler gets the same {Count} objects as before.")]
     public static partial void NotReadAgain(ILogger logger, int count);
+
+    [LoggerMessage(27, LogLevel.Warning, "The log of {Partition} was truncated or created again, so its unread records from offset {From} on are gone. "
+        + "The service continues at offset {To}.")]
+    public static partial void LogReplaced(ILogger logger, TopicPartition partition, long from, long to);
+
+    [LoggerMessage(28, LogLevel.Warning, "The oldest offsets cannot be looked up, so the numbers of skipped records may be too high.")]
+    public static partial void StartsUnknown(ILogger logger, Exception failure);
+
+    [LoggerMessage(29, LogLevel.Warning, "The consumer of {Topics} {Reason}.")]
+    public static partial void Stalled(ILogger logger, Exception? failure, string topics, string reason);
+
+    [LoggerMessage(30, LogLevel.Warning, "The topic {Topic} was refused, and is tried without the max.message.bytes of its source topic: {Reason}")]
+    public static partial void SizeRefused(ILogger logger, string topic, string reason);
 }

@@ -31,6 +31,9 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
 
     public Func<ConsumerOptions, ConsumerOptions> Consumer { get; init; } = static options => options;
 
+    /// <summary>Null leaves <c>auto.offset.reset</c> unset.</summary>
+    public AutoOffsetReset? Reset { get; init; } = AutoOffsetReset.Earliest;
+
     /// <summary>Makes the service exactly-once.</summary>
     public Func<ProducerOptions, ProducerOptions>? Transactions { get; init; }
 
@@ -66,13 +69,15 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
         ConsumerServiceOptions service, Func<ConsumerRecords<string, string>, CancellationToken, Task> handle, Func<Exception, AfterFailure>? answer = null) =>
         StartAsync(services => services
             .AddSingleton(new Batches(handle, answer ?? (static _ => AfterFailure.Stop)))
-            .AddKafkaConsumerService<Batches, string, string>(WithProducer(service), Configure));
+            .AddKafkaConsumerService<string, string>(WithProducer(service), Configure)
+            .HandleBatches<Batches>());
 
     public Task<Instance> StartBatchesAsync<THandler, TValue>(ConsumerServiceOptions service, THandler handler, IDeserializer<TValue> values)
-        where THandler : class, IRecordHandler<string, TValue> =>
+        where THandler : class, IBatchHandler<string, TValue> =>
         StartAsync(services => services
             .AddSingleton(handler)
-            .AddKafkaConsumerService<THandler, string, TValue>(WithProducer(service), options => Configure(options) with { ValueDeserializer = values }));
+            .AddKafkaConsumerService<string, TValue>(WithProducer(service), options => Configure(options) with { ValueDeserializer = values })
+            .HandleBatches<THandler>());
 
     public async Task<HealthReportEntry> HealthAsync() =>
         (await Host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["kafka-consumers"];
@@ -174,18 +179,19 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
     private ConsumerServiceOptions WithProducer(ConsumerServiceOptions service) =>
         Transactions is null ? service : service with { TransactionalProducer = _ => Producer };
 
-    private ConsumerOptions Configure(ConsumerOptions options) => Consumer(options with
+    private ConsumerOptions WithReset(ConsumerOptions options) => Reset is { } reset ? options with { AutoOffsetReset = reset } : options;
+
+    private ConsumerOptions Configure(ConsumerOptions options) => Consumer(WithReset(options) with
     {
         GroupId = group,
         GroupInstanceId = member,
         ClientId = group,
-        AutoOffsetReset = AutoOffsetReset.Earliest,
         HeartbeatIntervalMs = 200,
         Dialer = this,
     });
 
     private sealed class Batches(Func<ConsumerRecords<string, string>, CancellationToken, Task> handle, Func<Exception, AfterFailure> answer)
-        : IRecordHandler<string, string>
+        : IBatchHandler<string, string>
     {
         public Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation) => handle(records, cancellation);
 

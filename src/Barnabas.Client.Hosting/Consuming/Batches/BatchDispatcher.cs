@@ -1,5 +1,6 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Health;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,14 +11,18 @@ namespace Barnabas.Client.Hosting.Consuming.Batches;
 /// Passes the records of a poll to a handler in one or more batches, and commits each. The handler runs between two polls, so no partition is revoked while it
 /// runs.
 /// </summary>
-/// <remarks><c>remedy</c> tells the operator how the code could get past an unreadable record.</remarks>
+/// <remarks>
+/// <c>remedy</c> tells the operator how the code could get past an unreadable record. <c>timesBatches</c> is whether the
+/// <see cref="ConsumerServiceOptions.HandlerTimeout"/> applies to each batch.
+/// </remarks>
 internal sealed class BatchDispatcher<TKey, TValue>(
     KafkaConsumer<TKey, TValue> consumer,
     PolledBytes bytes,
     ServiceCommits<TKey, TValue> commits,
     ServiceTransactions? transactions,
-    Func<IServiceProvider, IRecordHandler<TKey, TValue>> handlerOf,
+    Func<IServiceProvider, IBatchHandler<TKey, TValue>> handlerOf,
     string? remedy,
+    bool timesBatches,
     ServiceContext context) : IDispatcher<TKey, TValue>
 {
     private const long NotHandling = long.MinValue;
@@ -27,8 +32,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
 
     private static readonly Trouble TooSlow = new("has spent more than max.poll.interval.ms on a batch");
 
-    private readonly BatchSizer _sizer = new(
-        context.Consumer.MaxPollRecords, transactions?.Timeout is { } timeout && timeout < context.MaxPollInterval ? timeout : context.MaxPollInterval);
+    private readonly BatchSizer _sizer = new(context.Consumer.MaxPollRecords, TimeLimitOf(context, transactions, timesBatches));
 
     /// <summary>The records that have not been handled, in the order of the polls.</summary>
     private ConsumerRecords<TKey, TValue> _backlog = ConsumerRecords<TKey, TValue>.Empty;
@@ -117,10 +121,11 @@ internal sealed class BatchDispatcher<TKey, TValue>(
             switch (await handlerOf(scope.ServiceProvider).OnUnreadableAsync(unreadable, _attempts, context.Abort).ConfigureAwait(false))
             {
                 case AfterFailure.Retry:
+                    context.Outcomes.BatchRetried([unreadable.TopicPartition.Topic], new RecordFailure(unreadable, IsUnreadable: true));
                     PauseAfter(_attempts);
                     break;
                 case AfterFailure.Skip or AfterFailure.SkipFailingRecord:
-                    ConsumerServiceLog.Skipped(context.Logger, 1, $"{unreadable.TopicPartition}@{unreadable.Offset}");
+                    context.Outcomes.Skipped(unreadable.TopicPartition, unreadable.Offset, unreadable.Offset, 1, SkipReason.Unreadable);
                     consumer.Seek(unreadable.TopicPartition, unreadable.Offset + 1);
                     OnSucceeded();
                     break;
@@ -131,6 +136,12 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private static TimeSpan TimeLimitOf(ServiceContext context, ServiceTransactions? transactions, bool timesBatches)
+    {
+        TimeSpan?[] limits = [context.MaxPollInterval, transactions?.Timeout, timesBatches ? context.Service.HandlerTimeout : null];
+        return limits.OfType<TimeSpan>().Min();
+    }
 
     /// <summary>The first records of the backlog, as objects that no handler has seen. Null if they have to be polled again.</summary>
     private ConsumerRecords<TKey, TValue>? Take(int count)
@@ -181,7 +192,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         AsyncServiceScope scope = context.Scopes.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
-            IRecordHandler<TKey, TValue> handler = handlerOf(scope.ServiceProvider);
+            IBatchHandler<TKey, TValue> handler = handlerOf(scope.ServiceProvider);
             // A transaction that times out fences its producer. A single record is left to finish, because there is no smaller batch to try.
             using CancellationTokenSource? late =
                 transactions is not null && batch.Count > 1 ? new(transactions.Timeout * TransactionShare, context.Time) : null;
@@ -200,8 +211,14 @@ internal sealed class BatchDispatcher<TKey, TValue>(
                     return;
                 }
 
+                if (timesBatches && failure is TimeoutException)
+                {
+                    // A batch of the same size could time out for ever.
+                    _sizer.Restart();
+                }
+
                 ConsumerServiceLog.Failed(context.Logger, failure, batch.Count, OnFailed(ref _attempts, failure));
-                if (!Follow(await handler.OnFailureAsync(batch, failure, _attempts, context.Abort).ConfigureAwait(false), batch))
+                if (!Follow(await handler.OnFailureAsync(batch, failure, _attempts, context.Abort).ConfigureAwait(false), batch, failure))
                 {
                     throw;
                 }
@@ -209,7 +226,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         }
     }
 
-    private async Task RunAsync(IRecordHandler<TKey, TValue> handler, ConsumerRecords<TKey, TValue> batch, CancellationToken cancellation)
+    private async Task RunAsync(IBatchHandler<TKey, TValue> handler, ConsumerRecords<TKey, TValue> batch, CancellationToken cancellation)
     {
         Dictionary<TopicPartition, OffsetAndMetadata> offsets = consumer.Positions();
         HoldBack(offsets, batch.Count);
@@ -229,7 +246,11 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         {
             long start = context.Time.GetTimestamp();
             Volatile.Write(ref _handlingSince, start);
-            await handler.HandleAsync(batch, cancellation).ConfigureAwait(false);
+            Task handling = timesBatches
+                ? HandlerTimeouts.RunAsync(
+                    context, $"the batch from {batch[0].TopicPartition}@{batch[0].Offset}", token => handler.HandleAsync(batch, token), cancellation)
+                : handler.HandleAsync(batch, cancellation);
+            await handling.ConfigureAwait(false);
             elapsed = context.Time.GetElapsedTime(start);
             _sizer.OnHandled(batch.Count, elapsed);
         }
@@ -250,20 +271,24 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     }
 
     /// <summary>Carries out the handler's answer to a failure. Returns false if the service has to stop.</summary>
-    private bool Follow(AfterFailure answer, ConsumerRecords<TKey, TValue> batch)
+    private bool Follow(AfterFailure answer, ConsumerRecords<TKey, TValue> batch, Exception failure)
     {
         switch (answer)
         {
             case AfterFailure.Retry:
+                context.Outcomes.BatchRetried(batch.Select(static record => record.Topic), new RecordFailure(failure, IsUnreadable: false));
                 PauseAfter(_attempts);
                 return true;
             case AfterFailure.SkipFailingRecord when batch.Count > 1:
+                context.Outcomes.BatchRetried(batch.Select(static record => record.Topic), new RecordFailure(failure, IsUnreadable: false));
                 (_suspects, _attempts) = (batch.Count, 0);
                 return true;
             case AfterFailure.Skip or AfterFailure.SkipFailingRecord:
-                IEnumerable<string> ranges = batch.GroupBy(static record => record.TopicPartition)
-                    .Select(static records => $"{records.Key}@{records.First().Offset}{(records.Count() > 1 ? $"..{records.Last().Offset}" : "")}");
-                ConsumerServiceLog.Skipped(context.Logger, batch.Count, string.Join(", ", ranges));
+                foreach (var records in batch.GroupBy(static record => record.TopicPartition))
+                {
+                    context.Outcomes.Skipped(records.Key, records.First().Offset, records.Last().Offset, records.Count(), SkipReason.Handler);
+                }
+
                 Remove(batch.Count);
                 return true;
             default:

@@ -7,14 +7,14 @@ namespace Barnabas.Client.Hosting.Consuming.Handling;
 /// <summary>
 /// Runs handlers of single records within the batch of a transaction. A failure aborts the transaction, so a retry repeats the batch. Stateless.
 /// </summary>
-internal sealed class RecordByRecordHandler<TKey, TValue>(HandlerTable<TKey, TValue> handlers, ServiceContext context) : IRecordHandler<TKey, TValue>
+internal sealed class RecordByRecordHandler<TKey, TValue>(HandlerTable<TKey, TValue> handlers, ServiceContext context) : IBatchHandler<TKey, TValue>
 {
     public async Task HandleAsync(ConsumerRecords<TKey, TValue> records, CancellationToken cancellation)
     {
         foreach (ConsumerRecord<TKey, TValue> record in records)
         {
             cancellation.ThrowIfCancellationRequested();
-            await handlers.HandleAsync(record, context.Scopes, cancellation).ConfigureAwait(false);
+            await handlers.HandleAsync(record, context, cancellation).ConfigureAwait(false);
         }
     }
 

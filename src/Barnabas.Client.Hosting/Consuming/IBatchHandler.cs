@@ -6,8 +6,9 @@ namespace Barnabas.Client.Hosting.Consuming;
 /// <summary>
 /// Processes the records that a hosted consumer reads. Each batch gets a handler in a dependency injection scope of its own. The batch is committed after it
 /// has been handled, so a record may be delivered again after a failure, but none is lost.
+/// Add it with <see cref="ConsumerServiceBuilder{TKey, TValue}.HandleBatches{THandler}()"/>.
 /// </summary>
-public interface IRecordHandler<TKey, TValue>
+public interface IBatchHandler<TKey, TValue>
 {
     /// <summary>Processes a batch of records. They come from one or more partitions, and are in order within each.</summary>
     /// <param name="records">
@@ -15,7 +16,8 @@ public interface IRecordHandler<TKey, TValue>
     /// </param>
     /// <param name="cancellation">
     /// Cancelled when the host's shutdown timeout expires, not when the shutdown begins, so that the batch can be finished. Also cancelled shortly before the
-    /// transaction of several records would time out; they are then delivered again in smaller batches.
+    /// transaction of several records would time out; they are then delivered again in smaller batches. The same holds for
+    /// <see cref="ConsumerServiceOptions.HandlerTimeout"/>, if <see cref="OnFailureAsync"/> asks for a retry.
     /// </param>
     Task HandleAsync(ConsumerRecords<TKey, TValue> records, CancellationToken cancellation);
 
