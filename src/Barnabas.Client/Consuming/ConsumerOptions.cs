@@ -101,10 +101,14 @@ public record ConsumerOptions : ClientOptions
     /// <summary>Decides instead of <see cref="AutoOffsetReset"/>, if there is one.</summary>
     internal IResetPolicy? ResetPolicy { get; init; }
 
+    /// <summary>Topics that always start at their oldest record. Earlier releases of the hosting package set this, and accept any later client.</summary>
+    internal IReadOnlyCollection<string> EarliestTopics { get; init; } = [];
+
     /// <summary>Receives the bytes of each record that a poll has deserialized, so that a hosted consumer can read it again.</summary>
     internal Action<ConsumerRecord<byte[]?, byte[]?>>? OnRead { get; init; }
 
-    internal AutoOffsetReset ResetOf(TopicPartition partition, ResetCause cause) => ResetPolicy?.PlaceOf(partition, cause) ?? AutoOffsetReset;
+    internal AutoOffsetReset ResetOf(TopicPartition partition, ResetCause cause) =>
+        EarliestTopics.Contains(partition.Topic) ? AutoOffsetReset.Earliest : ResetPolicy?.PlaceOf(partition, cause) ?? AutoOffsetReset;
 
     /// <summary>
     /// Creates options from Kafka's properties, by their dotted names. Logs a warning that names the keys that are unknown or have no effect here.
